@@ -83,6 +83,7 @@ public final class Server implements AutoCloseable {
     private final List<OpenFeature> features = new ArrayList<>();
     private final @Nullable SaslPort logins;
     private final OpenPorts ports;
+    private final OwnAddress ownAddress;
     private volatile @Nullable DynamicConfigFiles memberFiles;
 
     private Server(
@@ -98,6 +99,7 @@ public final class Server implements AutoCloseable {
         this.tls = tls;
         this.logins = logins == null ? null : new SaslPort(logins, new Background("synod-sasl"));
         this.folder = folder;
+        this.ownAddress = new OwnAddress(configuration.ensemble());
         this.watch = new DataWatch(DataPaths.of(configuration), folder.server(), fatalExit);
         ConnectionBudget connections = connections(configuration, list, tls);
         this.sockets = Sockets.open(configuration.transport());
@@ -131,6 +133,7 @@ public final class Server implements AutoCloseable {
             }
             data.onOtherPortsOpen(http == null ? -1 : http.adminPort());
             lifecycle.start(gateway);
+            watch.outdateFormerJournal();
             this.ports = gateway.start();
             tls.watch(sockets, background);
             upkeep.start();
@@ -330,11 +333,11 @@ public final class Server implements AutoCloseable {
     /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */
     private String reliableMembers() {
         Node replica = node.replica();
-        if (replica != null
-                && replica.supports(Capability.MEMBER_REQUESTS)
-                && replica.members().hasEditedAddresses()) {
-            // The members are about to follow the file.
-            return "";
+        if (replica != null && replica.supports(Capability.MEMBER_REQUESTS)) {
+            // With edited addresses, the members are about to follow the file.
+            return replica.members().hasEditedAddresses()
+                    ? ""
+                    : ownAddress.keptIn(node.membershipText(), replica.members().servers());
         }
         boolean isMember = node.membership().contains(node.self());
         return DynamicConfigFiles.isReliable(node.can(Capability.STORED_MEMBERS), node.isServing(), isMember)

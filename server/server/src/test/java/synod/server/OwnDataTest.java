@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import synod.testkit.Await;
 import synod.testkit.Ports;
 
 /** A server serves its own data, whole, or does not start. {@link OperatorMistakesTest} has the random cases. */
+@Tag("full")
 @Timeout(300)
 final class OwnDataTest {
     @TempDir
@@ -105,6 +107,61 @@ final class OwnDataTest {
         assertRefuses(machine, "It is in " + machine.home.resolve("fast"));
         JournalMove.run(machine.paths(), null);
         assertThat(machine.start().find(paths)).isEqualTo(paths);
+    }
+
+    /** Returns a stopped server with a new {@code dataLogDir}. */
+    private Machine beforeAMove() throws IOException {
+        Machine machine = alone("a");
+        run(machine, "/a");
+        machine.keys.put("dataLogDir", machine.home.resolve("fast"));
+        Files.createDirectories(machine.paths().journalRoot());
+        return machine;
+    }
+
+    @Test
+    void moveOffAFullDiskLeavesNoJournalBehind() throws IOException {
+        Machine machine = beforeAMove();
+        Files.createDirectory(machine.paths().root().resolve("binding.new"));
+
+        assertThatThrownBy(() -> JournalMove.run(machine.paths(), null)).isInstanceOf(IOException.class);
+        run(machine, "/b");
+        machine.keys.remove("dataLogDir");
+
+        assertRefuses(machine, "the journal is missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"journal.moving", "journal"})
+    void interruptedMoveIsFinished(String copy) throws IOException {
+        Machine machine = beforeAMove();
+        Path root = machine.paths().root();
+        Directories.copy(root.resolve("journal"), machine.paths().journalRoot().resolve(copy));
+        Path leaving = Files.move(root.resolve("journal"), root.resolve("journal.leaving"));
+        machine.keys.remove("dataLogDir");
+        assertRefuses(machine, "Its move was interrupted");
+        machine.keys.put("dataLogDir", machine.home.resolve("fast"));
+
+        assertThat(JournalMove.run(machine.paths(), null)).startsWith("moved");
+
+        assertThat(leaving).doesNotExist();
+        assertThat(machine.start().find(List.of("/a29"))).hasSize(1);
+    }
+
+    @Test
+    void copyOfTheJournalIsServedOnlyWhenTheOriginalIsOutdated() throws IOException {
+        Machine machine = beforeAMove();
+        Path root = machine.paths().root();
+        Directories.copy(root.resolve("journal"), machine.paths().journal());
+        Path obstacle = Files.createDirectory(root.resolve("binding.new"));
+
+        assertThatThrownBy(machine::start).hasMessageContaining("Free some space");
+        Files.delete(obstacle);
+        run(machine, "/b");
+        machine.keys.remove("dataLogDir");
+
+        assertRefuses(machine, "is an old copy");
+        assertThatThrownBy(() -> JournalMove.run(machine.paths(), null))
+                .hasMessageContaining("there is another journal");
     }
 
     @Test

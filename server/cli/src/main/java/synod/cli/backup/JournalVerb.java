@@ -72,7 +72,8 @@ public final class JournalVerb {
                     + ". Nothing is lost: give it to the user of the server, and repeat the command");
         } catch (IOException e) {
             return fail(
-                    e.getMessage() + ". Nothing is lost: check the disk and its free space, and repeat the command");
+                    e.getMessage()
+                            + ". Nothing is lost: check the old disk, the new one and their free space, and repeat the command");
         }
     }
 

@@ -79,6 +79,11 @@ public final class SeedVerb implements Callable<Integer> {
         Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
         try {
             PrintWriter err = spec.commandLine().getErr();
+            Path copied = (fromJournal == null ? from : fromJournal).resolve("synod/journal");
+            if (isCopy() && !Files.isDirectory(copied)) {
+                throw new TransferException(
+                        "there is no folder " + copied + ": name the copy of dataLogDir with --from-log-dir");
+            }
             EnsembleSeed seed = isCopy()
                     ? SeedCommand.seed(StoppedFolder.read(from, fromJournal), dataDirectory, journal, isWritable)
                     : SeedCommand.seed(BackupFiles.choose(from, err::println), dataDirectory, journal, isWritable);

@@ -16,7 +16,6 @@ import synod.server.files.Directories;
 import synod.server.files.FactFile;
 import synod.server.files.ShellWord;
 import synod.server.files.TransferException;
-import synod.zab.Zxid;
 
 /**
  * The files of Apache ZooKeeper that stay next to imported data. The file {@code dataDir/synod-import} records their last zxid. If they
@@ -132,9 +131,12 @@ record ImportSource(DataPaths paths) {
         if (hasMovedOn()) {
             return new DataProblem(
                     "Apache ZooKeeper has writes in " + paths.dataDirectory()
-                            + " that the data of Synod lacks, up to zxid " + Zxid.text(lastZxid()),
-                    "Stop ZooKeeper, and choose. To continue with its data, run \"" + paths.setAsideCommand()
-                            + "\", and import it again. To continue with the data of Synod, run \"" + away + "\"");
+                            + " that the data of Synod lacks, up to zxid 0x" + Long.toHexString(lastZxid())
+                            + " (a new or ended session counts too)",
+                    "Stop ZooKeeper, and choose. To continue with the data of Synod, run \"" + away
+                            + "\". To continue with that of ZooKeeper, without the writes that Synod has taken, run \""
+                            + paths.setAsideCommand()
+                            + "\", and import it again with synod.import=auto or synod snapshot import");
         }
         return RunningZooKeeper.problem(paths);
     }

@@ -22,6 +22,8 @@ import synod.snapshot.WrongStateMark;
  * inside a file is left to the start, which repairs it with the help of other servers.
  */
 public final class DataCheck {
+    private static final String MOVE = "\"synod journal move\" with the path of zoo.cfg";
+
     private final DataPaths paths;
     private final @Nullable Binding binding;
 
@@ -66,10 +68,17 @@ public final class DataCheck {
         DataPaths last = lastPaths(paths);
         boolean hasFormat = Files.exists(paths.root().resolve("format"));
         if (hasFormat && last.hasJournal()) {
+            Path owner = last.otherOwnerOfJournal();
             return new DataProblem(
                     cause,
                     "It is in " + last.journal()
-                            + ". Take the change of dataLogDir back, or stop the server and run \"synod journal move ZOO.CFG\"");
+                            + (owner == null
+                                    ? ". Take the change of dataLogDir back, or stop the server and run " + MOVE
+                                    : ", and has run with dataDir " + owner + ". If " + paths.dataDirectory()
+                                            + " is a copy of that, copy the journal too. If it was moved, take the change of dataLogDir back"));
+        }
+        if (Files.isDirectory(last.leavingJournal())) {
+            return new DataProblem(cause, "Its move was interrupted. Set the new dataLogDir, and run " + MOVE);
         }
         List<String> snapshots = Inventory.snapshotsIn(paths);
         // Before its first start, a server has at most a seed.
@@ -82,7 +91,7 @@ public final class DataCheck {
         if (hasRun) {
             return problem(
                     cause,
-                    (binding == null ? "" : "The last run had it in " + last.journal() + ". ")
+                    (binding == null || last.equals(paths) ? "" : "The last run had it in " + last.journal() + ". ")
                             + "Mount its volume, put it back, or correct dataLogDir");
         }
         if (snapshots.isEmpty() && Files.exists(paths.lossMark())) {

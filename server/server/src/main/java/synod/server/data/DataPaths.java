@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.journal.JournalScan;
 import synod.server.config.ServerConfiguration;
 import synod.server.disk.FileDisk;
@@ -47,6 +48,25 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
     /** Returns the file that a server leaves when its data disappears while it runs. */
     Path lossMark() {
         return dataDirectory.resolve("synod-lost");
+    }
+
+    /** Returns the name that the journal has while {@link JournalMove} puts its copy in place. No server starts on it. */
+    Path leavingJournal() {
+        return journalRoot().resolve("journal.leaving");
+    }
+
+    /** Returns true if there is a journal here and another one at the other paths. A link does not make a second one. */
+    boolean hasJournalBeside(DataPaths other) throws IOException {
+        return hasJournal() && other.hasJournal() && !Files.isSameFile(journal(), other.journal());
+    }
+
+    /** Returns the other {@code dataDir} that the journal in {@code dataLogDir} has run with, or null. */
+    @Nullable
+    Path otherOwnerOfJournal() throws IOException {
+        Stamp stamp = root().equals(journalRoot()) ? null : Stamp.in(journal());
+        return stamp == null || stamp.paths().root().normalize().equals(root().normalize())
+                ? null
+                : stamp.paths().dataDirectory();
     }
 
     /** Returns true if a server has bound its data here. */

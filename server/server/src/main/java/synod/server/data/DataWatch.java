@@ -51,6 +51,24 @@ public final class DataWatch implements FatalExit, AutoCloseable {
     }
 
     /**
+     * Stamps the data at once if the journal of the last run is still at another place. Until then, the two cannot be told apart.
+     *
+     * @throws DataFolderException if the stamps cannot be written
+     */
+    public void outdateFormerJournal() throws IOException {
+        DataPaths last = DataCheck.lastPaths(paths);
+        if (last.hasJournalBeside(paths) && last.otherOwnerOfJournal() == null) {
+            try {
+                record(false);
+            } catch (IOException e) {
+                throw new DataFolderException("cannot record in " + paths.root() + " that the journal has moved to "
+                        + paths.journal() + ": " + e.getMessage() + ". Free some space there, or run \""
+                        + DataPaths.renaming(last.journal()) + "\"");
+            }
+        }
+    }
+
+    /**
      * Begins, after the server has accepted its data and opened its ports.
      *
      * @param takeSnapshot saves the state again, which replaces old files that were deleted

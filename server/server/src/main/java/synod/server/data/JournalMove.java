@@ -15,7 +15,7 @@ import synod.server.files.DurableFile;
 
 /**
  * Moves the journal of a stopped server to its new {@code dataLogDir}, with the files that belong next to it. The old files go only when
- * the copy is durable, so an interrupted move can be repeated.
+ * the copy is durable, so an interrupted move can be repeated. At no moment are there two journals on which a server could start.
  */
 public final class JournalMove {
     private static final List<String> COMPANIONS =
@@ -35,20 +35,21 @@ public final class JournalMove {
     public static String run(DataPaths to, @Nullable Path former) throws IOException {
         DataPaths from = former == null ? DataCheck.lastPaths(to) : new DataPaths(to.dataDirectory(), former);
         if (to.hasJournal()) {
-            DataProblem.refuse(DataCheck.of(to));
-            return "the journal is in " + to.journal() + " already";
+            return afterCopy(from, to);
+        }
+        // The old journal leaves only when the draft is whole.
+        if (!from.hasJournal() && Files.isDirectory(from.leavingJournal()) && Files.isDirectory(draft(to))) {
+            rename(draft(to), to.journal());
+            return afterCopy(from, to);
         }
         if (!from.hasJournal()) {
             throw new DataFolderException(
                     "there is no journal in " + from.journal() + ": name the former dataLogDir with --from");
         }
-        Stamp stamp = Stamp.in(from.journal());
-        if (former == null
-                && stamp != null
-                && !from.root().equals(from.journalRoot())
-                && !stamp.paths().root().normalize().equals(to.root().normalize())) {
+        Path owner = from.otherOwnerOfJournal();
+        if (former == null && owner != null) {
             throw new DataFolderException(
-                    from.journal() + " belongs to " + stamp.paths().dataDirectory() + ". If " + to.dataDirectory()
+                    from.journal() + " belongs to " + owner + ". If " + to.dataDirectory()
                             + " is a copy of that, copy the journal too. If it was moved, name the former dataLogDir with --from");
         }
         if (!Files.isDirectory(to.journalDirectory())) {
@@ -56,41 +57,69 @@ public final class JournalMove {
                     + ": mount its volume, and create it for the user of the server");
         }
         try (DataFolder locked = DataFolder.openBesideApache(from.dataDirectory(), from.journalDirectory(), null)) {
-            move(from, to);
+            copy(from, to);
+            return finish(from, to);
         }
-        return "moved the journal from " + from.journal() + " to " + to.journal();
     }
 
-    private static void move(DataPaths from, DataPaths to) throws IOException {
+    @SuppressWarnings("try") // The folder is open only for its locks.
+    private static String afterCopy(DataPaths from, DataPaths to) throws IOException {
+        DataProblem problem = DataCheck.of(to);
+        if (from.hasJournalBeside(to) && (problem != null || !to.isBound())) {
+            throw new DataFolderException("there is another journal in " + to.journal() + ". To replace it by "
+                    + from.journal() + ", run \"" + DataPaths.renaming(to.journal()) + "\", and repeat the command");
+        }
+        DataProblem.refuse(problem);
+        if (from.hasJournal() || !Files.isDirectory(from.leavingJournal())) {
+            return "the journal is in " + to.journal() + " already";
+        }
+        try (DataFolder locked = DataFolder.openBesideApache(to.dataDirectory(), to.journalDirectory(), null)) {
+            return finish(from, to);
+        }
+    }
+
+    private static void copy(DataPaths from, DataPaths to) throws IOException {
         Path source = from.journalRoot();
         Path target = to.journalRoot();
-        List<Path> companions = companions(source);
         createLike(source, target);
-        for (Path name : companions) {
+        for (Path name : companions(source)) {
             for (int depth = 1; depth < name.getNameCount(); depth++) {
                 createLike(source, target.resolve(name.subpath(0, depth)));
             }
             Directories.delete(target.resolve(name));
             Directories.copy(source.resolve(name), target.resolve(name));
         }
-        Path draft = target.resolve("journal.moving");
+        Path draft = draft(to);
         Directories.delete(draft);
         Directories.copy(from.journal(), draft);
-        Directories.delete(to.journal());
-        DurableFile.sync(target);
-        Files.move(draft, to.journal(), StandardCopyOption.ATOMIC_MOVE);
         DurableFile.sync(target);
         DurableFile.sync(to.journalDirectory());
+        rename(from.journal(), from.leavingJournal());
+        rename(draft, to.journal());
+    }
+
+    /** Deletes before it writes, because a full disk is a common reason for the move. */
+    private static String finish(DataPaths from, DataPaths to) throws IOException {
+        for (Path name : companions(from.journalRoot())) {
+            Directories.delete(from.journalRoot().resolve(name));
+        }
+        Directories.delete(from.leavingJournal());
         Binding bound = Binding.read(to);
         if (bound != null) {
-            // From here on, the old journal is an old copy.
             Binding.next(to, NodeId.of((int) bound.stamp().server()), bound.inventory(), new SecureRandom())
                     .stampParts();
         }
-        Directories.delete(from.journal());
-        for (Path name : companions) {
-            Directories.delete(source.resolve(name));
-        }
+        return "moved the journal from " + from.journal() + " to " + to.journal();
+    }
+
+    private static Path draft(DataPaths to) {
+        return to.journalRoot().resolve("journal.moving");
+    }
+
+    private static void rename(Path directory, Path sibling) throws IOException {
+        Directories.delete(sibling);
+        Files.move(directory, sibling, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.sync(sibling.resolveSibling("."));
     }
 
     /** Creates a directory with the owner and the mode of another one, so that root can run the command. */
