@@ -81,9 +81,9 @@ class SecurityDefaultsIT {
                 prefix + "clientAuth",
                 X509Util.ClientAuth.fromPropertyValue(null).name().toLowerCase(Locale.ROOT));
         // In its FIPS mode, ZooKeeper stops at TLS 1.2. Synod has no such mode, and accepts that version too.
-ZKConfig withoutFips = new ZKConfig();
-withoutFips.setProperty(X509Util.FIPS_MODE_PROPERTY, "false");
-defaults.put(prefix + "protocol", X509Util.defaultTlsProtocol(withoutFips));
+        ZKConfig withoutFips = new ZKConfig();
+        withoutFips.setProperty(X509Util.FIPS_MODE_PROPERTY, "false");
+        defaults.put(prefix + "protocol", X509Util.defaultTlsProtocol(withoutFips));
         defaults.put(prefix + "enabledProtocols", X509Util.TLS_1_3 + "," + X509Util.TLS_1_2);
         defaults.put(prefix + "handshakeDetectionTimeoutMillis", X509Util.DEFAULT_HANDSHAKE_DETECTION_TIMEOUT_MILLIS);
         // In both products, no value means the suites with forward secrecy.
