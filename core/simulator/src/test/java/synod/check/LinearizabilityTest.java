@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.check.Answer.Done;
 import synod.check.Answer.Reason;
@@ -203,6 +204,7 @@ final class LinearizabilityTest {
 
     /** A correct store passes. After a change of one result, it does not. */
     @Test
+    @Tag("full")
     void acceptsASequentialStoreAndFindsAWrongResult() {
         int turned = 0;
         for (int seed = 0; seed < 80; seed++) {

@@ -27,6 +27,7 @@ import synod.resilience.CuratorRetryPolicy;
 import synod.resilience.VirtualTime;
 
 /** Real Curator clients with {@link CuratorRetryPolicy}. Its clock stands still, so its decisions do not depend on the machine. */
+@Tag("full")
 class CuratorRetriesTest extends ClientsTestCase {
     private static final int CLIENTS = 4;
     private static final int BACKLOG = 500;
@@ -101,7 +102,6 @@ class CuratorRetriesTest extends ClientsTestCase {
      * A pause of the server gives each client a backlog that is far above its limit. The server closes such a connection, and the
      * retries of all its requests are the next backlog.
      */
-    @Tag("full")
     @Test
     void stormEndsSoonerWithTheBudget() throws Exception {
         Supplier<RetryPolicy> usual = () -> new ExponentialBackoffRetry(100, 5, 400);

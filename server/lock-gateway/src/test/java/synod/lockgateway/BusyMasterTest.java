@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.client.lock.LockClient;
@@ -32,6 +33,7 @@ import synod.service.locks.state.LockStatus;
 
 /** The lock client repeats the calls that a busy master refuses, within its retry budget. */
 @Timeout(120)
+@Tag("full")
 final class BusyMasterTest {
     private static final int THREADS = 20;
     private static final int REFUSALS = 2 * THREADS;

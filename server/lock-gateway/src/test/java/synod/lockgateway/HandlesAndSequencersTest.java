@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import synod.testkit.Await;
 /** Handles, sequencers, identities and bad input, with the Java client and a real server. */
 @Timeout(120)
 @SuppressWarnings("try") // Some resources only have to stay open.
+@Tag("full")
 final class HandlesAndSequencersTest {
     private static final byte[] DATA = {1};
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import synod.testkit.Http;
 /** Tests of {@code /api/v1/locks} and of the metrics. They are in this module because they need the lock port. */
 @Timeout(120)
 @SuppressWarnings("try") // The locks only have to stay held.
+@Tag("full")
 final class LocksApiTest {
     @TempDir
     Path folder;

@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.feature.backup.BackupName;
 
 /** The routes {@code backups} and {@code guards}. */
+@Tag("full")
 final class BackupAndGuardApiTest extends ApiTestCase {
     @Test
     void operatorVerifiesAListedBackup() throws IOException {

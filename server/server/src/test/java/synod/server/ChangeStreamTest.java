@@ -21,6 +21,7 @@ import synod.server.http.AdminRole;
 import synod.service.mirror.state.Position;
 
 /** Tests of {@code GET /changes} against running servers: items 56 to 63 of the mirrors. */
+@Tag("full")
 final class ChangeStreamTest extends ShippingTestCase {
     private static final String LINES = "format=jsonl&path=/app&from=";
     private static final List<AccessRule> SECRET =
@@ -82,7 +83,6 @@ final class ChangeStreamTest extends ShippingTestCase {
 
     /** A reader drops an incomplete event, so a cut at any byte is a cut after an event. */
     @Test
-    @Tag("full")
     void item57_readerContinuesAfterEachEventAtAnotherServer() throws Exception {
         List<Server> three = ensemble(SUPER);
         Client client = client(three.get(0));
@@ -109,7 +109,6 @@ final class ChangeStreamTest extends ShippingTestCase {
     }
 
     @Test
-    @Tag("full")
     void item58_lostPositionNamesTheOldestOne() throws Exception {
         Server server = single("a", "synod.changes.maxMiB=8\n");
         Client client = client(server);
@@ -211,7 +210,6 @@ final class ChangeStreamTest extends ShippingTestCase {
     }
 
     @Test
-    @Tag("full")
     void item61_readersThatDoNotReadAreCutOff() throws Exception {
         Server server = single("a", "");
         Client client = client(server);

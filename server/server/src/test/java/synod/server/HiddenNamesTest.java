@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import synod.server.http.HiddenPaths;
 import synod.service.flow.LimitNames;
 
 /** A caller without a login sees no user and no protected path, and no caller sees the hash of a password. */
+@Tag("full")
 final class HiddenNamesTest extends ApiTestCase {
     private static Wire loggedIn(Server server, String credentials) throws IOException {
         Wire wire = session(server);

@@ -30,6 +30,7 @@ import synod.tree.Paths;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests of {@code /api/v1/history}, against running servers. */
+@Tag("full")
 final class HistoryApiTest extends ApiTestCase {
     /** Item 114. */
     @Test
@@ -140,7 +141,6 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
-    @Tag("full")
     void replayDoesNotBeginAtASmallFileWithALargeTree() throws IOException {
         Server server = alone("snapCount=20\n");
         writeAll(server, family("/many", 500));
@@ -183,7 +183,6 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
-    @Tag("full")
     void restoreIsWholeAfterManySnapshots() throws IOException {
         Server server = alone("snapCount=20\n");
         ok(server, operator, "POST tree/q");
@@ -241,7 +240,6 @@ final class HistoryApiTest extends ApiTestCase {
 
     /** A server that has fetched a snapshot has a gap in its journal. */
     @Test
-    @Tag("full")
     void everyMemberHasAHistoryAfterSnapshotsAndElections() throws IOException {
         String settings = sharedTokens() + "snapCount=200\n";
         List<Server> three = ensemble(settings);
@@ -267,7 +265,6 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
-    @Tag("full")
     void sourceAndMirrorBothHaveAHistory() throws IOException {
         Server source = alone(SUPER);
         Path home = folder.resolve("mirror");
@@ -293,7 +290,6 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
-    @Tag("full")
     void seedOfAMirrorSaysSoAndCanBeWritable() throws Exception {
         Server source = alone(SUPER);
         Path home = folder.resolve("mirror");

@@ -25,6 +25,7 @@ import synod.server.http.TokenFile;
 import synod.server.security.SelfMade;
 
 /** Tests of the link between running servers, and of the commands for mirrors. */
+@Tag("full")
 final class MirrorLinkTest extends ShippingTestCase {
     private void login(String text) throws IOException {
         Files.writeString(
@@ -59,7 +60,6 @@ final class MirrorLinkTest extends ShippingTestCase {
     }
 
     @Test
-    @Tag("full")
     void item11_onlyTheRoleMirrorGetsContent() throws Exception {
         Server source = single("a", "");
         Server mirror = single("b", "");
@@ -134,7 +134,6 @@ final class MirrorLinkTest extends ShippingTestCase {
 
     /** A single server uses the same zxids again, so its history fits the position of the mirror after some writes. */
     @Test
-    @Tag("full")
     void mirrorDoesNotJoinSourceThatWasSetBack() throws Exception {
         Server source = single("a", "");
         Server mirror = single("b", "");
@@ -224,7 +223,6 @@ final class MirrorLinkTest extends ShippingTestCase {
     }
 
     @Test
-    @Tag("full")
     void delayedMirrorReceivesTheEndOfASessionWithManyLongEphemerals() throws Exception {
         Server source = single("a", "");
         Server mirror = single("b", "");
@@ -257,7 +255,6 @@ final class MirrorLinkTest extends ShippingTestCase {
     }
 
     @Test
-    @Tag("full")
     void repeatedAddDoesNotReplaceAPromotedSite() throws Exception {
         Server source = single("a", "");
         Server mirror = single("b", "");

@@ -24,6 +24,7 @@ import synod.server.security.SelfMade;
 import synod.testkit.Ports;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */
+@Tag("full")
 final class OverviewApiTest extends ApiTestCase {
     @Test
     void firstPictureHasFiguresAndEvents() throws IOException {
@@ -172,7 +173,6 @@ final class OverviewApiTest extends ApiTestCase {
 
     /** Item 116. */
     @Test
-    @Tag("full")
     void oneServerShowsAnotherAndSaysWhenItIsGone() throws IOException {
         Server second = member(2, sharedTokens());
         Server third = member(3, "");
@@ -200,7 +200,6 @@ final class OverviewApiTest extends ApiTestCase {
     }
 
     @Test
-    @Tag("full")
     void memberThatRequiresTlsIsAskedWithIt() throws IOException, GeneralSecurityException {
         SelfMade certificate = SelfMade.of("CN=server");
         String stores = sharedTokens() + "ssl.quorum.hostnameVerification=false\nssl.quorum.keyStore.location="

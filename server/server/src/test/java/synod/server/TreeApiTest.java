@@ -22,6 +22,7 @@ import synod.server.gateway.Wire;
 import synod.testkit.Ports;
 
 /** Tests of {@code /api/v1/tree}, against a running server. */
+@Tag("full")
 final class TreeApiTest extends ApiTestCase {
     /** Items 109 and 111. */
     @Test
@@ -348,7 +349,6 @@ final class TreeApiTest extends ApiTestCase {
     }
 
     @Test
-    @Tag("full")
     void everythingExceptTheHistoryWorksWithZab() throws IOException {
         Set<Integer> free = new HashSet<>();
         while (free.size() < 4) {

@@ -6,6 +6,7 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,7 @@ import synod.lab.trace.Trace;
 import synod.lab.trace.Trace.Kind;
 
 /** Checks all output formats: reproducible, complete, and safe against markup in scenarios. */
+@Tag("full")
 final class ShownTest {
     private static final String HOSTILE = "</script><script>alert(1)</script>\"'&<b>\u2028";
 

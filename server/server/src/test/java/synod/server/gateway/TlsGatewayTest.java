@@ -34,6 +34,7 @@ import synod.tree.Identity;
 
 /** Tests of clients with and without TLS at the ports of one gateway. */
 @Timeout(60)
+@Tag("full")
 final class TlsGatewayTest {
     private static final byte[] CONNECT = new byte[45];
     private static final HostPort LOCAL = new HostPort("127.0.0.1", 0);
@@ -197,7 +198,6 @@ final class TlsGatewayTest {
     }
 
     @Test
-    @Tag("full")
     void endsStalledHandshakeOnly() throws Exception {
         start(Sockets.Kind.AUTO, null, false, ClientCertificate.NEED, 5_000);
         List<Wire> slow = new ArrayList<>();

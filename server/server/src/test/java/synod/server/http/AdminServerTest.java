@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.Bytes;
@@ -35,6 +36,7 @@ import synod.testkit.Ports;
 
 /** Tests of the HTTP server, with clients that use plain sockets. */
 @Timeout(60)
+@Tag("full")
 final class AdminServerTest {
     private static final int BODY_BYTES = 1 << 20;
 

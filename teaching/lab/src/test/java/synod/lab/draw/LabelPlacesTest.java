@@ -24,6 +24,7 @@ import synod.lab.play.PlayableProtocol;
 import synod.lab.play.Scenario;
 
 /** Checks in the finished picture that no line crosses a label and that no two labels overlap. */
+@Tag("full")
 final class LabelPlacesTest {
     private record Shown(String text, Box box) {}
 
@@ -130,7 +131,6 @@ final class LabelPlacesTest {
 
     @ParameterizedTest
     @EnumSource(PlayableProtocol.class)
-    @Tag("full")
     void labelsOfRandomRunsHaveOneToo(PlayableProtocol protocol) throws Exception {
         for (long seed = 1; seed <= 5; seed++) {
             Scenario scenario = Scenario.parse(Lab.randomScenario(protocol, seed));

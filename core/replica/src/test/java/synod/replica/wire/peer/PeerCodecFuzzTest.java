@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -16,6 +17,7 @@ import synod.kernel.MalformedBytesException;
  * <p>The usual build tries the recorded inputs. To search for new inputs, run {@code JAZZER_FUZZ=1 mvn -pl core/replica -am test
  * -Dtest=PeerCodecFuzzTest -Dsurefire.failIfNoSpecifiedTests=false}.
  */
+@Tag("full")
 class PeerCodecFuzzTest {
     static Stream<byte[]> seeds() {
         return Stream.of(

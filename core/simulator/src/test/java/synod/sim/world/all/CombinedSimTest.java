@@ -54,6 +54,7 @@ final class CombinedSimTest {
 
     /** Takes the seeds with the most workloads first, and skips those that add no pair. */
     @Test
+    @Tag("full")
     void eachPairOfWorkloadsWorksInOneWorld() {
         List<Long> seeds = LongStream.rangeClosed(1, MAX_SEED)
                 .boxed()

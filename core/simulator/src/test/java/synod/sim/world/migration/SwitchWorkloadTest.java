@@ -13,6 +13,7 @@ import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.WorkloadKind;
 
 /** Runs a migration with the clients and the faults of a world. */
+@Tag("full")
 final class SwitchWorkloadTest {
     private static final int MAX_SEEDS = 100;
     private static final Set<WorkloadKind> KINDS =
@@ -53,14 +54,12 @@ final class SwitchWorkloadTest {
 
     /** The members shrink to one voter, which switches alone. The others return with empty disks. */
     @Test
-    @Tag("full")
     void emptyServersLearnTheSwitchOfASingleVoter() {
         assertThat(CombinedWorld.run(81123, 0, null).failure()).isNull();
     }
 
     /** The ensemble has one voter at the switch, and grows. Then both snapshots of that voter are damaged. */
     @Test
-    @Tag("full")
     void formerSingleVoterFetchesASnapshotFromTheOthers() {
         assertThat(CombinedWorld.run(83313, 0, null).failure()).isNull();
     }
