@@ -103,6 +103,22 @@ final class LogMemoryTest {
     }
 
     @Test
+    void leaderWithoutSpaceForASnapshotHandsOver() {
+        TestClient writer = writer();
+        Ensemble.Node full = ensemble.leader();
+        full.isSnapshotDiskFull = true;
+        assertThat(writeUntilOneWaits(writer)).isTrue();
+
+        ensemble.run(7_000);
+
+        assertThat(ensemble.leader()).isNotSameAs(full);
+        assertThat(TestClient.connect(ensemble, ensemble.leader(), 4_000)
+                        .create("/later", "", 0)
+                        .error())
+                .isZero();
+    }
+
+    @Test
     void writesWaitOnceForAFollowerThatHasStoppedAndItCatchesUpLater() {
         TestClient writer = writer();
         Ensemble.Node slow = ensemble.follower();

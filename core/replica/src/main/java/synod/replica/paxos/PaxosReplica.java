@@ -158,6 +158,7 @@ public final class PaxosReplica implements Node {
     @Override
     public void onSnapshotAbandoned() {
         snapshots.onAbandoned(now);
+        contact.releaseReads();
     }
 
     /**

@@ -58,9 +58,10 @@ public final class SnapshotFetch {
         return from == null ? Long.MAX_VALUE : askedAtNanos + (timeoutNanos << retries);
     }
 
-    /** Begins to fetch the snapshot of a peer, unless a fetch is under way. */
+    /** Begins to fetch the snapshot of a peer, unless a fetch is under way. A source that has fallen silent gives way to another one. */
     public void begin(NodeId peer, long now) {
-        if (from != null) {
+        boolean isSilent = retries > 0 && now - pieceBeganNanos >= MAX_INTERVALS * retransmitNanos;
+        if (from != null && (peer.equals(from) || !isSilent)) {
             return;
         }
         notes.accept(new SnapshotNote.SnapshotFetchBegun(peer));

@@ -1,11 +1,14 @@
 package synod.replica.snapshot;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.kernel.Member;
+import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
@@ -36,6 +39,8 @@ public final class SnapshotSchedule {
     private boolean saving;
     private boolean wanted;
     private boolean wasLeading;
+    private long electedAt;
+    private int handOvers;
     private final ArrayDeque<Bytes> pendingBlocks = new ArrayDeque<>();
 
     /** Number of the oldest pending blocks that belong to an earlier snapshot. */
@@ -130,6 +135,21 @@ public final class SnapshotSchedule {
         retryAt = now + RETRY_INTERVALS * settings.retransmitNanos();
         saving = false;
         notes.accept(new SnapshotNote.SnapshotAbandoned(snapshotSlot));
+        // A new leader waits for its second attempt, because all disks may be full.
+        if (log.isLeading() && !log.hasRoom() && now - electedAt >= RETRY_INTERVALS * settings.retransmitNanos()) {
+            handOver(now);
+        }
+    }
+
+    /** Only a snapshot frees a full log, so this leader stops all writes. It does not know the other disks, and tries them in turn. */
+    private void handOver(long now) {
+        List<NodeId> others = log.membership().voters().stream()
+                .map(Member::id)
+                .filter(voter -> !voter.equals(log.leader()))
+                .toList();
+        if (!others.isEmpty()) {
+            log.transfer(now, others.get(Math.floorMod(handOvers++, others.size())));
+        }
     }
 
     /**
@@ -141,6 +161,7 @@ public final class SnapshotSchedule {
         // The disk may have room again, and the full log of a leader stops all writes.
         boolean isElected = log.isLeading() && !wasLeading;
         wasLeading = log.isLeading();
+        electedAt = isElected ? now : electedAt;
         if (now >= retryAt || isElected) {
             retryAt = Long.MAX_VALUE;
         }

@@ -3,16 +3,26 @@ package synod.sim.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.replica.paxos.Ports;
+import synod.replica.snapshot.SnapshotFetch;
+import synod.replica.snapshot.SnapshotNote;
+import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.snapshot.SnapshotTransfers;
+import synod.replica.wire.peer.PeerMessage;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
 import synod.snapshot.Writer;
 
-/** Stores the pieces of a peer's snapshot on a disk that is full for some time. */
+/** Fetches the snapshot of a peer, with a disk that is full for some time or a peer that falls silent. */
 final class SnapshotFetchTest {
 
     private static final long SLOT = 12;
@@ -47,5 +57,26 @@ final class SnapshotFetchTest {
         assertThat(stored.complete()).isTrue();
         assertThat(SnapshotStore.open(disk).damaged()).isEmpty();
         assertThat(transfers.read(SLOT, 0, 1 << 20).bytes()).isEqualTo(file);
+    }
+
+    @Test
+    void silentSourceGivesWayToAnotherOne() {
+        List<Note> begun = new ArrayList<>();
+        Ports ignored = (Ports) Proxy.newProxyInstance(
+                Ports.class.getClassLoader(), new Class<?>[] {Ports.class}, (proxy, method, arguments) -> null);
+        SnapshotFetch fetch = new SnapshotFetch(SnapshotSettings.TINY, ignored, ignored, begun::add);
+        NodeId slow = NodeId.of(2);
+        NodeId other = NodeId.of(3);
+        fetch.begin(slow, 0);
+        fetch.onChunk(slow, new PeerMessage.SnapshotChunk(SLOT, 0, 2, Bytes.wrap(new byte[1])));
+        fetch.onStored(SLOT, 1, false, 10 * SnapshotSettings.TINY.retransmitNanos());
+        long overdue = fetch.deadline();
+
+        fetch.begin(other, overdue - 1);
+        assertThat(begun).hasSize(1);
+        fetch.onTick(overdue);
+        fetch.begin(other, overdue);
+
+        assertThat(begun).endsWith(new SnapshotNote.SnapshotFetchBegun(other));
     }
 }
