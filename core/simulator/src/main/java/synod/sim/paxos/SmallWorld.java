@@ -66,7 +66,7 @@ public final class SmallWorld {
     private static final int PROPOSE = -2;
 
     /** Cause of a step: a crash between two events. */
-    private static final int CRASH = -3;
+    static final int CRASH = -3;
 
     private final Bound bound;
     private final PaxosFacts facts = new PaxosFacts();
@@ -308,12 +308,19 @@ public final class SmallWorld {
         for (int number = last; parents[number] >= 0; number = parents[number]) {
             int cause = (foundBy[number] >> 9) + CRASH;
             NodeId self = processes.get(foundBy[number] >> 1 & 0xff).self();
-            String what = cause == TICK
-                    ? "deadline"
-                    : cause == PROPOSE ? "value of a client" : facts.fact(cause).toString();
-            lines.add(0, self + " handles " + what + ((foundBy[number] & 1) == 1 ? " and crashes" : ""));
+            lines.add(0, self + stepText(facts, cause, (foundBy[number] & 1) == 1));
         }
         return lines;
+    }
+
+    static String stepText(PaxosFacts facts, int cause, boolean isCrash) {
+        if (cause == CRASH) {
+            return " crashes between two events";
+        }
+        String what = cause == TICK
+                ? "deadline"
+                : cause == PROPOSE ? "value of a client" : facts.fact(cause).toString();
+        return " handles " + what + (isCrash ? " and crashes" : "");
     }
 
     private boolean has(long[] state, int fact) {

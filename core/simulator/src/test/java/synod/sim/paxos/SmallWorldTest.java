@@ -53,4 +53,10 @@ final class SmallWorldTest {
         assertThat(SmallWorld.search(new Bound(3, 2, 2, true, true, 1_000)).isComplete())
                 .isFalse();
     }
+
+    @Test
+    void tracesACrashBetweenTwoEvents() {
+        assertThat(SmallWorld.stepText(new PaxosFacts(), SmallWorld.CRASH, true))
+                .isEqualTo(" crashes between two events");
+    }
 }
