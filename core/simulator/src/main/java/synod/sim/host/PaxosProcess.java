@@ -2,23 +2,22 @@ package synod.sim.host;
 
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.NodeStorage;
 import synod.replica.ReplicaSettings;
 import synod.replica.migration.SwitchPort;
 import synod.replica.migration.WayBack;
-import synod.replica.paxos.PaxosReplica;
 import synod.replica.paxos.Ports;
 import synod.replica.paxos.ReplicaStart;
-import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.service.mirror.tasks.MirrorPort;
 
 /** Process whose node uses Multi-Paxos. */
 final class PaxosProcess extends SimProcess implements Ports {
+    private static final int LARGEST_CHUNK = 700;
+
     private final @Nullable Function<SwitchPort, WayBack> wayBack;
 
     /** @param wayBack null if this server cannot return to ZAB */
@@ -47,10 +46,6 @@ final class PaxosProcess extends SimProcess implements Ports {
         return storage;
     }
 
-    private PaxosReplica replica() {
-        return (PaxosReplica) running();
-    }
-
     @Override
     void accept(SimSocket socket) {
         socket.close("the server does not use ZAB");
@@ -73,20 +68,13 @@ final class PaxosProcess extends SimProcess implements Ports {
     @Override
     public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
         server.effect();
-        SnapshotTransfers.Chunk chunk = files().read(slot, offset, max);
-        answerLater(node -> replica().onSnapshotChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+        files().snapshots.readChunk(forPeer, slot, offset, Math.min(max, LARGEST_CHUNK));
     }
 
     @Override
     public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
         server.effect();
-        try {
-            SnapshotTransfers.Stored stored = files().store(slot, offset, bytes);
-            answerLater(node -> replica().onSnapshotChunkStored(slot, stored.nextOffset(), stored.complete()));
-        } catch (DiskFullException e) {
-            // There is no reply. The replica repeats the fetch later.
-            server.owner.count("disk full during a snapshot");
-        }
+        files().snapshots.storeChunk(slot, offset, bytes);
     }
 
     @Override

@@ -13,6 +13,7 @@ import synod.kernel.Note;
 import synod.replica.DiskReader;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
+import synod.replica.disk.JournalWriter;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.JournalPort;
@@ -46,6 +47,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     private @Nullable Node node;
     private List<Consumer<Node>> inbox = new ArrayList<>();
     private int framesInInbox;
+    private boolean hasReplies;
     private boolean isTurnPlanned;
     private long tickAt = Long.MAX_VALUE;
     private boolean isReopening;
@@ -178,7 +180,8 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         Node own = running();
         own.advance(server.clock(), server.wallMillis());
         List<Consumer<Node>> inputs = inbox;
-        boolean isOneFrame = inputs.size() == 1 && framesInInbox == 1;
+        int frames = framesInInbox;
+        hasReplies = false;
         inbox = new ArrayList<>();
         framesInInbox = 0;
         for (Consumer<Node> input : inputs) {
@@ -191,15 +194,18 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         long pause = machine.pauseInsideTurnNanos();
         if (pause > 0) {
             server.pause(pause);
-            continueAfter(server.pausedUntil() - server.timeline.now(), () -> endBatch(false));
+            continueAfter(server.pausedUntil() - server.timeline.now(), () -> endBatch(0, 0));
         } else {
-            endBatch(isOneFrame && !isDue);
+            endBatch(inputs.size() + (isDue ? 1 : 0), frames);
         }
     }
 
-    private void endBatch(boolean isOneRequest) {
+    private void endBatch(int inputs, int frames) {
         finishBatch();
-        if (isOneRequest && server.peers.isStandalone() && !isReopening && files().appendOnLoop()) {
+        if (JournalWriter.isTurnOfFewWrites(inputs, frames, hasReplies)
+                && server.peers.isStandalone()
+                && !isReopening
+                && files().appendOnLoop()) {
             server.owner.count("fsync on the event loop");
             continueAfter(files().drawFsyncNanos(), () -> {
                 files().force(this::onDurableOnLoop);
@@ -237,7 +243,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         files().fsync();
         if (isReopening) {
             server.owner.count("reopened");
-            files().closeJournal();
+            files().close();
             server.end(CrashStyle.KEPT, true);
             server.start();
         } else if (protocolEnd != null) {
@@ -264,7 +270,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     }
 
     private void switchProtocol(ProtocolEnd end) {
-        files().flushAndClose();
+        files().close();
         setup.protocols().writeNext(server, setup, end);
         // The new files must survive a loss of power at once.
         server.end(machine.crashStyle(), false);
@@ -279,32 +285,34 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         server.longestRecordBytes =
                 Math.max(server.longestRecordBytes, entry.body().length());
         server.owner.onPersist(server, entry);
-        files().persist(entry);
+        files().journal.persist(entry);
     }
 
     @Override
     public final void beginSnapshot(SnapshotInfo info) {
         server.effect();
-        files().beginSnapshot(info);
+        server.owner.count("snapshot");
+        files().journal.onSnapshotBegun();
+        files().snapshots.begin(info);
     }
 
     @Override
     public final void writeSnapshot(Bytes block) {
         server.effect();
-        files().writeSnapshot(block);
-        answerLater(Node::onSnapshotBlockWritten);
+        files().snapshots.write(block);
     }
 
     @Override
     public final void commitSnapshot() {
         server.effect();
-        files().commitSnapshot();
+        after(machine.fsyncNanos(), files().snapshots::commit);
     }
 
     @Override
     public final void abortSnapshot() {
         server.effect();
-        files().abortSnapshot();
+        files().journal.onSnapshotEnded();
+        files().snapshots.abort();
     }
 
     @Override
@@ -342,6 +350,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     @Override
     public final void reply(long connection, byte[] buffer, int offset, int length) {
         server.effect();
+        hasReplies = true;
         SimConnection client = clients.find(connection);
         if (client != null) {
             server.owner.onReply(server, running());

@@ -10,11 +10,6 @@ import synod.server.process.StallHistory;
 public final class FsyncStats {
     private static final Logger log = LoggerFactory.getLogger("disk");
 
-    /**
-     * Weight of the moving average: after one fsync of 16 ms among fast ones, the disk counts as slow for one write.
-     */
-    private static final int USUAL_WEIGHT = 16;
-
     private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
     private final LongSupplier nanoTime;
@@ -23,8 +18,6 @@ public final class FsyncStats {
     private volatile long totalFsyncNanos;
     private volatile long minFsyncNanos;
     private volatile long maxFsyncNanos;
-    /** The usual duration of an fsync: a moving average in nanoseconds. */
-    private volatile long usualFsyncNanos;
 
     private @Nullable StallHistory stalls;
     private @Nullable JournalTimes times;
@@ -43,10 +36,6 @@ public final class FsyncStats {
         times = metrics;
     }
 
-    long usualFsyncNanos() {
-        return usualFsyncNanos;
-    }
-
     // Only one thread writes at a time. The fields are volatile for readers on other threads.
     @SuppressWarnings("NonAtomicVolatileUpdate")
     void measure(long nanos, int records, long bytes) {
@@ -62,7 +51,7 @@ public final class FsyncStats {
         if (times != null) {
             times.add(nanos, records);
         }
-        usualFsyncNanos += (nanos - usualFsyncNanos) / USUAL_WEIGHT;
+
         if (nanos < warnNanos) {
             return;
         }

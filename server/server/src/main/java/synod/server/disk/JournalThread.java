@@ -1,7 +1,6 @@
 package synod.server.disk;
 
 import java.lang.invoke.VarHandle;
-import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -13,12 +12,14 @@ import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
+import synod.replica.disk.JournalGrowth;
+import synod.replica.disk.JournalWriter;
 import synod.server.process.ExitCode;
 import synod.server.process.FatalExit;
 import synod.server.process.StallHistory;
 
 /**
- * Thread that writes the journal. It appends all waiting records, calls fsync once, and reports the position up to
+ * Thread that drives the {@link JournalWriter}. It appends all waiting records, calls fsync once, and reports the position up to
  * which everything is durable. Records that arrive during an fsync form the next group.
  *
  * <p>If only a few records wait and this thread is idle, the event loop may write them itself: see {@link #writeOnLoop}.
@@ -35,21 +36,6 @@ import synod.server.process.StallHistory;
 public final class JournalThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
     private static final int QUEUE = 1 << 14;
-    private static final int LARGEST_GROUP = 1 << 14;
-
-    /** The maximum number of records that the event loop writes itself. */
-    private static final int SMALL_GROUP = 4;
-
-    /** If an fsync usually takes this long, the event loop does not write the journal itself. */
-    private static final long SLOW_NANOS = 1_000_000L;
-
-    private static final long ROOM_POLL_NANOS = 100_000_000L;
-
-    /** Request to trim the journal. It keeps its place among the records. */
-    private record Trim(long belowPosition) {}
-
-    /** The place of a snapshot among the records. The snapshot may wait for the records before it. */
-    private record SnapshotStart(long number) {}
 
     private final Journal journal;
     private final LongConsumer durable;
@@ -58,7 +44,7 @@ public final class JournalThread implements AutoCloseable {
     private final FsyncStats stats;
     private final Thread thread;
     private final SpscArrayQueue<Object> queue = new SpscArrayQueue<>(QUEUE);
-    private final ArrayDeque<Object> overflow = new ArrayDeque<>();
+    private final JournalWriter writer;
 
     /** True while a thread takes items from the queue and writes the journal. */
     private final AtomicBoolean isTaken = new AtomicBoolean();
@@ -68,13 +54,6 @@ public final class JournalThread implements AutoCloseable {
 
     /** The start of the current fsync; 0 if none is running. */
     private volatile long fsyncBegan;
-
-    private JournalGrowth growth = new JournalGrowth();
-
-    /** The last snapshot whose start the writer has passed, and the bytes that it has written since. */
-    private long snapshot;
-
-    private long bytesSinceSnapshot;
 
     /**
      * @param journal used only by this thread from now on
@@ -87,6 +66,7 @@ public final class JournalThread implements AutoCloseable {
 
     JournalThread(Journal journal, LongConsumer durable, long warnNanos, FatalExit fatalExit, LongSupplier nanoTime) {
         this.journal = journal;
+        this.writer = new JournalWriter(journal, queue);
         this.nanoTime = nanoTime;
         this.durable = durable;
         this.stats = new FsyncStats(warnNanos, nanoTime);
@@ -111,17 +91,17 @@ public final class JournalThread implements AutoCloseable {
 
     /** Sets the limit for the growth of the journal. Call it before {@link #start}. */
     public void limitBy(JournalGrowth limit) {
-        growth = limit;
+        writer.limitBy(limit);
     }
 
     /** A snapshot begins after the records that were added so far. For the event loop only. */
     public void onSnapshotBegun() {
-        offer(new SnapshotStart(growth.onSnapshotBegun()));
+        writer.onSnapshotBegun();
     }
 
     /** The snapshot was saved or given up. For the event loop only. */
     public void onSnapshotEnded() {
-        growth.onSnapshotEnded();
+        writer.onSnapshotEnded();
         LockSupport.unpark(thread);
     }
 
@@ -132,27 +112,17 @@ public final class JournalThread implements AutoCloseable {
 
     /** Adds a record. The next {@link #flush} wakes the thread. For the event loop only. */
     public void persist(JournalRecord record) {
-        offer(record);
-        growth.onRecord(record.body().length());
+        writer.persist(record);
     }
 
     /** Deletes the records below a position after the records added earlier are durable. For the event loop only. */
     public void trimBelow(long position) {
-        offer(new Trim(position));
-    }
-
-    private void offer(Object item) {
-        if (!overflow.isEmpty() || !queue.offer(item)) {
-            overflow.addLast(item);
-        }
+        writer.trimBelow(position);
     }
 
     /** Wakes the thread if records wait. The event loop calls it at the end of each turn. */
     public void flush() {
-        Object next;
-        while ((next = overflow.peekFirst()) != null && queue.offer(next)) {
-            overflow.removeFirst();
-        }
+        writer.refill();
         // The records must be visible before isParked is read. Otherwise both threads could wait for each other.
         VarHandle.fullFence();
         if (isParked && !queue.isEmpty()) {
@@ -169,29 +139,17 @@ public final class JournalThread implements AutoCloseable {
      * @return false if nothing was written
      */
     public boolean writeOnLoop(LongConsumer listener) {
-        int waiting = queue.size();
-        if (waiting == 0
-                || waiting > SMALL_GROUP
-                || !overflow.isEmpty()
-                || stats.usualFsyncNanos() >= SLOW_NANOS
-                || !isTaken.compareAndSet(false, true)) {
+        if (!writer.fitsLoop() || !isTaken.compareAndSet(false, true)) {
             return false;
         }
-        Group group = new Group();
+        long before = stats.fsyncs();
         guarded(() -> {
-            try {
-                while (queue.peek() instanceof JournalRecord record && !growth.mustWait(snapshot, bytesSinceSnapshot)) {
-                    journal.append(record);
-                    count(record, group);
-                    queue.poll();
-                }
-            } catch (DiskFullException e) {
-                log.debug("cannot write on the loop, disk full", e);
-            }
-            force(group, listener);
+            writer.appendOnLoop();
+            force(listener);
         });
+        boolean hasWritten = stats.fsyncs() > before;
         isTaken.set(false);
-        return group.written;
+        return hasWritten;
     }
 
     /** Returns true if the thread waits for records. */
@@ -259,101 +217,46 @@ public final class JournalThread implements AutoCloseable {
     }
 
     private void writeGroup() {
-        Group group = new Group();
-        Object item = queue.poll();
-        for (int taken = 1; item != null; taken++) {
-            if (item instanceof JournalRecord record) {
-                awaitSnapshot(group);
-                append(record, group);
-            } else if (item instanceof Trim trim) {
-                group.trimBelow = trim.belowPosition();
-            } else if (item instanceof SnapshotStart start) {
-                snapshot = start.number();
-                bytesSinceSnapshot = 0;
-            }
-            item = taken < LARGEST_GROUP ? queue.poll() : null;
-        }
-        complete(group);
-    }
-
-    private void complete(Group group) {
-        force(group, durable);
-        // Trim after the fsync: the records that make the trim safe may be in this group.
-        if (group.trimBelow >= 0) {
-            journal.trimBelow(group.trimBelow);
-            group.trimBelow = -1;
-        }
-    }
-
-    private void awaitSnapshot(Group group) {
-        while (growth.mustWait(snapshot, bytesSinceSnapshot) && !isClosing) {
-            complete(group);
-            LockSupport.parkNanos(this, ROOM_POLL_NANOS);
-        }
-    }
-
-    private void count(JournalRecord record, Group group) {
-        group.add(record);
-        bytesSinceSnapshot += record.body().length() + JournalGrowth.RECORD_BYTES;
-    }
-
-    /** Records appended since the last fsync. */
-    private static final class Group {
-        int records;
-        long bytes;
-        boolean written;
-        long trimBelow = -1;
-
-        void add(JournalRecord record) {
-            records++;
-            bytes += record.body().length();
-        }
-    }
-
-    private void append(JournalRecord record, Group group) {
-        boolean isLogged = false;
+        boolean wasFull = false;
         while (true) {
-            try {
-                journal.append(record);
-                break;
-            } catch (DiskFullException e) {
-                if (group.trimBelow >= 0) {
-                    // The trim may free the space.
-                    complete(group);
-                    continue;
-                }
-                if (isClosing) {
-                    throw e;
-                }
-                if (!isLogged) {
-                    isLogged = true;
-                    log.error(
-                            "cannot write journal, disk full: {}. Free disk space; this server accepts no writes until then",
-                            e.getMessage());
-                    // Make the earlier records durable now, without waiting for free space.
-                    force(group, durable);
-                }
-                LockSupport.parkNanos(this, ROOM_POLL_NANOS);
+            boolean isWhole = writer.append(isClosing);
+            force(durable);
+            boolean hasTrimmed = writer.trim();
+            DiskFullException full = writer.fullDisk();
+            if (wasFull && full == null) {
+                wasFull = false;
+                log.info("the disk has free space again: writing the journal");
             }
+            if (isWhole) {
+                return;
+            }
+            if (hasTrimmed) {
+                continue;
+            }
+            if (full != null && isClosing) {
+                throw full;
+            }
+            if (full != null && !wasFull) {
+                wasFull = true;
+                log.error(
+                        "cannot write journal, disk full: {}. Free disk space; this server accepts no writes until then",
+                        full.getMessage());
+            }
+            LockSupport.parkNanos(this, JournalWriter.RETRY_NANOS);
         }
-        if (isLogged) {
-            log.info("the disk has free space again: writing the journal");
-        }
-        count(record, group);
     }
 
-    private void force(Group group, LongConsumer listener) {
-        if (group.records > 0) {
+    private void force(LongConsumer listener) {
+        if (writer.records() > 0) {
             long before = nanoTime.getAsLong();
             fsyncBegan = before;
-            journal.force(position -> {
+            writer.force(position -> {
                 fsyncBegan = 0;
-                stats.measure(nanoTime.getAsLong() - before, group.records, group.bytes);
+                long nanos = nanoTime.getAsLong() - before;
+                writer.onFsync(nanos);
+                stats.measure(nanos, writer.records(), writer.bytes());
                 listener.accept(position);
             });
-            group.records = 0;
-            group.bytes = 0;
-            group.written = true;
         }
     }
 }

@@ -9,6 +9,8 @@ import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.replica.disk.SnapshotEvents;
+import synod.replica.disk.SnapshotWork;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.server.process.ExitCode;
 import synod.server.process.FatalExit;
@@ -28,17 +30,17 @@ public final class SnapshotThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
 
     private final SnapshotTransfers transfers;
-    private final SnapshotEvents events;
+    private final SnapshotWork work;
     private final FatalExit fatalExit;
     private final Thread thread;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-    private boolean isWriting;
+
     private boolean isClosing;
 
     /** @param transfers used only by this thread from now on */
     public SnapshotThread(SnapshotTransfers transfers, SnapshotEvents events, FatalExit fatalExit) {
         this.transfers = transfers;
-        this.events = events;
+        this.work = new SnapshotWork(transfers, events, new LoggedProblems());
         this.fatalExit = fatalExit;
         this.thread = new Thread(this::run, "synod-snapshot");
         thread.setDaemon(true);
@@ -49,55 +51,23 @@ public final class SnapshotThread implements AutoCloseable {
     }
 
     public void begin(SnapshotInfo info) {
-        queue.add(() -> {
-            for (String damaged : transfers.readRest()) {
-                log.error("ignored a damaged snapshot: {}", damaged);
-            }
-            transfers.begin(info);
-            isWriting = true;
-        });
+        queue.add(() -> work.begin(info));
     }
 
     public void write(Bytes block) {
-        queue.add(() -> {
-            if (isWriting) {
-                try {
-                    transfers.write(block);
-                } catch (DiskFullException e) {
-                    onFull(e);
-                }
-            }
-            events.onBlockWritten();
-        });
+        queue.add(() -> work.write(block));
     }
 
     public void commit() {
-        queue.add(() -> {
-            if (isWriting) {
-                try {
-                    long slot = transfers.commit();
-                    isWriting = false;
-                    events.onSaved(slot, transfers.trimmableBelow());
-                    return;
-                } catch (DiskFullException e) {
-                    onFull(e);
-                }
-            }
-            events.onAbandoned();
-        });
+        queue.add(work::commit);
     }
 
     public void abort() {
-        queue.add(this::abandon);
+        queue.add(work::abort);
     }
 
     public void readChunk(NodeId forPeer, long slot, long offset, int max) {
-        readChunk(
-                "server " + forPeer.value(),
-                slot,
-                offset,
-                max,
-                chunk -> events.onChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+        queue.add(() -> work.readChunk(forPeer, slot, offset, max));
     }
 
     /**
@@ -107,16 +77,7 @@ public final class SnapshotThread implements AutoCloseable {
      * @param then receives the part on this thread; the part is empty if the snapshot does not exist or cannot be read
      */
     public void readChunk(String reader, long slot, long offset, int max, Consumer<SnapshotTransfers.Chunk> then) {
-        queue.add(() -> {
-            SnapshotTransfers.Chunk chunk = new SnapshotTransfers.Chunk(slot, 0, Bytes.EMPTY);
-            try {
-                chunk = transfers.read(slot, offset, max);
-            } catch (DiskFailureException e) {
-                // Do not end the process: the reader can ask again, and this server does not need the file now.
-                log.warn("cannot read a snapshot for {}: {}", reader, e.getMessage());
-            }
-            then.accept(chunk);
-        });
+        queue.add(() -> then.accept(work.read(reader, slot, offset, max)));
     }
 
     /**
@@ -138,35 +99,32 @@ public final class SnapshotThread implements AutoCloseable {
     }
 
     public void storeChunk(long slot, long offset, Bytes bytes) {
-        queue.add(() -> {
-            SnapshotTransfers.Stored stored = transfers.store(slot, offset, bytes);
-            events.onChunkStored(slot, stored.nextOffset(), stored.complete());
-        });
+        queue.add(() -> work.storeChunk(slot, offset, bytes));
     }
 
-    private void abandon() {
-        if (isWriting) {
-            isWriting = false;
-            transfers.abort();
+    private static final class LoggedProblems implements SnapshotWork.Problems {
+        @Override
+        public void onDamaged(String snapshot) {
+            log.error("ignored a damaged snapshot: {}", snapshot);
         }
-    }
 
-    private void onFull(DiskFullException e) {
-        log.error(
-                "cannot write snapshot, disk full: {}. Free disk space; the journal keeps growing until then",
-                e.getMessage());
-        abandon();
+        @Override
+        public void onFull(DiskFullException cause) {
+            log.error(
+                    "cannot write snapshot, disk full: {}. Free disk space; the journal keeps growing until then",
+                    cause.getMessage());
+        }
+
+        @Override
+        public void onUnreadable(String reader, DiskFailureException cause) {
+            log.warn("cannot read a snapshot for {}: {}", reader, cause.getMessage());
+        }
     }
 
     private void run() {
         try {
             while (!isClosing) {
-                Runnable next = take();
-                try {
-                    next.run();
-                } catch (DiskFullException e) {
-                    onFull(e);
-                }
+                work.unlessFull(take());
             }
         } catch (DiskFailureException e) {
             fatalExit.stop(
@@ -197,7 +155,7 @@ public final class SnapshotThread implements AutoCloseable {
     @Override
     public void close() {
         queue.add(() -> {
-            abandon();
+            work.abort();
             isClosing = true;
         });
         boolean isInterrupted = false;

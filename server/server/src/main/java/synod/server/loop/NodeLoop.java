@@ -14,13 +14,14 @@ import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
+import synod.replica.disk.JournalWriter;
+import synod.replica.disk.SnapshotEvents;
 import synod.replica.log.CloseReason;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.server.disk.JournalThread;
-import synod.server.disk.SnapshotEvents;
 import synod.server.disk.SnapshotThread;
 import synod.server.peers.ElectionEvents;
 import synod.server.peers.ServerLinks;
@@ -74,9 +75,6 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             Consumer<ProtocolEnd> switchProtocol,
             LongSupplier wallClock,
             long seed) {}
-
-    /** With more requests in a turn, it is faster to work on the next ones while the journal thread writes. */
-    private static final int FEW_WRITES = 64;
 
     private final SingleThreadEventLoop loop;
     private final Context process;
@@ -225,9 +223,8 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
         }
     }
 
-    /** Returns true if all inputs of this turn are requests that wait for the disk. */
     private boolean hasOnlyFewWrites() {
-        return turnFrames > 0 && turnFrames <= FEW_WRITES && turnInputs == turnFrames && !orders.hasReplies();
+        return JournalWriter.isTurnOfFewWrites(turnInputs, turnFrames, orders.hasReplies());
     }
 
     /** Drops the node, closes all connections and starts to restore a new one. */

@@ -16,6 +16,7 @@ import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
 import synod.journal.Replay;
 import synod.kernel.Bytes;
+import synod.replica.disk.JournalGrowth;
 import synod.server.process.Endings;
 import synod.server.process.ExitCode;
 import synod.testkit.Await;

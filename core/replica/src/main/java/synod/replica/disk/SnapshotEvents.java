@@ -1,4 +1,4 @@
-package synod.server.disk;
+package synod.replica.disk;
 
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
@@ -22,6 +22,6 @@ public interface SnapshotEvents {
     /** Reports a part of a snapshot; {@code total} is 0 if the snapshot no longer exists. */
     void onChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes);
 
-    /** Reports the end of {@link SnapshotThread#storeChunk}: the next offset to fetch. */
+    /** Reports the end of {@link SnapshotWork#storeChunk}: the next offset to fetch. */
     void onChunkStored(long slot, long nextOffset, boolean isComplete);
 }

@@ -1,4 +1,4 @@
-package synod.server.disk;
+package synod.replica.disk;
 
 /**
  * The growth of the journal since the start of the last snapshot. On a small disk, the journal must not outrun the snapshot that
@@ -11,7 +11,7 @@ public final class JournalGrowth {
     private static final int STEPS = 8;
 
     /** The header of a record, approximately. */
-    static final int RECORD_BYTES = 64;
+    public static final int RECORD_BYTES = 64;
 
     private volatile long intervalBytes = Long.MAX_VALUE;
     private Runnable listener = () -> {};

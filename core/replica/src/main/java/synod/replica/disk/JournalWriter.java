@@ -1,0 +1,206 @@
+package synod.replica.disk;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFullException;
+import synod.journal.Journal;
+import synod.journal.JournalRecord;
+
+/**
+ * Decides what one fsync of the journal covers, when the journal is trimmed, and when it must wait. It never waits by itself.
+ *
+ * <p>The event loop adds items to a queue. One thread at a time takes them, and repeats {@link #append}, {@link #force} and {@link #trim}.
+ */
+public final class JournalWriter {
+    /** The time after which a writer that had to wait tries again. */
+    public static final long RETRY_NANOS = 100_000_000L;
+
+    private static final int LARGEST_GROUP = 1 << 14;
+
+    /** The maximum number of records that the event loop writes itself. */
+    private static final int SMALL_GROUP = 4;
+
+    /** With more requests in a turn, it is faster to work on the next ones while another thread writes. */
+    private static final int FEW_WRITES = 64;
+
+    /** If an fsync usually takes this long, the event loop does not write the journal itself. */
+    private static final long SLOW_NANOS = 1_000_000L;
+
+    /** Weight of the moving average: after one fsync of 16 ms among fast ones, the disk counts as slow for one write. */
+    private static final int USUAL_WEIGHT = 16;
+
+    /** Request to trim the journal. It keeps its place among the records. */
+    private record Trim(long belowPosition) {}
+
+    /** The place of a snapshot among the records. The snapshot may wait for the records before it. */
+    private record SnapshotStart(long number) {}
+
+    private final Journal journal;
+    private final Queue<Object> queue;
+
+    /** The items for which the queue has no room. The replica limits their number. */
+    private final ArrayDeque<Object> overflow = new ArrayDeque<>();
+
+    private JournalGrowth growth = new JournalGrowth();
+    private volatile long usualFsyncNanos;
+
+    /** The last snapshot whose start the writer has passed, and the bytes that it has written since. */
+    private long snapshot;
+
+    private long bytesSinceSnapshot;
+    private int records;
+    private long bytes;
+    private long trimBelow = -1;
+    private @Nullable DiskFullException fullDisk;
+
+    /** @param queue empty, and safe for one producer and one consumer if these are two threads */
+    public JournalWriter(Journal journal, Queue<Object> queue) {
+        this.journal = journal;
+        this.queue = queue;
+    }
+
+    // ---- for the event loop
+
+    /** Sets the limit for the growth of the journal. Call it before the first record. */
+    public void limitBy(JournalGrowth limit) {
+        growth = limit;
+    }
+
+    /** Adds a record. */
+    public void persist(JournalRecord entry) {
+        offer(entry);
+        growth.onRecord(entry.body().length());
+    }
+
+    /** Deletes the records below a position after the records added earlier are durable. */
+    public void trimBelow(long position) {
+        offer(new Trim(position));
+    }
+
+    /** A snapshot begins after the records that were added so far. */
+    public void onSnapshotBegun() {
+        offer(new SnapshotStart(growth.onSnapshotBegun()));
+    }
+
+    /** The snapshot was saved or given up. */
+    public void onSnapshotEnded() {
+        growth.onSnapshotEnded();
+    }
+
+    private void offer(Object item) {
+        if (!overflow.isEmpty() || !queue.offer(item)) {
+            overflow.addLast(item);
+        }
+    }
+
+    /** Moves waiting items into the queue. Call it at the end of each turn. */
+    public void refill() {
+        while (!overflow.isEmpty() && queue.offer(overflow.getFirst())) {
+            overflow.removeFirst();
+        }
+    }
+
+    /** Returns true if all inputs of a turn are a few requests that wait for the disk. */
+    public static boolean isTurnOfFewWrites(int inputs, int clientFrames, boolean hasReplies) {
+        return clientFrames > 0 && clientFrames <= FEW_WRITES && inputs == clientFrames && !hasReplies;
+    }
+
+    /** Returns true if the waiting records are so few, and the disk is so fast, that the event loop may write them itself. */
+    public boolean fitsLoop() {
+        int waiting = queue.size();
+        return waiting > 0 && waiting <= SMALL_GROUP && overflow.isEmpty() && usualFsyncNanos < SLOW_NANOS;
+    }
+
+    // ---- for the thread that writes
+
+    /**
+     * Appends the next group of records.
+     *
+     * @param isClosing true if no snapshot will end any more
+     * @return false if the next record must wait, for a snapshot or because of a {@linkplain #fullDisk full disk}
+     */
+    public boolean append(boolean isClosing) {
+        for (int taken = 0; taken < LARGEST_GROUP; taken++) {
+            Object item = queue.peek();
+            if (item instanceof JournalRecord entry) {
+                if (!tryAppend(entry, isClosing)) {
+                    return false;
+                }
+            } else if (item instanceof Trim trim) {
+                trimBelow = trim.belowPosition();
+            } else if (item instanceof SnapshotStart start) {
+                snapshot = start.number();
+                bytesSinceSnapshot = 0;
+            } else {
+                break;
+            }
+            queue.poll();
+        }
+        return true;
+    }
+
+    /** Appends only the records at the head of the queue, because a trim takes too long for the event loop. */
+    public void appendOnLoop() {
+        while (queue.peek() instanceof JournalRecord entry && tryAppend(entry, false)) {
+            queue.poll();
+        }
+    }
+
+    private boolean tryAppend(JournalRecord entry, boolean isClosing) {
+        fullDisk = null;
+        if (!isClosing && growth.mustWait(snapshot, bytesSinceSnapshot)) {
+            return false;
+        }
+        try {
+            journal.append(entry);
+        } catch (DiskFullException e) {
+            fullDisk = e;
+            return false;
+        }
+        records++;
+        bytes += entry.body().length();
+        bytesSinceSnapshot += entry.body().length() + JournalGrowth.RECORD_BYTES;
+        return true;
+    }
+
+    /** Returns the error if the last record found no space, or null. */
+    public @Nullable DiskFullException fullDisk() {
+        return fullDisk;
+    }
+
+    /** Returns the number of records that were appended since the last {@link #force}. */
+    public int records() {
+        return records;
+    }
+
+    /** Returns the length of their bodies. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Makes the appended records durable, and reports the position up to which everything is durable. */
+    public void force(LongConsumer listener) {
+        journal.force(listener);
+        records = 0;
+        bytes = 0;
+    }
+
+    /** Takes the duration of an fsync. */
+    public void onFsync(long nanos) {
+        long usual = usualFsyncNanos;
+        usualFsyncNanos = usual + (nanos - usual) / USUAL_WEIGHT;
+    }
+
+    /** Carries out a trim of the last group. Returns true if there was one, which may have freed space. */
+    public boolean trim() {
+        // The records that make the trim safe may be in the same group.
+        if (trimBelow < 0 || records > 0) {
+            return false;
+        }
+        journal.trimBelow(trimBelow);
+        trimBelow = -1;
+        return true;
+    }
+}

@@ -1,0 +1,106 @@
+package synod.replica.disk;
+
+import synod.journal.DiskFailureException;
+import synod.journal.DiskFullException;
+import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.replica.snapshot.SnapshotTransfers;
+import synod.snapshot.SnapshotInfo;
+
+/**
+ * The steps of writing, reading and fetching snapshots, and their answers to the node. If the disk is full, it deletes the unfinished
+ * snapshot and continues. Any other failed write throws {@link DiskFailureException}. All calls block. Not thread-safe.
+ */
+public final class SnapshotWork {
+    /** Receives the problems that the operator must hear of. */
+    public interface Problems {
+        void onDamaged(String snapshot);
+
+        void onFull(DiskFullException cause);
+
+        void onUnreadable(String reader, DiskFailureException cause);
+    }
+
+    private final SnapshotTransfers transfers;
+    private final SnapshotEvents events;
+    private final Problems problems;
+    private boolean isWriting;
+
+    public SnapshotWork(SnapshotTransfers transfers, SnapshotEvents events, Problems problems) {
+        this.transfers = transfers;
+        this.events = events;
+        this.problems = problems;
+    }
+
+    public void begin(SnapshotInfo info) {
+        unlessFull(() -> {
+            transfers.readRest().forEach(problems::onDamaged);
+            transfers.begin(info);
+            isWriting = true;
+        });
+    }
+
+    /** Answers also for a snapshot that was given up, so that the node reaches its end. */
+    public void write(Bytes block) {
+        if (isWriting) {
+            unlessFull(() -> transfers.write(block));
+        }
+        events.onBlockWritten();
+    }
+
+    public void commit() {
+        if (!isWriting || !unlessFull(this::save)) {
+            events.onAbandoned();
+        }
+    }
+
+    private void save() {
+        long slot = transfers.commit();
+        isWriting = false;
+        events.onSaved(slot, transfers.trimmableBelow());
+    }
+
+    /** Deletes the unfinished snapshot, if there is one. */
+    public void abort() {
+        if (isWriting) {
+            isWriting = false;
+            transfers.abort();
+        }
+    }
+
+    public void readChunk(NodeId forPeer, long slot, long offset, int max) {
+        SnapshotTransfers.Chunk chunk = read("server " + forPeer.value(), slot, offset, max);
+        events.onChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes());
+    }
+
+    /** Returns a part of a snapshot; an empty one if the snapshot does not exist or cannot be read. */
+    public SnapshotTransfers.Chunk read(String reader, long slot, long offset, int max) {
+        try {
+            return transfers.read(slot, offset, max);
+        } catch (DiskFailureException e) {
+            // Do not end the process: the reader can ask again, and this server does not need the file now.
+            problems.onUnreadable(reader, e);
+            return new SnapshotTransfers.Chunk(slot, 0, Bytes.EMPTY);
+        }
+    }
+
+    /** With a full disk there is no answer, and the node repeats the fetch later. */
+    public void storeChunk(long slot, long offset, Bytes bytes) {
+        unlessFull(() -> {
+            SnapshotTransfers.Stored stored = transfers.store(slot, offset, bytes);
+            events.onChunkStored(slot, stored.nextOffset(), stored.complete());
+        });
+    }
+
+    /** Runs a step on the files. Returns false if the disk is full. */
+    public boolean unlessFull(Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (DiskFullException e) {
+            problems.onFull(e);
+            abort();
+            return false;
+        }
+    }
+}
