@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.reflect.Method;
+import java.util.HashSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,18 +15,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Most changes of a protocol make some seeds stale, and a search takes minutes. So a test with a stale seed is skipped, unless
  * {@code -Dsynod.search=true} is set.
  *
- * <p>{@code -Dsynod.hunt=true} ignores the remembered seeds. {@code -Dsynod.rewrite=true} also records the new ones.
+ * <p>{@code -Dsynod.hunt=true} ignores the remembered seeds. {@code -Dsynod.rewrite=true} records the seeds that a search finds.
  */
 public final class BugSearch {
     /** The rarest bugs show in one of a few thousand runs. */
     private static final int SEEDS = 10_000;
 
     private static final boolean REWRITES = Boolean.getBoolean("synod.rewrite");
-    private static final boolean HUNTS = REWRITES || Boolean.getBoolean("synod.hunt");
+    private static final boolean HUNTS = Boolean.getBoolean("synod.hunt");
 
-    private static final boolean SEARCHES = HUNTS || Boolean.getBoolean("synod.search");
+    private static final boolean SEARCHES = HUNTS || REWRITES || Boolean.getBoolean("synod.search");
 
     private final Class<?> simulations;
+
+    /** The runs that were tried without a bug. Many bugs share a seed. */
+    private final Set<String> passing = new HashSet<>();
 
     /** @param simulations has public static methods that take a seed, and return the first error or null */
     public BugSearch(Class<?> simulations) {
@@ -47,6 +52,7 @@ public final class BugSearch {
         RememberedSeeds remembered = RememberedSeeds.read();
         OptionalLong known = HUNTS ? OptionalLong.empty() : remembered.seed(key);
         if (known.isPresent() && run.invoke(null, known.getAsLong()) != null) {
+            assertPassesWithoutBug(simulation, known.getAsLong());
             return;
         }
         assumeTrue(SEARCHES, "no remembered seed finds '" + key + "'; .ci/soak planted searches for one");
@@ -57,16 +63,22 @@ public final class BugSearch {
         assertThat(seed)
                 .as("'%s' went unnoticed in %d runs of the simulation '%s'", bug, SEEDS, simulation)
                 .isLessThanOrEqualTo(SEEDS);
-        assertThat((@Nullable Object)
-                        simulations.getMethod(simulation, long.class).invoke(null, seed))
-                .as("seed %d without the bug", seed)
-                .isNull();
+        assertPassesWithoutBug(simulation, seed);
         if (REWRITES) {
             remembered.record(key, seed);
         } else if (!HUNTS) {
             System.err.println("planted-bug-seeds.txt has " + (known.isPresent() ? "a stale" : "no") + " seed for '"
                     + key + "'; seed " + seed
                     + " finds it. CONTRIBUTING.md has the command that records all seeds again.");
+        }
+    }
+
+    private void assertPassesWithoutBug(String simulation, long seed) throws ReflectiveOperationException {
+        if (passing.add(simulation + " " + seed)) {
+            assertThat((@Nullable Object)
+                            simulations.getMethod(simulation, long.class).invoke(null, seed))
+                    .as("seed %d without the bug", seed)
+                    .isNull();
         }
     }
 
