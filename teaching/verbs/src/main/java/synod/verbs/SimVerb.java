@@ -1,7 +1,11 @@
 package synod.verbs;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,6 +16,7 @@ import synod.sim.commit.CommitCampaign;
 import synod.sim.run.SimMain;
 import synod.sim.run.SimMain.Options;
 import synod.sim.run.SimMain.Subject;
+import synod.sim.world.all.WorldShape;
 
 /** Implements {@code synod sim}, which simulates ensembles with faults. A seed determines each run. */
 @Command(
@@ -38,11 +43,15 @@ import synod.sim.run.SimMain.Subject;
             "  memory       complete servers with little memory and greedy clients",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",
+            "  shrink       drops workloads, faults, clients and time from a failing seed",
+            "               of all, while the same rule fails",
             "",
             "Exit code 0 if no rule was broken, 1 otherwise.",
             "",
             "Examples:",
             "  synod sim all --seeds 1000 --from 5001",
+            "  synod sim all --jobs 8 --minutes 30",
+            "  synod sim shrink --seed 42",
             "  synod sim paxos",
             "  synod sim multipaxos --seeds 1000",
             "  synod sim replica --seed 42 --trace",
@@ -52,15 +61,37 @@ final class SimVerb implements Callable<Integer> {
     @Parameters(
             paramLabel = "SUBJECT",
             description =
-                    "all, paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry, memory or commit.")
+                    "all, paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry, memory, commit or shrink.")
     private String subject = "";
 
+    @Option(names = "--seeds", paramLabel = "N", description = "Number of seeds (100, and no limit with --minutes).")
+    private @Nullable Integer seeds;
+
     @Option(
-            names = "--seeds",
+            names = "--jobs",
             paramLabel = "N",
-            description = "Number of seeds (${DEFAULT-VALUE}).",
-            defaultValue = "100")
-    private int seeds = 100;
+            description = "Number of seeds that run at the same time (${DEFAULT-VALUE}).",
+            defaultValue = "1")
+    private int jobs = 1;
+
+    @Option(names = "--minutes", paramLabel = "M", description = "Takes no further seeds after this many minutes.")
+    private @Nullable Integer minutes;
+
+    @Option(names = "--clients", paramLabel = "N", description = "For all: number of clients. Default: from the seed.")
+    private @Nullable Integer clients;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "For all: simulated seconds with faults. Default: from the seed.")
+    private @Nullable Integer seconds;
+
+    @Option(
+            names = "--without",
+            split = ",",
+            paramLabel = "NAME",
+            description = "For all: workloads and faults to leave out.")
+    private List<String> without = new ArrayList<>();
 
     @Option(names = "--from", paramLabel = "S", description = "First seed (${DEFAULT-VALUE}).", defaultValue = "1")
     private long from = 1;
@@ -83,16 +114,54 @@ final class SimVerb implements Callable<Integer> {
         Long single = seed;
         Boolean traced = isTraced;
         boolean isTracing = traced == null ? single != null : traced;
+        boolean shrinks = subject.equalsIgnoreCase("shrink");
+        Subject chosen = shrinks ? Subject.ALL : subjectOf(subject);
+        if (shrinks && single == null) {
+            throw new UserErrorException("name the failing seed with --seed");
+        }
+        refuseOptionsWithoutEffect(chosen);
+        int count = Objects.requireNonNullElse(seeds, minutes == null ? 100 : Integer.MAX_VALUE);
+        long limitNanos = minutes == null ? Long.MAX_VALUE : TimeUnit.MINUTES.toNanos(minutes);
         Options options;
+        WorldShape first;
         try {
             options = new Options(
-                    subjectOf(subject), single == null ? from : single, single == null ? seeds : 1, nodes, isTracing);
+                    chosen,
+                    single == null ? from : single,
+                    single == null ? count : 1,
+                    nodes,
+                    isTracing,
+                    jobs,
+                    limitNanos,
+                    this::shaped);
+            first = shaped(WorldShape.of(options.firstSeed(), nodes));
         } catch (IllegalArgumentException e) {
             throw new UserErrorException(String.valueOf(e.getMessage()));
+        }
+        if (shrinks) {
+            return SimMain.shrink(first, System.out);
         }
         return options.subject() == Subject.COMMIT
                 ? CommitCampaign.run(options, System.out)
                 : SimMain.run(options, System.out);
+    }
+
+    private void refuseOptionsWithoutEffect(Subject chosen) {
+        if (chosen != Subject.ALL && (clients != null || seconds != null || !without.isEmpty())) {
+            throw new UserErrorException("--clients, --seconds and --without apply only to all and shrink");
+        }
+        if ((chosen == Subject.PAXOS || chosen == Subject.COMMIT) && (jobs != 1 || minutes != null)) {
+            throw new UserErrorException("--jobs and --minutes do not apply to " + chosen.word());
+        }
+        if (minutes != null && minutes < 1) {
+            throw new UserErrorException("--minutes must be at least 1");
+        }
+    }
+
+    private WorldShape shaped(WorldShape drawn) {
+        return drawn.without(without)
+                .withClients(Objects.requireNonNullElse(clients, drawn.clients()))
+                .withSeconds(Objects.requireNonNullElse(seconds, drawn.seconds()));
     }
 
     private static Subject subjectOf(String word) {

@@ -173,7 +173,7 @@ public final class ZabReplica implements Node {
         LeaderStream current = stream;
         try {
             if (current != null && current.connection == connection) {
-                // The connection outlives its leader while the order to close it waits for the disk.
+                // The order to connect waits for the disk, so a connection can open after its leader was given up.
                 NodeId leader = core.leader();
                 if (leader != null && !service.isServing()) {
                     // A long transfer has no pings, but each piece shows that the leader works.

@@ -350,6 +350,11 @@ public final class SimNetwork implements Peers {
         }
     }
 
+    /** Cuts one direction between two servers until {@link #heal}. */
+    public void cut(NodeId from, NodeId to, boolean silent) {
+        setCut(path(from, to), true, silent);
+    }
+
     /** Cuts all paths of a server until {@link #heal}. */
     public void isolate(NodeId server) {
         isolatedUntil[server.value()] = Long.MAX_VALUE;

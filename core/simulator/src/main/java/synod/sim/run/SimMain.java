@@ -2,12 +2,18 @@ package synod.sim.run;
 
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.sim.multipaxos.LogRun;
@@ -18,7 +24,8 @@ import synod.sim.paxos.SmallWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.all.CombinedWorld;
-import synod.sim.world.all.WorkloadKind;
+import synod.sim.world.all.Shrinker;
+import synod.sim.world.all.WorldShape;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.outcomes.RegistryWorkload;
@@ -76,13 +83,28 @@ public final class SimMain {
      * @param seeds the number of seeds
      * @param nodes the number of nodes; 0 if each seed decides
      * @param trace true to print all events
+     * @param jobs the number of seeds that run at the same time
+     * @param limitNanos after this time no further seed begins
+     * @param shape changes the shape that a seed of {@link Subject#ALL} draws
      */
-    public record Options(Subject subject, long firstSeed, int seeds, int nodes, boolean trace) {
+    public record Options(
+            Subject subject,
+            long firstSeed,
+            int seeds,
+            int nodes,
+            boolean trace,
+            int jobs,
+            long limitNanos,
+            UnaryOperator<WorldShape> shape) {
         /** @throws IllegalArgumentException if a number is out of range */
         public Options {
             if (seeds < 1 || nodes < 0 || nodes > 7) {
                 throw new IllegalArgumentException(
                         "expected at least 1 seed and 0 to 7 nodes, found " + seeds + " and " + nodes);
+            }
+            if (jobs < 1 || jobs > MAX_JOBS || (trace && jobs > 1)) {
+                throw new IllegalArgumentException(
+                        "expected 1 to " + MAX_JOBS + " jobs, and 1 with a trace, found " + jobs);
             }
             if ((subject == Subject.COMMIT || subject == Subject.SWITCH || subject == Subject.XA) && nodes > 0) {
                 throw new IllegalArgumentException(
@@ -91,13 +113,14 @@ public final class SimMain {
         }
     }
 
+    private static final int MAX_JOBS = 256;
+
+    /** Results are printed in the order of their seeds. Each job may be this many seeds ahead of a slow one. */
+    private static final int SEEDS_AHEAD = 16;
+
     private final Options options;
     private final PrintStream out;
-    private final Map<String, Long> faults = new TreeMap<>();
-    private final List<String> failures = new ArrayList<>();
-    private final Map<WorkloadKind, Integer> workloads = new TreeMap<>();
-    private long events;
-    private long simulatedNanos;
+    private final AtomicLong usedCpuNanos = new AtomicLong();
 
     private SimMain(Options options, PrintStream out) {
         this.options = options;
@@ -154,54 +177,81 @@ public final class SimMain {
 
     private int campaign() {
         long began = System.nanoTime();
-        long cpuBegan = cpuNanos();
-        for (long seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
-            switch (options.subject) {
-                case LOG, MEMBERS, ZAB -> runCores(options.subject, seed);
-                case SWITCH -> runSwitches(seed);
-                case XA -> runManagers(seed);
-                case REPLICA -> runReplica(seed);
-                case ALL -> runAll(seed);
-                case LOCKS ->
-                    report(Subject.LOCKS, LockWorkload.run(seed, options.nodes, options.trace ? out::println : null));
-                case REGISTRY ->
-                    report(
-                            Subject.REGISTRY,
-                            RegistryWorkload.run(seed, options.nodes, options.trace ? out::println : null));
-                case MEMORY ->
-                    report(
-                            Subject.MEMORY,
-                            OverloadWorkload.run(seed, options.nodes, options.trace ? out::println : null));
-                case MIRROR ->
-                    report(Subject.MIRROR, MirrorWorld.run(seed, options.nodes, options.trace ? out::println : null));
-                case MULTIPAXOS -> {
-                    runCores(Subject.LOG, seed);
-                    runReplica(seed);
+        CampaignReport report = new CampaignReport(out);
+        ExecutorService jobs = Executors.newFixedThreadPool(options.jobs);
+        ArrayDeque<CompletableFuture<List<SeedRun>>> running = new ArrayDeque<>();
+        int window = options.jobs == 1 ? 1 : SEEDS_AHEAD * options.jobs;
+        int begun = 0;
+        try {
+            do {
+                long seed = options.firstSeed + begun++;
+                running.addLast(CompletableFuture.supplyAsync(() -> runTimed(seed), jobs));
+                if (running.size() == window) {
+                    running.removeFirst().join().forEach(report::add);
                 }
-                case PAXOS, COMMIT -> throw new IllegalStateException(options.subject + " has a campaign of its own");
-            }
+            } while (begun < options.seeds && System.nanoTime() - began < options.limitNanos);
+            running.forEach(runs -> runs.join().forEach(report::add));
+        } finally {
+            jobs.shutdownNow();
         }
-        double cpuSeconds = Math.max(1, cpuNanos() - cpuBegan) / 1e9;
+        report.printTotals(begun, System.nanoTime() - began, usedCpuNanos.get());
+        if (options.subject == Subject.ALL) {
+            report.printReach();
+        }
+        printReplays(report.failures(), out);
+        return report.failures().isEmpty() ? 0 : 1;
+    }
+
+    private List<SeedRun> runTimed(long seed) {
+        long began = cpuNanos();
+        List<Subject> subjects = options.subject == Subject.MULTIPAXOS
+                ? List.of(Subject.LOG, Subject.REPLICA)
+                : List.of(options.subject);
+        List<SeedRun> runs =
+                subjects.stream().map(subject -> runSeed(subject, seed)).toList();
+        usedCpuNanos.addAndGet(cpuNanos() - began);
+        return runs;
+    }
+
+    private SeedRun runSeed(Subject subject, long seed) {
+        Consumer<String> trace = options.trace ? out::println : null;
+        return switch (subject) {
+            case LOG, MEMBERS, ZAB -> runCores(subject, seed);
+            case SWITCH -> runSwitches(seed);
+            case XA -> runManagers(seed);
+            case REPLICA -> outcome(subject, WorldRun.run(WorldSettings.usual().withNodes(options.nodes), seed, trace));
+            case ALL -> runAll(options.shape.apply(WorldShape.of(seed, options.nodes)), trace);
+            case LOCKS -> outcome(subject, LockWorkload.run(seed, options.nodes, trace));
+            case REGISTRY -> outcome(subject, RegistryWorkload.run(seed, options.nodes, trace));
+            case MEMORY -> outcome(subject, OverloadWorkload.run(seed, options.nodes, trace));
+            case MIRROR -> outcome(subject, MirrorWorld.run(seed, options.nodes, trace));
+            case PAXOS, COMMIT, MULTIPAXOS -> throw new IllegalStateException(subject + " is no single run");
+        };
+    }
+
+    /**
+     * Prints the smallest run that breaks the same rule as a failing one.
+     *
+     * @return the exit code, as for {@link #run}
+     */
+    public static int shrink(WorldShape shape, PrintStream out) {
+        WorldResult first = CombinedWorld.run(shape, null);
+        if (first.isGood()) {
+            out.println("seed " + shape.seed() + " passes, so there is nothing to shrink");
+            return 0;
+        }
+        WorldShape smallest = Shrinker.shrink(
+                shape, smaller -> CombinedWorld.run(smaller, null).failsLike(first));
+        CampaignReport report = new CampaignReport(out);
+        SeedRun last = runAll(smallest, null);
+        report.add(last);
         out.printf(
                 Locale.ROOT,
-                "%n%s in %.1f s, %s%n%,d events, %,.0f per CPU second%n%.2f simulated hours, %.0f times faster than real time%n",
-                count(options.seeds, "seed"),
-                (System.nanoTime() - began) / 1e9,
-                count(failures.size(), "failure"),
-                events,
-                events / cpuSeconds,
-                simulatedNanos / 3.6e12,
-                simulatedNanos / 1e9 / cpuSeconds);
-        out.println("faults and events:");
-        faults.forEach((kind, times) -> out.printf(Locale.ROOT, "  %,9d  %s%n", times, kind));
-        if (options.subject == Subject.ALL) {
-            out.println("seeds with each workload:");
-            for (WorkloadKind kind : WorkloadKind.values()) {
-                out.printf(Locale.ROOT, "  %,9d  %s%n", workloads.getOrDefault(kind, 0), kind.word());
-            }
-        }
-        printReplays(failures, out);
-        return failures.isEmpty() ? 0 : 1;
+                "shrunk from %,d to %,d events%n",
+                first.events(),
+                last.result().events());
+        printReplays(report.failures(), out);
+        return 1;
     }
 
     /** Returns a number with its noun, in the plural if necessary. */
@@ -220,27 +270,33 @@ public final class SimMain {
                 : TraceSink.NONE;
     }
 
-    private void runManagers(long seed) {
+    private SeedRun runManagers(long seed) {
         XaWorld.Result run = XaWorld.run(seed, options.trace ? out::println : line -> {});
-        run.counts().forEach((kind, count) -> faults.merge(kind, count, Long::sum));
-        String work = run.counts().getOrDefault("decided", 0L) + " decisions";
-        report(Subject.XA, seed, work, run.events(), 0, run.fingerprint(), run.failure());
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        run.counts().forEach((kind, count) -> counts.put(kind, Math.toIntExact(count)));
+        int decided = counts.getOrDefault("decided", 0);
+        return outcome(
+                Subject.XA,
+                decided + " decisions",
+                new WorldResult(seed, run.failure(), 0, run.events(), decided, counts, run.fingerprint()));
     }
 
-    private void runSwitches(long seed) {
+    private SeedRun runSwitches(long seed) {
         ZabWorld.Result run = ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, sink());
-        run.counts().forEach((kind, count) -> faults.merge(kind, (long) count, Long::sum));
-        report(
+        return outcome(
                 Subject.SWITCH,
-                seed,
                 run.acknowledged() + " writes",
-                run.events(),
-                run.simulatedNanos(),
-                run.fingerprint(),
-                text(run.failure()));
+                new WorldResult(
+                        seed,
+                        text(run.failure()),
+                        run.simulatedNanos(),
+                        run.events(),
+                        run.acknowledged(),
+                        new TreeMap<>(run.counts()),
+                        run.fingerprint()));
     }
 
-    private void runCores(Subject subject, long seed) {
+    private SeedRun runCores(Subject subject, long seed) {
         TraceSink sink = sink();
         LogSimulationSettings usual = subject == Subject.MEMBERS
                 ? LogSimulationSettings.changingMembership()
@@ -248,60 +304,46 @@ public final class SimMain {
         LogSimulationSettings settings = usual.withNodes(options.nodes);
         boolean isZab = subject == Subject.ZAB;
         LogRun run = isZab ? ZabSimulation.run(settings, seed, sink) : LogSimulation.run(settings, seed, sink);
+        SortedMap<String, Integer> counts = new TreeMap<>();
         run.faults()
                 .forEach((kind, count) ->
-                        faults.merge(kind.name().toLowerCase(Locale.ROOT).replace('_', ' '), count, Long::sum));
+                        counts.put(kind.name().toLowerCase(Locale.ROOT).replace('_', ' '), Math.toIntExact(count)));
         String work = count(run.nodes(), "node") + ", " + run.chosen() + (isZab ? " transactions" : " slots");
-        report(subject, seed, work, run.events(), run.simulatedNanos(), run.traceHash(), text(run.failure()));
-    }
-
-    private void runReplica(long seed) {
-        WorldSettings settings = WorldSettings.usual().withNodes(options.nodes);
-        report(Subject.REPLICA, WorldRun.run(settings, seed, options.trace ? out::println : null));
-    }
-
-    private void runAll(long seed) {
-        Set<WorkloadKind> kinds = WorkloadKind.of(seed);
-        kinds.forEach(kind -> workloads.merge(kind, 1, Integer::sum));
-        String words = kinds.stream().map(kind -> kind.word() + ", ").collect(Collectors.joining());
-        report(Subject.ALL, words, CombinedWorld.run(seed, options.nodes, options.trace ? out::println : null));
-    }
-
-    private void report(Subject subject, WorldResult run) {
-        report(subject, "", run);
-    }
-
-    private void report(Subject subject, String prefix, WorldResult run) {
-        run.effects().forEach((kind, count) -> faults.merge(kind, (long) count, Long::sum));
-        String work = prefix + run.operations() + " operations";
-        report(subject, run.seed(), work, run.events(), run.simulatedNanos(), run.fingerprint(), run.failure());
-    }
-
-    private void report(
-            Subject subject,
-            long seed,
-            String work,
-            long count,
-            long nanos,
-            long fingerprint,
-            @Nullable String failure) {
-        events += count;
-        simulatedNanos += nanos;
-        out.printf(
-                Locale.ROOT,
-                "%s seed %d: %s; %s, %,d events, %.1f simulated seconds, fingerprint %016x%n",
-                subject.word(),
-                seed,
-                failure == null ? "passed" : "FAILED",
+        return outcome(
+                subject,
                 work,
-                count,
-                nanos / 1e9,
-                fingerprint);
-        if (failure != null) {
-            failure.lines().forEach(line -> out.println("  " + line));
-            String nodes = options.nodes == 0 ? "" : " --nodes " + options.nodes;
-            failures.add("bin/synod sim " + subject.word() + " --seed " + seed + nodes);
-        }
+                new WorldResult(
+                        seed,
+                        text(run.failure()),
+                        run.simulatedNanos(),
+                        run.events(),
+                        run.chosen(),
+                        counts,
+                        run.traceHash()));
+    }
+
+    private static SeedRun runAll(WorldShape shape, @Nullable Consumer<String> trace) {
+        WorldResult run = CombinedWorld.run(shape, trace);
+        String words = shape.workloads().stream()
+                .sorted()
+                .map(kind -> kind.word() + ", ")
+                .collect(Collectors.joining());
+        String work = words + count(shape.clients(), "client") + ", " + run.operations() + " operations";
+        return new SeedRun(Subject.ALL.word(), work, run, shape.command(), shape.workloads());
+    }
+
+    private SeedRun outcome(Subject subject, WorldResult run) {
+        return outcome(subject, run.operations() + " operations", run);
+    }
+
+    private SeedRun outcome(Subject subject, String work, WorldResult run) {
+        String nodes = options.nodes == 0 ? "" : " --nodes " + options.nodes;
+        return new SeedRun(
+                subject.word(),
+                work,
+                run,
+                "bin/synod sim " + subject.word() + " --seed " + run.seed() + nodes,
+                Set.of());
     }
 
     /** Returns the message and the stack trace of a failure. */
@@ -316,7 +358,7 @@ public final class SimMain {
         return text.toString();
     }
 
-    /** Returns the CPU time of this thread. The simulator has no other thread. */
+    /** Returns the CPU time of this thread. A seed runs on one thread. */
     private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }

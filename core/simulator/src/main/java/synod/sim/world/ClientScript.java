@@ -31,8 +31,8 @@ public final class ClientScript {
         /** A server has refused the session, which is 0 if the client had none. */
         default void onSessionEnded(long session) {}
 
-        /** A watch event has arrived. */
-        default void onEvent(long zxid, String path) {}
+        /** A watch event has arrived. The type is its number in the protocol. */
+        default void onEvent(long zxid, int type, String path) {}
 
         /** A read has returned the change with this zxid. */
         default void onRead(String path, long mzxid) {}

@@ -1,6 +1,8 @@
 package synod.sim.world;
 
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import synod.sim.disk.DiskFaults;
 import synod.sim.host.NetworkFaults;
 
@@ -56,6 +58,20 @@ public record FaultPlan(
         DiskFaults diskFaults,
         int reformatPerMille,
         boolean fullDisks) {
+    /** The faults that a run can leave out together. */
+    public enum Group {
+        /** Messages that are late, lost, repeated or out of order. */
+        MESSAGES,
+        PARTITIONS,
+        CRASHES,
+        PAUSES,
+        CLOCKS,
+        SLOW_DISKS,
+        /** Failed fsyncs, and disks that lose or damage data. */
+        BAD_DISKS,
+        FULL_DISKS
+    }
+
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
 
@@ -124,6 +140,39 @@ public record FaultPlan(
                 DiskFaults.NONE,
                 0,
                 false);
+    }
+
+    /** Returns this plan without some groups of faults. */
+    public FaultPlan without(Set<Group> groups) {
+        Function<Group, FaultPlan> source = group -> groups.contains(group) ? none() : this;
+        FaultPlan messages = source.apply(Group.MESSAGES);
+        FaultPlan clocks = source.apply(Group.CLOCKS);
+        FaultPlan slow = source.apply(Group.SLOW_DISKS);
+        FaultPlan bad = source.apply(Group.BAD_DISKS);
+        return new FaultPlan(
+                messages.delayNanos,
+                messages.delaySpread,
+                messages.lossPerMille,
+                messages.repeatPerMille,
+                messages.reorders,
+                messages.pathCapacity,
+                messages.clogMeanNanos,
+                source.apply(Group.PARTITIONS).partitionMeanNanos,
+                asymmetric,
+                silentCuts,
+                source.apply(Group.CRASHES).crashMeanNanos,
+                powerLossPerMille,
+                source.apply(Group.PAUSES).pauseMeanNanos,
+                longestPauseNanos,
+                clocks.driftPerMille,
+                clocks.wallJumps,
+                slow.fsyncNanos,
+                slow.slowDiskPerMille,
+                bad.failedFsyncPerMillion,
+                bad.badDisks,
+                bad.diskFaults,
+                bad.reformatPerMille,
+                source.apply(Group.FULL_DISKS).fullDisks);
     }
 
     /** Returns the faults of the network. A reader of a byte stream is as often slow as a disk. */

@@ -49,6 +49,7 @@ final class HealthyPhase {
             world.runUntil(world.now() + 20 * MILLISECOND);
         }
         world.trace(null, "the healthy nodes have made progress");
+        world.judge(Check.PROGRESS);
         if (world.settings().faults()) {
             new LeaderLosses(world, healthy, random.split()).run();
         }

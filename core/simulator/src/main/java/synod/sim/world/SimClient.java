@@ -78,6 +78,14 @@ public final class SimClient implements SimConnection {
         servers = others;
     }
 
+    /** Replaces the connect string, and leaves a server that is not in it. */
+    void moveTo(List<SimServer> others) {
+        useServers(others);
+        if (server != null && !others.contains(server)) {
+            disconnect("new connect string");
+        }
+    }
+
     /** Returns true if a read after a sync may be old. As in ZooKeeper, a leader with ZAB answers a sync without its quorum. */
     public boolean maySyncBeOld() {
         return server != null && server.usesZab();
@@ -219,6 +227,14 @@ public final class SimClient implements SimConnection {
         transmit(out);
     }
 
+    /** Logs in on this connection. A server that refuses it closes the connection. */
+    public void logIn(String scheme, String credentials) {
+        ByteWriter out = new ByteWriter(64);
+        RequestEncoder.encode(
+                out, Xid.AUTH, new ClientRequest.Auth(SimRequests.bytes(scheme), SimRequests.bytes(credentials)));
+        transmit(out);
+    }
+
     // ---- replies
 
     @Override
@@ -314,8 +330,12 @@ public final class SimClient implements SimConnection {
         long zxid = in.zxid();
         int error = in.error();
         if (xid == Xid.NOTIFICATION) {
-            String path = in.readEvent().path();
-            script.report(listener -> listener.onEvent(zxid, path));
+            ReplyDecoder.WatchEvent event = in.readEvent();
+            script.report(listener -> listener.onEvent(zxid, event.type(), event.path()));
+            return;
+        }
+        if (xid == Xid.AUTH) {
+            world.count(error == 0 ? "login" : "login refused");
             return;
         }
         if (xid == Xid.PING) {

@@ -41,6 +41,11 @@ public interface Workload {
         return false;
     }
 
+    /** Returns the faults of the world. */
+    default FaultPlan faults(FaultPlan drawn) {
+        return drawn;
+    }
+
     /** Returns the protocols of a node that starts with these settings. */
     default ServerProtocols protocols(ReplicaSettings settings, ServerProtocols usual) {
         return usual;

@@ -54,6 +54,14 @@ public final class Workloads {
         return all.stream().anyMatch(Workload::migrates);
     }
 
+    FaultPlan faults(FaultPlan drawn) {
+        FaultPlan plan = drawn;
+        for (Workload workload : all) {
+            plan = workload.faults(plan);
+        }
+        return plan;
+    }
+
     ServerProtocols protocols(ReplicaSettings settings) {
         ServerProtocols protocols = ServerProtocols.PAXOS;
         for (Workload workload : all) {

@@ -56,7 +56,6 @@ public final class World {
     private final List<SimClient> clients = new ArrayList<>();
     private final Tally tally = new Tally();
     private final SimNetwork network;
-    private final boolean mayLoseDisks;
 
     private final boolean hasLocalSessionsWithZab;
     private FaultPlan plan;
@@ -92,8 +91,8 @@ public final class World {
         int observers = settings.nodes() > 0 ? 0 : Math.max(0, root.nextInt(6) - 3);
         int count = voters + observers;
         this.reads = List.of(ReadMode.LOCAL, ReadMode.LEASE, ReadMode.QUORUM).get(root.nextInt(migrates ? 1 : 3));
-        this.plan = settings.faults() ? FaultPlan.draw(faultsRandom, voters) : FaultPlan.none();
-        this.mayLoseDisks = plan.badDisks() > 0;
+        this.plan = settings.faults() ? this.workloads.faults(FaultPlan.draw(faultsRandom, voters)) : FaultPlan.none();
+
         SplittableRandom sessionsRandom = new SplittableRandom(seed ^ LOCAL_SESSIONS);
         // Fewer migrations have them, because the checks must then take every session for a local one.
         boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0 && (!migrates || seed % 2 == 0);
@@ -215,6 +214,11 @@ public final class World {
         tally.effects.merge(effect, 1, Integer::sum);
     }
 
+    /** Counts one case in which a rule could have failed. */
+    public void judge(Check check) {
+        tally.judgements.merge(check, 1, Integer::sum);
+    }
+
     public int countOf(String effect) {
         return tally.effects.getOrDefault(effect, 0);
     }
@@ -292,10 +296,9 @@ public final class World {
         try {
             runPhases();
         } catch (ViolationException | InvariantViolationException broken) {
-            failure = String.valueOf(broken.getMessage());
+            failure = WorldResult.describe(String.valueOf(broken.getMessage()), broken, 2);
         } catch (RuntimeException unexpected) {
-            failure = unexpected + " at "
-                    + List.of(unexpected.getStackTrace()).stream().limit(6).toList();
+            failure = WorldResult.describe(unexpected.toString(), unexpected, 6);
         }
         if (failure != null) {
             trace(null, "FAILURE: " + failure);
@@ -324,6 +327,7 @@ public final class World {
 
     public WorldResult result(@Nullable String failure) {
         SortedMap<String, Integer> counted = new TreeMap<>(tally.effects);
+        tally.judgements.forEach((check, times) -> counted.put(check.rule(), times));
         return new WorldResult(seed, failure, now(), timeline.events(), tally.operations, counted, tally.fingerprint);
     }
 
@@ -476,11 +480,6 @@ public final class World {
                 leader().ifPresent(SimServer::crashHere);
             }
         }
-    }
-
-    /** Returns true if some disks of this run may lose durable data. */
-    boolean mayLoseDisks() {
-        return mayLoseDisks;
     }
 
     /** Stops a server, and starts it with an empty disk. */

@@ -83,7 +83,7 @@ public final class WorldChecker {
     /** Accepted value for each slot and ballot, from the first node that accepted it. */
     private final Map<String, Bytes> bodies = new HashMap<>();
 
-    private long quorumCheckedTo;
+    private final MajorityChecker majorities;
     private long turns;
 
     /** Time of the election of each current leader. */
@@ -91,7 +91,7 @@ public final class WorldChecker {
 
     /** @param firstSlot the slot of the snapshot with which all nodes begin, or 0 */
     WorldChecker(World world, long firstSlot) {
-        this.quorumCheckedTo = firstSlot;
+        this.majorities = new MajorityChecker(world, firstSlot);
         this.world = world;
         world.nodes().forEach(node -> nodes.add(new Watched(node.id)));
     }
@@ -114,6 +114,7 @@ public final class WorldChecker {
         Watched watched = watched(node);
         PaxosReplica replica = node.replica();
         if (replica != null) {
+            majorities.onStarted(replica.membership());
             watched.applied = Math.min(watched.applied, replica.status().appliedSlot());
             watched.resources = new ResourceChecker(replica, watched.journalSlot, world.workloads);
         }
@@ -142,6 +143,9 @@ public final class WorldChecker {
         if (entry.kind() == RecordCodec.ACCEPTED) {
             String key = entry.slot() + "@" + entry.round() + "." + entry.node();
             Bytes before = bodies.putIfAbsent(key, entry.body());
+            if (before != null) {
+                world.judge(Check.ONE_VALUE);
+            }
             if (before != null && !before.equals(entry.body())) {
                 throw new ViolationException("two values in slot " + entry.slot() + " under ballot " + entry.round()
                         + "." + entry.node() + ", the second at " + node);
@@ -156,6 +160,7 @@ public final class WorldChecker {
             JournalRecord entry = disk.pending.pollFirst();
             if (entry != null) {
                 disk.take(entry);
+                majorities.onDurable(node.id, entry);
                 ledgerOf(node).onDurable(entry);
             }
         }
@@ -170,10 +175,6 @@ public final class WorldChecker {
         watched(node).fetched = Math.max(watched(node).fetched, slot);
     }
 
-    private boolean isFetched(long slot) {
-        return nodes.stream().anyMatch(watched -> watched.fetched >= slot);
-    }
-
     // ---- messages
 
     /** Checks that promises and acknowledgements are durable before they are sent, and that they keep earlier promises. */
@@ -184,11 +185,13 @@ public final class WorldChecker {
         ledgerOf(node).onSend(paxos.message());
         Durable disk = disk(node);
         if (paxos.message() instanceof Message.Promise promise) {
+            world.judge(Check.DURABLE_VOTE);
             if (isAbove(promise.ballot().round(), promise.ballot().node(), disk.promisedRound, disk.promisedNode)) {
                 throw new ViolationException(node + " sends a promise for " + promise.ballot()
                         + ", but its highest durable promise is " + disk.promisedRound + "." + disk.promisedNode);
             }
         } else if (paxos.message() instanceof Message.Accepted accepted && !node.mayLoseDisk()) {
+            world.judge(Check.DURABLE_VOTE);
             for (long slot = accepted.firstSlot(); slot <= accepted.lastSlot(); slot++) {
                 JournalRecord entry = disk.accepted.find(slot);
                 boolean isThere = entry != null
@@ -219,7 +222,9 @@ public final class WorldChecker {
             Long first = digests.find(slot);
             if (first == null) {
                 digests.put(slot, digest);
-            } else if (first != digest) {
+            } else if (first == digest) {
+                world.judge(Check.SAME_STATE);
+            } else {
                 throw new ViolationException(
                         "after slot " + slot + " the state of " + node + " differs from that of others");
             }
@@ -233,30 +238,12 @@ public final class WorldChecker {
 
     /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
     public void onReply(SimServer node, PaxosReplica replica) {
-        long slot = replica.appliedSlot();
-        if (world.mayLoseDisks() || world.workloads.changesMembers()) {
-            // Chosen values may be lost from some disks. The simulation of the log checks the quorums of changing
-            // members.
-            return;
-        }
-        for (long next = quorumCheckedTo + 1; next <= slot; next++) {
-            int copies = 0;
-            for (Watched voter : nodes.subList(0, world.voters())) {
-                Durable disk = voter.disk;
-                if (disk.accepted.find(next) != null || disk.snapshotSlot >= next) {
-                    copies++;
-                }
-            }
-            if (copies * 2 <= world.voters() && !isFetched(next)) {
-                throw new ViolationException(node + " replies to a client after slot " + next + ", which is only on "
-                        + copies + " of " + world.voters() + " disks");
-            }
-        }
-        quorumCheckedTo = Math.max(quorumCheckedTo, slot);
+        majorities.onReply(node.id, replica.appliedSlot());
     }
 
     private void checkEphemerals(SimServer node, PaxosReplica replica) {
         for (long owner : replica.tree().ephemeralOwners()) {
+            world.judge(Check.EPHEMERAL_OWNER);
             if (!replica.sessions().contains(owner) && world.workloads.needsSession(replica, owner)) {
                 throw new ViolationException(node + " has an ephemeral znode of session " + Long.toHexString(owner)
                         + ", which does not exist");
@@ -277,6 +264,9 @@ public final class WorldChecker {
     /** Checks that a new leader expires no session before the shortest timeout has passed since its election. */
     void onExpired(NodeId node, int minTimeoutMillis) {
         Long since = electedAt.get(node);
+        if (since != null) {
+            world.judge(Check.GRACE_AFTER_ELECTION);
+        }
         if (since != null && world.now() - since < minTimeoutMillis * 900_000L) {
             throw new ViolationException(node + " expires a session " + (world.now() - since) / 1_000_000
                     + " ms after its election, which is less than the shortest timeout");

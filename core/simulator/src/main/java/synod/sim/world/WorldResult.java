@@ -1,6 +1,7 @@
 package synod.sim.world;
 
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,5 +26,20 @@ public record WorldResult(
     /** Returns true if no rule was broken. */
     public boolean isGood() {
         return failure == null;
+    }
+
+    /** Returns the text of a failure. Its last line has the place in the code that has found it. */
+    static String describe(String message, Throwable failure, int frames) {
+        return message + "\nat "
+                + Stream.of(failure.getStackTrace()).limit(frames).toList();
+    }
+
+    /** Returns true if the same check has failed in both runs. Messages cannot show this, because they name servers and slots. */
+    public boolean failsLike(WorldResult other) {
+        return failure != null && other.failure != null && lastLine(failure).equals(lastLine(other.failure));
+    }
+
+    private static String lastLine(String text) {
+        return text.substring(text.lastIndexOf('\n') + 1);
     }
 }

@@ -1,5 +1,6 @@
 package synod.sim.planted;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.InvariantViolationException;
 import synod.sim.multipaxos.LogSimulation;
@@ -8,6 +9,9 @@ import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
+import synod.sim.world.all.CombinedWorld;
+import synod.sim.world.all.WorkloadKind;
+import synod.sim.world.all.WorldShape;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.mirror.MirrorScripts;
 import synod.sim.world.mirror.MirrorWorld;
@@ -130,5 +134,33 @@ public final class Hunt {
         Throwable failure =
                 ZabWorld.run(seed, ZabWorld.Plan.FAULTS, TraceSink.NONE).failure();
         return failure == null ? null : failure.toString();
+    }
+
+    /** Runs a world of {@code sim all}. */
+    public static @Nullable String all(long seed) {
+        return CombinedWorld.run(seed, 0, null).failure();
+    }
+
+    /** Runs a world of {@code sim all}, and returns only a failure that one checker has found. */
+    private static @Nullable String foundBy(String checker, long seed, WorkloadKind... kinds) {
+        String failure = CombinedWorld.run(WorldShape.usual(seed, 0, Set.of(kinds)), null)
+                .failure();
+        return failure != null && failure.contains(checker + ".java") ? failure : null;
+    }
+
+    public static @Nullable String oneShotWatches(long seed) {
+        return foundBy("OneShotWatches", seed, WorkloadKind.ONE_SHOT_WATCHES);
+    }
+
+    public static @Nullable String access(long seed) {
+        return foundBy("AccessWorkload", seed, WorkloadKind.ACCESS);
+    }
+
+    public static @Nullable String multi(long seed) {
+        return foundBy("MultiWorkload", seed, WorkloadKind.MULTI);
+    }
+
+    public static @Nullable String majority(long seed) {
+        return foundBy("MajorityChecker", seed, WorkloadKind.MEMBERS);
     }
 }

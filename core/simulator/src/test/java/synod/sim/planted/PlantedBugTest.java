@@ -15,7 +15,7 @@ final class PlantedBugTest extends BugListsTestCase {
 
     @Override
     protected Stream<BugList> lists() {
-        return Stream.of(
+        Stream<BugList> ofProtocols = Stream.of(
                 new BugList("decree", CorePlantedBugTest.bugsOfTheDecree().toList()),
                 new BugList("log", CorePlantedBugTest.bugsOfTheLog().toList()),
                 new BugList("zab", ZabPlantedBugTest.bugs().toList()),
@@ -32,6 +32,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("siteLocks", MirrorPlantedBugTest.bugsOfLocks().toList()),
                 new BugList("xa", XaPlantedBugTest.bugs().toList()),
                 new BugList("registry", XaPlantedBugTest.bugsOfServers().toList()));
+        return Stream.concat(ofProtocols, WorkloadPlantedBugTest.lists());
     }
 
     /** This simulation tries all states, so no seed can become stale and excuse a miss. */

@@ -360,7 +360,7 @@ public final class Watches {
 
     /**
      * Executes setWatches and setWatches2. Sends events for znodes that have changed since {@code relativeZxid}, and
-     * adds the other watches. These events have the zxid -1 and are not filtered.
+     * adds the other watches. These events have the zxid -1.
      */
     public void rearm(
             Tree tree, long connection, long relativeZxid, RearmedWatches lists, WatchFilter filter, WatchSink sink) {

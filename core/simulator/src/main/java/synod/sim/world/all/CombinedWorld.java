@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.sim.world.FaultPlan;
+import synod.sim.world.LastingFaults;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -18,8 +20,11 @@ import synod.sim.world.mirror.MirrorWorkload;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
 import synod.sim.world.upgrade.UpgradeWorkload;
+import synod.sim.world.zookeeper.AccessWorkload;
 import synod.sim.world.zookeeper.KeyWorkload;
 import synod.sim.world.zookeeper.LargeValueWorkload;
+import synod.sim.world.zookeeper.MultiWorkload;
+import synod.sim.world.zookeeper.OneShotWorkload;
 import synod.sim.world.zookeeper.SessionWorkload;
 import synod.sim.world.zookeeper.SubtreeWorkload;
 import synod.sim.world.zookeeper.WatchWorkload;
@@ -34,22 +39,45 @@ public final class CombinedWorld {
 
     private CombinedWorld() {}
 
-    /** Runs the workloads of a seed. With 0 nodes the seed decides their number. */
+    /** Runs the shape of a seed. With 0 nodes the seed decides their number. */
     public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
-        return run(seed, nodes, WorkloadKind.of(seed), trace);
+        return run(WorldShape.of(seed, nodes), trace);
     }
 
-    /** Runs these workloads with the faults of a seed. */
-    public static WorldResult run(long seed, int nodes, Set<WorkloadKind> kinds, @Nullable Consumer<String> trace) {
-        WorldSettings settings = new WorldSettings(nodes, 4, 12 * SECOND, 60 * SECOND, 24, true, true);
-        return kinds.contains(WorkloadKind.MIRROR)
-                ? MirrorWorkload.run(settings, seed, trace, mirror -> workloads(seed, kinds, mirror))
-                : new World(settings, seed, trace, workloads(seed, kinds, null)).run();
+    /** Runs one shape. */
+    public static WorldResult run(WorldShape shape, @Nullable Consumer<String> trace) {
+        WorldSettings settings = new WorldSettings(
+                shape.nodes(),
+                shape.clients(),
+                shape.seconds() * SECOND,
+                60 * SECOND,
+                shape.clients() * shape.rate(),
+                true,
+                true);
+        return shape.workloads().contains(WorkloadKind.MIRROR)
+                ? MirrorWorkload.run(settings, shape.seed(), trace, mirror -> workloads(shape, mirror))
+                : new World(settings, shape.seed(), trace, workloads(shape, null)).run();
     }
 
-    private static List<Workload> workloads(long seed, Set<WorkloadKind> kinds, @Nullable Workload mirror) {
-        List<Workload> workloads = new ArrayList<>(List.of(new SessionWorkload()));
-        kinds.stream().sorted().map(kind -> create(kind, kinds, seed, mirror)).forEach(workloads::add);
+    private record FewerFaults(Set<FaultPlan.Group> spared) implements Workload {
+        @Override
+        public FaultPlan faults(FaultPlan drawn) {
+            return drawn.without(spared);
+        }
+
+        @Override
+        public Workload atMirror() {
+            return this;
+        }
+    }
+
+    private static List<Workload> workloads(WorldShape shape, @Nullable Workload mirror) {
+        Set<WorkloadKind> kinds = shape.workloads();
+        List<Workload> workloads = new ArrayList<>(List.of(new SessionWorkload(), new FewerFaults(shape.spared())));
+        kinds.stream()
+                .sorted()
+                .map(kind -> create(kind, kinds, shape.seed(), mirror))
+                .forEach(workloads::add);
         return workloads;
     }
 
@@ -66,6 +94,11 @@ public final class CombinedWorld {
             case XA -> new RegistryWorkload(seed);
             case LOCKS -> new LockWorkload(seed, 2, 2);
             case SUBTREES -> new SubtreeWorkload();
+            case ONE_SHOT_WATCHES -> new OneShotWorkload();
+            case ACCESS -> new AccessWorkload(seed);
+            case MULTI -> new MultiWorkload();
+            case UNEQUAL_SETTINGS -> new UnequalSettings(seed);
+            case LASTING_FAULTS -> new LastingFaults(seed);
         };
     }
 }

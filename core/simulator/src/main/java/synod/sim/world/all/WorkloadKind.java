@@ -28,7 +28,17 @@ public enum WorkloadKind {
     /** Holders of locks, fenced resources and cached files. */
     LOCKS(3),
     /** Writes of ClickHouse Keeper that create and delete a whole subtree. */
-    SUBTREES(4);
+    SUBTREES(4),
+    /** Watches that fire once, also across connections. */
+    ONE_SHOT_WATCHES(2),
+    /** Logins, and a znode whose ACL changes. */
+    ACCESS(3),
+    /** Writes with several parts, of which some fail. */
+    MULTI(3),
+    /** Limits that differ between the servers, and between their starts. */
+    UNEQUAL_SETTINGS(3),
+    /** Faults of a minority that never heal. It comes last, because it needs the first members. */
+    LASTING_FAULTS(3);
 
     /** One of this many seeds has the workload. */
     private final int oneIn;

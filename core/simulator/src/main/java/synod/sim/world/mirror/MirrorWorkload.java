@@ -135,8 +135,8 @@ public final class MirrorWorkload implements Workload {
     private void configure() {
         // Clients with both sites in their connect strings must reach the one that takes writes.
         MirrorConfig.Serve serve = switches ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
-        // An earlier request can arrive after the next switch. It must not have the right to replace data.
-        ShippingCommand add = new ShippingCommand.Configure(source().config(filter, "/", 0, isSemiSync, serve), false);
+        // An earlier request can arrive after the next switch. The promoted site has to refuse it.
+        ShippingCommand add = new ShippingCommand.Configure(source().config(filter, "/", 0, isSemiSync, serve), true);
         request(tasks -> tasks.submit(add, refusal -> onAnswer("add", refusal)));
     }
 

@@ -6,21 +6,25 @@ import synod.check.Operation;
 import synod.check.SessionGuarantees;
 import synod.check.Verdict;
 import synod.sim.host.ViolationException;
+import synod.sim.world.Check;
 import synod.sim.world.ClientScript;
 import synod.sim.world.SimClient;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 
-/** All clients read and write a few shared znodes. Their history must be linearizable, and keep the guarantees of sessions. */
+/** Clients read and write a few shared znodes. Their history must be linearizable, and keep the guarantees of sessions. */
 public final class KeyWorkload implements Workload {
 
     private static final long LINEARIZABILITY_STEPS = 20_000_000;
+
+    /** The search for an order grows exponentially with the requests that overlap. */
+    private static final int MAX_CLIENTS = 8;
 
     private final History history = new History();
 
     @Override
     public void onCreated(World world) {
-        world.clients().forEach(client -> offer(world, client));
+        world.clients().stream().limit(MAX_CLIENTS).forEach(client -> offer(world, client));
     }
 
     private void offer(World world, SimClient client) {
@@ -59,7 +63,7 @@ public final class KeyWorkload implements Workload {
     public void onFinished(World world) {
         check("linearizability", Linearizability.check(history, LINEARIZABILITY_STEPS));
         check("session guarantees", SessionGuarantees.check(history));
-        world.count("history of keys checked");
+        world.judge(Check.LINEARIZABLE);
     }
 
     private static void check(String what, Verdict verdict) {

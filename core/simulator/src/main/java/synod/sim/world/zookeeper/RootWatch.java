@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.sim.host.ViolationException;
+import synod.sim.world.Check;
 import synod.sim.world.ClientScript;
 import synod.sim.world.SimClient;
 import synod.sim.world.SimRequests;
@@ -66,7 +67,7 @@ final class RootWatch implements ClientScript.Listener {
 
     /** Handles an event. An event for the root without a zxid reports that the client has missed events. */
     @Override
-    public void onEvent(long zxid, String path) {
+    public void onEvent(long zxid, int type, String path) {
         world.count("watch event");
         if (zxid >= 0) {
             reported.merge(path, zxid, Math::max);
@@ -80,7 +81,11 @@ final class RootWatch implements ClientScript.Listener {
     @Override
     public void onRead(String path, long mzxid) {
         long last = reported.getOrDefault(path, 0L);
-        if (watchedSince >= 0 && mzxid > watchedSince && mzxid > missedUpTo && last < mzxid) {
+        if (watchedSince < 0 || mzxid <= watchedSince || mzxid <= missedUpTo) {
+            return;
+        }
+        world.judge(Check.PERSISTENT_WATCH);
+        if (last < mzxid) {
             throw new ViolationException(client + " reads " + path + " with zxid " + Long.toHexString(mzxid)
                     + " before the event of this change. Its watch is set since " + Long.toHexString(watchedSince)
                     + ", and the last event for this path has zxid " + Long.toHexString(last));

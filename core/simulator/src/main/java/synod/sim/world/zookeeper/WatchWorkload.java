@@ -19,12 +19,16 @@ public final class WatchWorkload implements Workload {
     @Override
     public void onCreated(World world) {
         for (SimClient client : world.clients()) {
-            boolean isWatching = client.script().number() % 4 == 1;
+            boolean isWatching = mayWatchRoot(client);
             client.script().listen(new RootWatch(world, client, isWatching));
             if (isWatching && addsReads) {
                 client.script().offer(3, (key, value) -> read(client, SessionWorkload.shortLived(key)));
             }
         }
+    }
+
+    static boolean mayWatchRoot(SimClient client) {
+        return client.script().number() % 4 == 1;
     }
 
     private static void read(SimClient client, String path) {

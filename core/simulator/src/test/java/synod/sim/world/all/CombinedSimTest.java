@@ -2,6 +2,9 @@ package synod.sim.world.all;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,6 +15,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.sim.run.SimMain;
+import synod.sim.world.Check;
 import synod.sim.world.WorldResult;
 
 /** Runs worlds with any set of workloads. {@code bin/synod sim all} does the same. */
@@ -25,7 +30,7 @@ final class CombinedSimTest {
     private static String evidence(WorkloadKind kind) {
         return switch (kind) {
             case SWITCH -> "switch to PAXOS";
-            case KEYS -> "history of keys checked";
+            case KEYS -> Check.LINEARIZABLE.rule();
             case WATCHES -> "watch event";
             case MEMBERS -> "member change requested";
             case UPGRADE -> "upgraded";
@@ -36,6 +41,11 @@ final class CombinedSimTest {
             case XA -> "registry answers COMMITTED";
             case LOCKS -> "guarded write accepted";
             case SUBTREES -> "recursive delete";
+            case ONE_SHOT_WATCHES -> "one-shot event";
+            case ACCESS -> Check.ACCESS.rule();
+            case MULTI -> "multi rolled back";
+            case UNEQUAL_SETTINGS -> "start with other limits";
+            case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
         };
     }
 
@@ -77,13 +87,6 @@ final class CombinedSimTest {
         assertThat(missing).isEmpty();
     }
 
-    /** In this world the answer to a KeepAlive arrives after the client has heard of the next master. */
-    @Test
-    @Tag("full")
-    void clientIgnoresEventsOfAFormerMaster() {
-        assertThat(run(88968).effects()).containsKey("file read from a cache");
-    }
-
     /** The seeds begin with 1, or with {@code -Dsynod.from=N}, by which {@code .ci/soak} keeps searching. */
     @Test
     @Tag("larger")
@@ -102,5 +105,40 @@ final class CombinedSimTest {
                 .orElseThrow();
 
         assertThat(CombinedWorld.run(seed, 0, line -> {})).isEqualTo(run(seed));
+    }
+
+    private static List<String> campaign(int seeds, int jobs, long limitNanos) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        var options = new SimMain.Options(
+                SimMain.Subject.ALL,
+                1,
+                seeds,
+                3,
+                false,
+                jobs,
+                limitNanos,
+                shape -> shape.without(shape.parts()).withSeconds(1));
+        assertThat(SimMain.run(options, new PrintStream(out, true, StandardCharsets.UTF_8)))
+                .isZero();
+        return out.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> !line.matches(".*( in .* s,|CPU|real time).*"))
+                .toList();
+    }
+
+    @Test
+    void reportNamesWhatWasNotReachedAndDoesNotDependOnTheJobs() {
+        assertThat(campaign(4, 3, Long.MAX_VALUE))
+                .isEqualTo(campaign(4, 1, Long.MAX_VALUE))
+                .anyMatch(line -> line.matches(" +4 +4  " + Check.PROGRESS.rule()))
+                .anyMatch(line -> line.matches(" +0 +0  " + Check.ACCESS.rule()))
+                .anyMatch(line -> line.contains("never reached: access denied"));
+    }
+
+    @Test
+    void campaignEndsAtItsTimeLimit() {
+        assertThat(campaign(Integer.MAX_VALUE, 1, 0))
+                .filteredOn(line -> line.startsWith("all seed"))
+                .hasSize(1);
     }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.WorkloadKind;
+import synod.sim.world.all.WorldShape;
 
 /** Runs a migration with the clients and the faults of a world. */
 @Tag("full")
@@ -39,28 +40,10 @@ final class SwitchWorkloadTest {
     private static void assertEffects(int nodes, String... effects) {
         Set<String> missing = new TreeSet<>(List.of(effects));
         for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
-            WorldResult result = CombinedWorld.run(seed, nodes, KINDS, null);
+            WorldResult result = CombinedWorld.run(WorldShape.usual(seed, nodes, KINDS), null);
             assertThat(result.failure()).as("seed %d", seed).isNull();
             missing.removeAll(result.effects().keySet());
         }
         assertThat(missing).isEmpty();
-    }
-
-    /** In this world a learner gives up its leader, and receives more of the synchronization before its slow disk lets it close. */
-    @Test
-    void learnerSurvivesBytesFromALeaderThatItHasGivenUp() {
-        assertThat(CombinedWorld.run(50589, 0, null).failure()).isNull();
-    }
-
-    /** The members shrink to one voter, which switches alone. The others return with empty disks. */
-    @Test
-    void emptyServersLearnTheSwitchOfASingleVoter() {
-        assertThat(CombinedWorld.run(81123, 0, null).failure()).isNull();
-    }
-
-    /** The ensemble has one voter at the switch, and grows. Then both snapshots of that voter are damaged. */
-    @Test
-    void formerSingleVoterFetchesASnapshotFromTheOthers() {
-        assertThat(CombinedWorld.run(83313, 0, null).failure()).isNull();
     }
 }

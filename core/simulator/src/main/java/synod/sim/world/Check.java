@@ -1,0 +1,29 @@
+package synod.sim.world;
+
+/** The rules of a world that count their judgements. A rule that never judges proves nothing, so a campaign reports these counts. */
+public enum Check {
+    MAJORITY("a reply needs a majority of disks"),
+    DURABLE_VOTE("promises and votes are durable before they leave"),
+    ONE_VALUE("a ballot has one value in a slot"),
+    SAME_STATE("servers have the same state after a slot"),
+    EPHEMERAL_OWNER("an ephemeral znode has its session"),
+    GRACE_AFTER_ELECTION("a new leader ends no session at once"),
+    LINEARIZABLE("the history of the keys is linearizable"),
+    PERSISTENT_WATCH("a persistent watch reports a change before a read"),
+    ONE_SHOT_WATCH("a one-shot watch fires once, and before a read"),
+    ACCESS("a request gets exactly the access that the ACL grants"),
+    ATOMIC_MULTI("a multi has all of its effects or none"),
+    PROGRESS("a quorum makes progress after the faults"),
+    PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay");
+
+    private final String rule;
+
+    Check(String rule) {
+        this.rule = rule;
+    }
+
+    /** Returns the rule as a sentence, which is also the name of its count in a {@link WorldResult}. */
+    public String rule() {
+        return rule;
+    }
+}

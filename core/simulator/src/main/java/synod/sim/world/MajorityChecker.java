@@ -1,0 +1,93 @@
+package synod.sim.world;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.multipaxos.Record;
+import synod.multipaxos.Value;
+import synod.paxos.Ballot;
+import synod.replica.wire.peer.RecordCodec;
+import synod.sim.host.ViolationException;
+
+/**
+ * Checks that a server replies only after slots that are chosen: a majority of the voters of each slot has made one ballot durable there.
+ * It takes the voters from the chosen values themselves. A vote still counts when its disk is lost later.
+ */
+final class MajorityChecker {
+    /** The value of one ballot in a slot, and the servers that have had it on their disks. */
+    private record Votes(JournalRecord entry, Set<NodeId> disks) {}
+
+    private final World world;
+    private final Map<Long, TreeMap<Ballot, Votes>> open = new HashMap<>();
+    private @Nullable Membership members;
+    private long membersSlot;
+    private long checkedTo;
+
+    /** @param firstSlot the slot of the snapshot with which all servers begin, or 0 */
+    MajorityChecker(World world, long firstSlot) {
+        this.world = world;
+        this.checkedTo = firstSlot;
+    }
+
+    /** The first server that starts on this log has its first members. */
+    void onStarted(Membership known) {
+        members = members == null ? known : members;
+    }
+
+    void onDurable(NodeId server, JournalRecord entry) {
+        if (entry.kind() == RecordCodec.ACCEPTED && entry.slot() > checkedTo) {
+            open.computeIfAbsent(entry.slot(), slot -> new TreeMap<>())
+                    .computeIfAbsent(
+                            new Ballot(entry.round(), entry.node()), ballot -> new Votes(entry, new TreeSet<>()))
+                    .disks()
+                    .add(server);
+        }
+    }
+
+    void onReply(NodeId server, long appliedSlot) {
+        while (checkedTo < appliedSlot) {
+            long slot = ++checkedTo;
+            world.judge(Check.MAJORITY);
+            if (chosenIn(slot, server) instanceof Value.Configure change && change.replacedSlot() == membersSlot) {
+                world.count("majority of new members");
+                members = change.membership();
+                membersSlot = slot;
+            }
+        }
+    }
+
+    private Value chosenIn(long slot, NodeId server) {
+        List<NodeId> voters = Objects.requireNonNull(members).voters().stream()
+                .map(Member::id)
+                .toList();
+        TreeMap<Ballot, Votes> ballots = Objects.requireNonNullElseGet(open.remove(slot), TreeMap::new);
+        for (Votes votes : ballots.descendingMap().values()) {
+            if (2 * voters.stream().filter(votes.disks()::contains).count() > voters.size()) {
+                return valueOf(votes.entry());
+            }
+        }
+        throw new ViolationException(server + " replies to a client after slot " + slot + " with the voters " + voters
+                + ", whose ballots are only on the disks of "
+                + ballots.values().stream().map(Votes::disks).toList());
+    }
+
+    private static Value valueOf(JournalRecord entry) {
+        try {
+            return ((Record.Accepted)
+                            RecordCodec.decode(entry.kind(), entry.slot(), entry.round(), entry.node(), entry.body()))
+                    .value();
+        } catch (MalformedBytesException e) {
+            throw new ViolationException("the value of slot " + entry.slot() + " cannot be decoded: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package synod.sim.world.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.journal.JournalExtent;
+import synod.journal.JournalSettings;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.ReplicaSettings;
+import synod.replica.members.MemberChanges;
+import synod.replica.members.list.ServerList;
+import synod.replica.paxos.PaxosReplica;
+import synod.replica.snapshot.SnapshotSettings;
+import synod.replica.zab.ZabMemory;
+import synod.replica.zab.ZabReplicaSettings;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.session.Sessions;
+import synod.sim.host.NetworkFaults;
+import synod.sim.host.SeededMachine;
+import synod.sim.host.ServerOwner;
+import synod.sim.host.ServerProtocols;
+import synod.sim.host.ServerSetup;
+import synod.sim.host.SimNetwork;
+import synod.sim.host.SimServer;
+import synod.sim.host.Timeline;
+import synod.zab.ZabSettings;
+
+/** Rare orders of events in an ensemble that begins with ZAB. Each test stages its order, so none depends on a seed. */
+final class MigrationScriptsTest implements ServerOwner {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLISECOND;
+    private static final String LINES = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=n3:1:2\n";
+
+    private int lostVotesPerMille;
+    private final Timeline timeline = new Timeline();
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final SimNetwork network = new SimNetwork(
+            timeline,
+            this,
+            random.split(),
+            3,
+            () -> new NetworkFaults(MILLISECOND, 0, 0, lostVotesPerMille, 0, false, 10_000, 0, 0, false));
+    private final List<SimServer> servers = network.servers();
+    private final Set<NodeId> stalledDisks = new TreeSet<>();
+
+    @Override
+    public ServerSetup setup(SimServer server) {
+        Membership members = ServerList.parse(LINES).membership();
+        ZabReplicaSettings zab = new ZabReplicaSettings(
+                server.id,
+                members,
+                0,
+                ZabSettings.tiny().withReconfiguration(true),
+                SnapshotSettings.TINY,
+                ZooKeeperSettings.tiny().withSecret(Sessions.ZOOKEEPER_SECRET),
+                1 << 20,
+                ZabMemory.TINY);
+        return ServerSetup.of(ReplicaSettings.tiny(server.id, members), JournalSettings.tiny())
+                .with(ServerProtocols.fromZab(zab));
+    }
+
+    @BeforeEach
+    void form() {
+        for (int number = 1; number <= 3; number++) {
+            NodeId id = NodeId.of(number);
+            SeededMachine machine = new SeededMachine(timeline, random.split(), 0) {
+                @Override
+                public long fsyncNanos() {
+                    return stalledDisks.contains(id) ? 60 * SECOND : MILLISECOND;
+                }
+            };
+            network.add(new SimServer(id, timeline, machine, network, this));
+        }
+        servers.forEach(SimServer::start);
+        awaitAll();
+    }
+
+    /** Repeats a request until it has had its effect. */
+    private void repeat(String what, Runnable request, BooleanSupplier isDone) {
+        long end = timeline.now() + 200 * SECOND;
+        while (!isDone.getAsBoolean()) {
+            assertThat(timeline.now()).as(what).isLessThan(end);
+            request.run();
+            timeline.runUntil(timeline.now() + 100 * MILLISECOND);
+        }
+    }
+
+    private void awaitAll() {
+        repeat("all servers serve", () -> {}, () -> servers.stream().allMatch(SimServer::isServing));
+    }
+
+    @Test
+    void learnerSurvivesBytesFromALeaderThatItHasGivenUp() {
+        SimServer learner = servers.get(0);
+        List<SimServer> others = servers.subList(1, 3);
+        servers.forEach(SimServer::crashHere);
+        others.forEach(SimServer::start);
+        repeat("a new epoch", () -> {}, () -> others.stream().allMatch(SimServer::isServing));
+        // The next orders to connect wait behind the record of that epoch.
+        stalledDisks.add(learner.id);
+        learner.start();
+        timeline.runUntil(timeline.now() + 30 * SECOND);
+        stalledDisks.clear();
+        // So the learner has no leader when these connections open.
+        lostVotesPerMille = 1_000;
+        timeline.runUntil(timeline.now() + 40 * SECOND);
+        assertThat(learner.isServing()).isFalse();
+        lostVotesPerMille = 0;
+
+        awaitAll();
+    }
+
+    private void switchAll(List<SimServer> members, boolean toZab) {
+        repeat(
+                "the switch",
+                () -> members.stream()
+                        .filter(server -> server.usesZab() != toZab)
+                        .forEach(server -> server.toNode(node -> node.switcher().begin(Set.of()))),
+                () -> members.stream().allMatch(server -> server.usesZab() == toZab && server.isServing()));
+    }
+
+    private void changeMembers(SimServer asked, String lines) {
+        ServerList wanted = ServerList.parse(lines);
+        List<MemberChanges.Outcome> outcomes = new ArrayList<>();
+        repeat(
+                "the members " + lines,
+                () -> asked.input(replica -> {
+                    if (!replica.members().isBusy()) {
+                        replica.members().begin(asked.clock(), wanted, outcomes::add);
+                    }
+                }),
+                () -> outcomes.contains(MemberChanges.Outcome.DONE));
+    }
+
+    /** The members shrink to one voter, which switches alone. The others return with empty disks. */
+    private SimServer switchAloneAndGrow() {
+        SimServer single = servers.get(0);
+        switchAll(servers, false);
+        changeMembers(single, "server.1=n1:1:2\n");
+        servers.subList(1, 3).forEach(SimServer::crashHere);
+        switchAll(List.of(single), true);
+        switchAll(List.of(single), false);
+        for (SimServer other : servers.subList(1, 3)) {
+            other.exchange(other.newDisk());
+            other.start();
+        }
+        changeMembers(single, LINES);
+        awaitAll();
+        return single;
+    }
+
+    @Test
+    void emptyServersLearnTheSwitchOfASingleVoter() {
+        SimServer single = switchAloneAndGrow();
+
+        assertThat(servers).extracting(SimServer::lastSwitch).containsOnly(single.lastSwitch());
+    }
+
+    @Test
+    void formerSingleVoterFetchesASnapshotFromTheOthers() {
+        SimServer single = switchAloneAndGrow();
+        String firstSegment = JournalExtent.segmentAt(1);
+        repeat(
+                "a trim of the journal",
+                () -> {
+                    changeMembers(single, LINES.replace("n3:1:2", "n3:1:2:observer"));
+                    changeMembers(single, LINES);
+                    single.input(PaxosReplica::onSnapshotWanted);
+                },
+                () -> !single.disk().exists(firstSegment));
+        single.crashHere();
+        single.disk().list().stream()
+                .filter(name -> name.startsWith("snapshot-"))
+                .forEach(single.disk()::remove);
+
+        single.start();
+
+        awaitAll();
+    }
+}
