@@ -195,9 +195,7 @@ class MemberIT {
             create(servers.get(0), "/kept");
             ServerProcess original = servers.get(2);
             ServerProcess copy = servers.get(3);
-            cluster.list(copy, 1, 2, 4);
-            Path file = copy.folder().resolve("zoo.cfg");
-            Files.writeString(file, Files.readString(file).replace("server.4=", "server.3="));
+            listFourthAsThird(cluster, copy);
             Files.writeString(copy.folder().resolve("data/myid"), "3");
 
             copy.start();
@@ -205,6 +203,11 @@ class MemberIT {
             create(original, "/still-a-member");
 
             original.stop();
+            awaitLine(servers.get(0), "names itself server 3");
+            assertThat(copy.logTail(200)).doesNotContain("this server votes again");
+            for (ServerProcess other : servers.subList(0, 2)) {
+                listFourthAsThird(cluster, other);
+            }
             awaitLine(copy, "this server votes again");
             copy.stop();
             original.start();
@@ -214,6 +217,12 @@ class MemberIT {
             assertThat(original.logTail(20)).contains("server 3 has used another data folder since this one");
             create(servers.get(0), "/undisturbed");
         }
+    }
+
+    private static void listFourthAsThird(Cluster cluster, ServerProcess server) throws IOException {
+        cluster.list(server, 1, 2, 4);
+        Path file = server.folder().resolve("zoo.cfg");
+        Files.writeString(file, Files.readString(file).replace("server.4=", "server.3="));
     }
 
     @Test
