@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
+import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.Node;
@@ -30,10 +31,14 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
     /** True during an fsync, and while the writer waits. */
     private boolean isBusy;
 
+    /** The position that the node assumes for its last record. */
+    private long persisted;
+
     SimFiles(SimProcess process, NodeStorage storage) {
         this.process = process;
         this.server = process.server;
         this.storage = storage;
+        this.persisted = storage.journal().lastPosition();
         this.journal = new JournalWriter(storage.journal(), queue);
         this.snapshots = new SnapshotWork(storage.snapshots(), this, this);
     }
@@ -51,6 +56,11 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
 
     // ---- the journal
 
+    void persist(JournalRecord entry) {
+        persisted++;
+        journal.persist(entry);
+    }
+
     /** Begins the next group, unless one is being written. */
     void fsync() {
         if (isBusy || queue.isEmpty()) {
@@ -58,6 +68,10 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
         }
         isBusy = true;
         boolean isWhole = journal.append(false);
+        if (queue.isEmpty() && storage.journal().lastPosition() != persisted) {
+            throw new ViolationException(server + " has given " + persisted + " records to a journal that has "
+                    + storage.journal().lastPosition());
+        }
         if (journal.records() == 0) {
             endGroup(isWhole);
             return;

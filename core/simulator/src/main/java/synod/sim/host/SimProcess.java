@@ -285,7 +285,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         server.longestRecordBytes =
                 Math.max(server.longestRecordBytes, entry.body().length());
         server.owner.onPersist(server, entry);
-        files().journal.persist(entry);
+        files().persist(entry);
     }
 
     @Override
