@@ -4,21 +4,25 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.HostPort;
 import synod.replica.wire.peer.PeerHello;
 
 /**
  * Decides whether a process is the member whose number it names. A copy of a disk has everything that the member has, except its address.
- * So the member is the process at the address that this server has for it. There are two proofs:
+ * So the member is the process at the address that this server has for it. There are three proofs:
  *
  * <ul>
  *   <li>The connection comes from that host, and the process listens at that address. This needs no path back to it.
  *   <li>The process has answered a connection to that address. This works through NAT and proxies, and with earlier releases.
+ *   <li>This server has never resolved the name of the member, and the process has that name and port in its own line.
  * </ul>
  *
  * <p>This guards against mistakes. Against attackers, servers need TLS or SASL. For the event loop only.
  */
 final class MemberPlace {
     private List<InetSocketAddress> addresses = List.of();
+    private int unresolvedName;
     private long provedIncarnation;
     private long doubtedIncarnation;
     private int doubts;
@@ -35,6 +39,11 @@ final class MemberPlace {
         return (int) checksum.getValue() | 1;
     }
 
+    /** Returns the value of {@link PeerHello.Place#name} for the address in a server line. */
+    static int nameOf(@Nullable HostPort line) {
+        return line == null ? 0 : (line.toString().hashCode() << 2) | 2;
+    }
+
     /** Returns false if the names of the member are being looked up already. */
     boolean beginLookup() {
         boolean wasIdle = !isLookingUp;
@@ -42,9 +51,10 @@ final class MemberPlace {
         return wasIdle;
     }
 
-    void onLookedUp(List<InetSocketAddress> found) {
+    void onLookedUp(@Nullable HostPort named, List<InetSocketAddress> found) {
         isLookingUp = false;
         addresses = found.isEmpty() ? addresses : found;
+        unresolvedName = addresses.isEmpty() ? nameOf(named) : 0;
     }
 
     /** Trusts a process from now on, also if the address of the member changes while it runs. */
@@ -62,6 +72,7 @@ final class MemberPlace {
         int listener = said.place().listener();
         boolean isLocal = from.isLoopbackAddress() || from.equals(to);
         return said.incarnation() == provedIncarnation
+                || (unresolvedName != 0 && unresolvedName == said.place().name())
                 || addresses.stream()
                         .filter(address -> address.getAddress().equals(from)
                                 || (from.isLoopbackAddress()

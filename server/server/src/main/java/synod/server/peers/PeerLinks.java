@@ -455,7 +455,7 @@ public final class PeerLinks implements ServerLinks {
                     .flatMap(named -> AllAddresses.of(named).stream())
                     .toList();
             sockets.loop().execute(() -> {
-                link.place.onLookedUp(found);
+                link.place.onLookedUp(ofMembers, found);
                 then.run();
             });
         });
@@ -569,6 +569,7 @@ public final class PeerLinks implements ServerLinks {
         Channel open = listener;
         int address =
                 open != null && open.localAddress() instanceof InetSocketAddress own ? MemberPlace.checksum(own) : 0;
+        ServerLine line = ServerList.of(configured).find(settings.self());
         return new PeerHello(
                 FeatureLevel.SUPPORTED,
                 featureLevel.getAsInt(),
@@ -581,7 +582,7 @@ public final class PeerLinks implements ServerLinks {
                 linkedIncarnation(to),
                 isMuted ? PeerHello.Start.NONE : starts.own(),
                 isDoubted ? PeerHello.Start.NONE : starts.of(to),
-                new PeerHello.Place(address, isDoubted));
+                new PeerHello.Place(address, MemberPlace.nameOf(line == null ? null : line.peerAddress()), isDoubted));
     }
 
     void onRefused(PeerConnection connection, PeerHello said, String objection) {

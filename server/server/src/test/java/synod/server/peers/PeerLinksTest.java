@@ -294,7 +294,7 @@ final class PeerLinksTest {
                 sides.isEmpty() ? null : sides.get(0).links.settings().peers().get(server);
         return address == null
                 ? PeerHello.Place.UNKNOWN
-                : new PeerHello.Place(MemberPlace.checksum(Sockets.resolve(address)), false);
+                : new PeerHello.Place(MemberPlace.checksum(Sockets.resolve(address)), 0, false);
     }
 
     private PeerHello said(long ensembleId, NodeId from, NodeId to) {

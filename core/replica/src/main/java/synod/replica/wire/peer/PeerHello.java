@@ -25,7 +25,8 @@ import synod.kernel.Quorums;
  *  +-------+-------+
  * </pre>
  *
- * <p>With up to 60 voters, the last 8 bytes of the voters have the {@link Place}: listener:4 doubts:4. Earlier releases
+ * <p>With up to 60 voters, the last 8 bytes of the voters have the {@link Place}: listener:4 name:4, whose lowest bit is the
+ * doubt. Earlier releases
  * send zeros there, and ignore them.
  *
  * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
@@ -62,11 +63,18 @@ public record PeerHello(
      * The evidence about the addresses of the two servers.
      *
      * @param listener a checksum of the address on which the sender listens; 0 if it is unknown
+     * @param name an even checksum of the host name and the port in the sender's own line; 0 if it is unknown
      * @param doubtsReceiver true if the sender closes the connection, because it has not found the receiver at its address
      */
-    public record Place(int listener, boolean doubtsReceiver) {
+    public record Place(int listener, int name, boolean doubtsReceiver) {
         /** The place in the hello of an earlier release. */
-        public static final Place UNKNOWN = new Place(0, false);
+        public static final Place UNKNOWN = new Place(0, 0, false);
+
+        private static Place read(ByteReader in) throws MalformedBytesException {
+            int listener = in.readInt();
+            int rest = in.readInt();
+            return new Place(listener, rest & ~1, (rest & 1) != 0);
+        }
     }
 
     private static final int VOTERS_BEFORE_PLACE = Quorums.MAX_VOTERS - Long.BYTES / Short.BYTES;
@@ -121,7 +129,7 @@ public record PeerHello(
         }
         if (hasPlace) {
             out.writeInt(place.listener());
-            out.writeInt(place.doubtsReceiver() ? 1 : 0);
+            out.writeInt(place.name() | (place.doubtsReceiver() ? 1 : 0));
         }
         out.writeInt(quorums);
         out.writeLong(incarnation);
@@ -170,7 +178,7 @@ public record PeerHello(
                 voters.add(voter);
             }
         }
-        Place place = hasPlace ? new Place(in.readInt(), in.readInt() != 0) : Place.UNKNOWN;
+        Place place = hasPlace ? Place.read(in) : Place.UNKNOWN;
         return new PeerHello(
                 new LevelRange(lowest, highest),
                 level,

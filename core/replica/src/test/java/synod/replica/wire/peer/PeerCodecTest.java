@@ -403,7 +403,7 @@ class PeerCodecTest {
                 -6,
                 new PeerHello.Start(1, 2),
                 new PeerHello.Start(3, 4),
-                new PeerHello.Place(5, true));
+                new PeerHello.Place(5, 6, true));
         ByteWriter out = new ByteWriter(1);
         hello.encode(out);
         assertThat(out.length()).isEqualTo(PeerHello.LENGTH);
