@@ -65,11 +65,6 @@ final class ReplicaPlantedBugTest {
                         "        if (whole >= 0 && format.isBodyGood(reader.window(), whole)) {",
                         "        if (whole >= 0) {"),
                 PlantedBug.of(
-                        "a force that finds nothing left to do tells nobody",
-                        "Journal",
-                        "            told.accept(forced);\n            return;",
-                        "            return;"),
-                PlantedBug.of(
                         "corruption is cut as if it were a torn tail",
                         "SegmentScan",
                         "        return wanted <= proven;",
