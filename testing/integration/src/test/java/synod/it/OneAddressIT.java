@@ -69,8 +69,8 @@ class OneAddressIT {
             "sessions",
             "tx list bank");
 
-    private static final List<String> WITHOUT_SERVERS =
-            List.of("server", "ensemble", "seed", "recover", "detach", "sim", "lab", "bench", "completion", "help");
+    private static final List<String> WITHOUT_SERVERS = List.of(
+            "server", "ensemble", "seed", "recover", "detach", "journal", "sim", "lab", "bench", "completion", "help");
 
     // JUnit sets them before the first test.
     @TempDir
