@@ -238,11 +238,18 @@ public final class StoppedServer implements DiskReader {
         }
     }
 
+    /** Returns the state of {@link #apply} as a new ensemble needs it, in a later epoch. */
+    public LogApplier recover(SortedMap<Long, Entry> decided) {
+        LogApplier recovered = apply(decided);
+        beginLaterEpoch();
+        return recovered;
+    }
+
     /**
      * Makes the next zxid higher than all that clients can have seen. The lost servers may have elected many leaders, and each
      * of them began an epoch.
      */
-    public void beginLaterEpoch() {
+    private void beginLaterEpoch() {
         ZooKeeperState zookeeper = services.zookeeper();
         long zxid = ((zookeeper.zxid() >>> EPOCH_BITS) + LOST_EPOCHS) << EPOCH_BITS;
         Txn nothing = new Txn.Failed(zxid, lastMillis(), ErrorCode.RUNTIME_INCONSISTENCY);

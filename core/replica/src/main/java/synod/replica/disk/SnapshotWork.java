@@ -84,6 +84,16 @@ public final class SnapshotWork {
         }
     }
 
+    /** Keeps the file of a snapshot until {@link #release}. Returns its length; 0 if the snapshot no longer exists. */
+    public long hold(long slot) {
+        return transfers.hold(slot);
+    }
+
+    /** Ends one {@link #hold}. */
+    public void release(long slot) {
+        transfers.release(slot);
+    }
+
     /** With a full disk there is no answer, and the node repeats the fetch later. */
     public void storeChunk(long slot, long offset, Bytes bytes) {
         unlessFull(() -> {

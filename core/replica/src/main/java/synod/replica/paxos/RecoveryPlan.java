@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Value;
+import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
+import synod.replica.StoppedServer;
 
 /**
  * The state with which an ensemble continues after the disks of a majority are lost. All slots that one of the disks knows to
@@ -44,6 +47,22 @@ public record RecoveryPlan(Disk base, SortedMap<Long, Entry> decided, List<Integ
         /** Copies the list. */
         public Disk {
             undecided = List.copyOf(undecided);
+        }
+
+        /** Returns the facts about the disk of a server; null if it was never a member of an ensemble. */
+        public static @Nullable Disk of(int server, StoppedServer content) {
+            VoterList voters = content.voters();
+            if (voters == null || content.ensembleId() == 0) {
+                return null;
+            }
+            return new Disk(
+                    server,
+                    content.ensembleId(),
+                    voters.membership(List.of(), Bytes.EMPTY),
+                    content.isVoting(),
+                    content.chosenUpTo(),
+                    content.lastMillis(),
+                    List.copyOf(content.undecided().values()));
         }
     }
 

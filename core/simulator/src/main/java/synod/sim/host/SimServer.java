@@ -12,6 +12,7 @@ import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
 import synod.replica.Status;
+import synod.replica.disk.SnapshotWork;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
@@ -313,6 +314,14 @@ public final class SimServer {
         PaxosReplica replica = replica();
         if (replica != null) {
             toNode(node -> input.accept(replica));
+        }
+    }
+
+    /** Gives a step to the snapshot thread. It is lost if the process is down. */
+    public void toSnapshots(Consumer<SnapshotWork> step) {
+        SimProcess running = process;
+        if (running != null) {
+            running.after(0, () -> step.accept(running.files().snapshots));
         }
     }
 

@@ -13,6 +13,10 @@ public enum Check {
     ONE_SHOT_WATCH("a one-shot watch fires once, and before a read"),
     ACCESS("a request gets exactly the access that the ACL grants"),
     ATOMIC_MULTI("a multi has all of its effects or none"),
+    RECONFIG("replies to reconfig and reads of the members agree with the chosen members"),
+    BACKUP("a backup has the acknowledged writes up to its zxid, and no others"),
+    RECOVERY("a recovery keeps the writes that a remaining disk has"),
+    NEW_ENSEMBLE("a seeded ensemble has the saved writes, and takes new ones"),
     PROGRESS("a quorum makes progress after the faults"),
     PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay");
 

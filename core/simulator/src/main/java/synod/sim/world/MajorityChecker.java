@@ -17,6 +17,7 @@ import synod.multipaxos.Record;
 import synod.multipaxos.Value;
 import synod.paxos.Ballot;
 import synod.replica.wire.peer.RecordCodec;
+import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
 /**
@@ -62,6 +63,8 @@ final class MajorityChecker {
                 world.count("majority of new members");
                 members = change.membership();
                 membersSlot = slot;
+                SimServer node = world.nodes().get(server.value() - 1);
+                world.workloads.forEach(workload -> workload.onMembersChosen(node, change.membership()));
             }
         }
     }

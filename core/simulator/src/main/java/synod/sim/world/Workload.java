@@ -1,6 +1,7 @@
 package synod.sim.world;
 
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Membership;
 import synod.kernel.Note;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
@@ -39,6 +40,16 @@ public interface Workload {
     /** Returns true if the ensemble begins with ZAB. It then has local reads. */
     default boolean migrates() {
         return false;
+    }
+
+    /** Returns true if the first members have server lines. */
+    default boolean listsServers() {
+        return migrates();
+    }
+
+    /** Returns the slot of the snapshot with which this workload seeds all nodes, or 0. */
+    default long seededSlot() {
+        return 0;
     }
 
     /** Returns the faults of the world. */
@@ -87,6 +98,18 @@ public interface Workload {
 
     /** A node whose disk has no faults cannot load some of its snapshots. */
     default void onDamagedSnapshots(SimServer node, String findings) {}
+
+    /** A node has loaded its data. Its journal ends at this position. */
+    default void onStarted(SimServer node, long position) {}
+
+    /** A node with Multi-Paxos has given the next record to its journal. */
+    default void onPersist(SimServer node) {}
+
+    /** The journal of a node with Multi-Paxos is durable up to a position. */
+    default void onForced(SimServer node, long position) {}
+
+    /** The disks show that other members are chosen in the log of a node. No client has got a reply after that slot yet. */
+    default void onMembersChosen(SimServer node, Membership members) {}
 
     /** A node with Multi-Paxos has ended a batch of inputs. */
     default void onTurn(SimServer node, PaxosReplica replica) {}

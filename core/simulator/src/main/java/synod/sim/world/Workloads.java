@@ -54,6 +54,18 @@ public final class Workloads {
         return all.stream().anyMatch(Workload::migrates);
     }
 
+    boolean listsServers() {
+        return all.stream().anyMatch(Workload::listsServers);
+    }
+
+    long seededSlot() {
+        long slot = 0;
+        for (Workload workload : all) {
+            slot = Math.max(slot, workload.seededSlot());
+        }
+        return slot;
+    }
+
     FaultPlan faults(FaultPlan drawn) {
         FaultPlan plan = drawn;
         for (Workload workload : all) {

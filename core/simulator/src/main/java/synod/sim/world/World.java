@@ -126,9 +126,9 @@ public final class World {
         return new Membership(majority.voters(), watching, majority.quorums());
     }
 
-    /** Adds server lines to members if this world can use ZAB, which sends its members as such lines. */
+    /** Adds server lines to members if a workload needs them. ZAB sends its members as such lines. */
     public Membership withAddresses(Membership members) {
-        if (!workloads.migrates()) {
+        if (!workloads.listsServers()) {
             return members;
         }
         StringBuilder lines = new StringBuilder();

@@ -47,7 +47,8 @@ final class WorldOwner implements ServerOwner {
 
     WorldChecker checker(SimServer node) {
         return checkers.computeIfAbsent(
-                node.lastSwitch(), zxid -> new WorldChecker(world, zxid == 0 ? 0 : SLOT_OF_SWITCH));
+                node.lastSwitch(),
+                zxid -> new WorldChecker(world, zxid == 0 ? world.workloads.seededSlot() : SLOT_OF_SWITCH));
     }
 
     @Override
@@ -96,6 +97,8 @@ final class WorldOwner implements ServerOwner {
         if (node.replica() != null) {
             checker(node).onStarted(node, storage);
         }
+        world.workloads.forEach(
+                workload -> workload.onStarted(node, storage.journal().lastPosition()));
     }
 
     @Override
@@ -150,6 +153,7 @@ final class WorldOwner implements ServerOwner {
     public void onPersist(SimServer node, JournalRecord entry) {
         if (!node.usesZab()) {
             checker(node).onPersist(node, entry);
+            world.workloads.forEach(workload -> workload.onPersist(node));
         }
     }
 
@@ -157,6 +161,7 @@ final class WorldOwner implements ServerOwner {
     public void onForced(SimServer node, long position) {
         if (!node.usesZab()) {
             checker(node).onForced(node, position);
+            world.workloads.forEach(workload -> workload.onForced(node, position));
         }
     }
 

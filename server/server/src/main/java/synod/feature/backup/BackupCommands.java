@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.replica.Status;
+import synod.replica.disk.Backups;
 import synod.server.config.AdminSettings;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
@@ -16,7 +17,6 @@ import synod.server.http.AdminRequest;
 import synod.server.http.AdminStream;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
-import synod.server.loop.Backups;
 import synod.server.loop.NodeView;
 
 /**

@@ -109,8 +109,7 @@ public record SavedState(ZooKeeperState state, String source) {
     public static void writeRecovered(StoppedFolder folder, SortedMap<Long, Entry> decided, Path file)
             throws TransferException {
         try {
-            LogApplier applier = folder.content().apply(decided);
-            folder.content().beginLaterEpoch();
+            LogApplier applier = folder.content().recover(decided);
             write(file, store -> NewState.write(applier, store));
         } catch (UnusableStateException e) {
             throw new TransferException(String.valueOf(e.getMessage()));

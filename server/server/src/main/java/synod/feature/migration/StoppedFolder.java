@@ -16,8 +16,6 @@ import synod.journal.DiskFailureException;
 import synod.journal.JournalSettings;
 import synod.journal.UnusableFormatException;
 import synod.kernel.Bytes;
-import synod.kernel.Membership;
-import synod.multipaxos.VoterList;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.RecoveryPlan;
@@ -119,18 +117,10 @@ public record StoppedFolder(int server, StoppedServer content) {
 
     /** Returns the facts that a recovery needs. */
     public RecoveryPlan.Disk facts() throws TransferException {
-        VoterList voters = content.voters();
-        if (voters == null || content.ensembleId() == 0) {
+        RecoveryPlan.Disk facts = RecoveryPlan.Disk.of(server, content);
+        if (facts == null) {
             throw new TransferException("server " + server + " was never a member of an ensemble");
         }
-        Membership members = voters.membership(List.of(), Bytes.EMPTY);
-        return new RecoveryPlan.Disk(
-                server,
-                content.ensembleId(),
-                members,
-                content.isVoting(),
-                content.chosenUpTo(),
-                content.lastMillis(),
-                List.copyOf(content.undecided().values()));
+        return facts;
     }
 }

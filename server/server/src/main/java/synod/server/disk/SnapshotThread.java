@@ -86,12 +86,12 @@ public final class SnapshotThread implements AutoCloseable {
      * @param then receives its length on this thread; 0 if the snapshot no longer exists
      */
     public void hold(long slot, LongConsumer then) {
-        queue.add(() -> then.accept(transfers.hold(slot)));
+        queue.add(() -> then.accept(work.hold(slot)));
     }
 
     /** Ends one {@link #hold}. */
     public void release(long slot) {
-        queue.add(() -> transfers.release(slot));
+        queue.add(() -> work.release(slot));
     }
 
     public void markWrongState(long slot) {

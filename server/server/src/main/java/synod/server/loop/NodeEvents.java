@@ -1,10 +1,10 @@
 package synod.server.loop;
 
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
+import synod.replica.disk.Backups;
 import synod.replica.snapshot.SnapshotNote;
 import synod.server.loop.notes.NodeStats;
 import synod.server.loop.notes.OperatorLog;
@@ -54,9 +54,9 @@ final class NodeEvents {
             snapshotZxid = begun.zxid();
         } else if (note instanceof SnapshotNote.SnapshotSaved savedNote) {
             saved = new SavedSnapshot(savedNote.slot(), snapshotZxid, wallMillis);
-            notifyBackups(backups -> backups.onSaved(savedNote.slot(), snapshotZxid));
-        } else if (note instanceof SnapshotNote.SnapshotAbandoned) {
-            notifyBackups(Backups::onAbandoned);
+        }
+        if (backups != null) {
+            backups.onNote(note);
         }
         AuditSink auditLog = audit;
         if (auditLog != null && note instanceof ClientNote client) {
@@ -78,7 +78,9 @@ final class NodeEvents {
     /** Records that the event loop has dropped its replica, which sends no note about it. */
     void onGivenUp() {
         isServing = false;
-        notifyBackups(Backups::onGivenUp);
+        if (backups != null) {
+            backups.onGivenUp();
+        }
     }
 
     /** Sets the receiver of events about snapshots. */
@@ -95,13 +97,6 @@ final class NodeEvents {
     void onMembers(Runnable formed, Runnable changed) {
         onFormed = formed;
         onMembers = changed;
-    }
-
-    private void notifyBackups(Consumer<Backups> event) {
-        Backups receiver = backups;
-        if (receiver != null) {
-            event.accept(receiver);
-        }
     }
 
     /** Returns true if this server serves clients. Any thread may call it. */

@@ -16,6 +16,7 @@ import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ServerReports;
 import synod.replica.Status;
+import synod.replica.disk.Backups;
 import synod.replica.disk.JournalGrowth;
 import synod.replica.log.ClientSide;
 import synod.replica.members.MemberChanges;
@@ -25,7 +26,6 @@ import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.disk.JournalThread;
 import synod.server.disk.JournalTimes;
-import synod.server.disk.SnapshotThread;
 import synod.server.loop.notes.NodeStats;
 import synod.server.loop.notes.PeerProgress;
 import synod.server.loop.notes.SessionHistory;
@@ -59,7 +59,7 @@ public final class NodeView {
         this.events = events;
         this.clientEvents = clientEvents;
         this.backups = new Backups(
-                executor, (kind, number, input) -> loop().take(kind, number, input), this::replica, this::snapshots);
+                (kind, number, input) -> loop().take(kind, number, input), this::replica, this::backupFiles);
     }
 
     private NodeState state() {
@@ -70,9 +70,9 @@ public final class NodeView {
         return state().loop();
     }
 
-    private @Nullable SnapshotThread snapshots() {
+    private @Nullable BackupFiles backupFiles() {
         NodeState.Disks disks = state().disks();
-        return disks == null ? null : disks.snapshots();
+        return disks == null ? null : new BackupFiles(disks.snapshots(), executor);
     }
 
     /** Returns the present protocol, to show it. Decisions use {@link #can}. Any thread may call it. */

@@ -1,41 +1,47 @@
-package synod.server.loop;
+package synod.replica.disk;
 
-import io.netty.channel.SingleThreadEventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.Note;
 import synod.replica.Node;
-import synod.server.disk.SnapshotThread;
+import synod.replica.snapshot.SnapshotNote;
+import synod.replica.snapshot.SnapshotTransfers;
 
 /**
  * Source of snapshots for backups. It asks the replica for a new snapshot and reads the file in parts, at the speed of
  * the receiver. All calls and callbacks run on the event loop.
  */
 public final class Backups {
-    /** Passes an input to the replica. {@link ReplicaLoop} implements it. */
-    interface Inputs {
+    /** Passes an input to the replica. */
+    public interface Inputs {
         void take(String kind, long number, Consumer<Node> input);
+    }
+
+    /** The steps of {@link SnapshotWork} for a backup. They run later and in order, and the event loop gets their results. */
+    public interface Files {
+        void hold(long slot, LongConsumer then);
+
+        void read(long slot, long offset, int max, Consumer<SnapshotTransfers.Chunk> then);
+
+        void release(long slot);
     }
 
     private record Waiting(long slot, Consumer<@Nullable Snapshot> then) {}
 
-    private final SingleThreadEventLoop loop;
     private final Inputs inputs;
     private final Supplier<? extends @Nullable Node> replica;
-    private final Supplier<@Nullable SnapshotThread> disk;
+    private final Supplier<@Nullable Files> disk;
     private final List<Waiting> waiting = new ArrayList<>();
+    private long begunZxid;
     private long savedSlot;
     private long savedZxid;
 
-    Backups(
-            SingleThreadEventLoop loop,
-            Inputs inputs,
-            Supplier<? extends @Nullable Node> replica,
-            Supplier<@Nullable SnapshotThread> disk) {
-        this.loop = loop;
+    public Backups(Inputs inputs, Supplier<? extends @Nullable Node> replica, Supplier<@Nullable Files> disk) {
         this.inputs = inputs;
         this.replica = replica;
         this.disk = disk;
@@ -43,14 +49,14 @@ public final class Backups {
 
     /** Snapshot whose file is kept until {@link #close}. */
     public final class Snapshot implements AutoCloseable {
-        private final SnapshotThread thread;
+        private final Files files;
         private final long slot;
         private final long zxid;
         private final long length;
         private boolean isClosed;
 
-        private Snapshot(SnapshotThread thread, long slot, long zxid, long length) {
-            this.thread = thread;
+        private Snapshot(Files files, long slot, long zxid, long length) {
+            this.files = files;
             this.slot = slot;
             this.zxid = zxid;
             this.length = length;
@@ -73,15 +79,7 @@ public final class Backups {
          *     reloads its data in the meantime
          */
         public void read(long offset, int max, Consumer<Bytes> then) {
-            thread.readChunk(
-                    "a backup",
-                    slot,
-                    offset,
-                    max,
-                    chunk -> loop.execute(() -> {
-                        Bytes piece = chunk.total() == length ? chunk.bytes() : Bytes.EMPTY;
-                        then.accept(piece);
-                    }));
+            files.read(slot, offset, max, chunk -> then.accept(chunk.total() == length ? chunk.bytes() : Bytes.EMPTY));
         }
 
         /** Allows the server to delete the file. */
@@ -89,7 +87,7 @@ public final class Backups {
         public void close() {
             if (!isClosed) {
                 isClosed = true;
-                thread.release(slot);
+                files.release(slot);
             }
         }
     }
@@ -114,8 +112,19 @@ public final class Backups {
         inputs.take("snapshot requested", slot, Node::onSnapshotWanted);
     }
 
+    /** Takes a note of the replica. */
+    public void onNote(Note note) {
+        if (note instanceof SnapshotNote.SnapshotBegun begun) {
+            begunZxid = begun.zxid();
+        } else if (note instanceof SnapshotNote.SnapshotSaved saved) {
+            onSaved(saved.slot(), begunZxid);
+        } else if (note instanceof SnapshotNote.SnapshotAbandoned) {
+            onAbandoned();
+        }
+    }
+
     /** Passes a saved snapshot to the callers that wait for it. */
-    void onSaved(long slot, long zxid) {
+    private void onSaved(long slot, long zxid) {
         savedSlot = slot;
         savedZxid = zxid;
         for (Waiting each : List.copyOf(waiting)) {
@@ -127,7 +136,7 @@ public final class Backups {
     }
 
     /** Tells all waiting callers that there is no snapshot. */
-    void onAbandoned() {
+    private void onAbandoned() {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();
         for (Waiting each : all) {
@@ -136,22 +145,19 @@ public final class Backups {
     }
 
     /** Forgets the saved snapshot, because its file may be deleted. */
-    void onGivenUp() {
+    public void onGivenUp() {
         savedSlot = 0;
         onAbandoned();
     }
 
     private void hold(Consumer<@Nullable Snapshot> then) {
-        SnapshotThread thread = disk.get();
-        if (thread == null) {
+        Files files = disk.get();
+        if (files == null) {
             then.accept(null);
             return;
         }
         long slot = savedSlot;
         long zxid = savedZxid;
-        thread.hold(
-                slot,
-                length ->
-                        loop.execute(() -> then.accept(length == 0 ? null : new Snapshot(thread, slot, zxid, length))));
+        files.hold(slot, length -> then.accept(length == 0 ? null : new Snapshot(files, slot, zxid, length)));
     }
 }
