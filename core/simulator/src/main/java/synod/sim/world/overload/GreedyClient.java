@@ -2,34 +2,28 @@ package synod.sim.world.overload;
 
 import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.ByteReader;
-import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.replica.log.CloseReason;
-import synod.sim.host.SimConnection;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
+import synod.sim.world.ClientConnection;
+import synod.sim.world.ClientRoute;
 import synod.sim.world.SimRequests;
 import synod.sim.world.World;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
-import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.ReplyDecoder;
-import synod.wire.zookeeper.RequestEncoder;
-import synod.wire.zookeeper.Xid;
 
 /**
  * Client that sends bursts of large reads and writes, sets many watches, fills the tree, and reads slowly or not at all. Whatever
  * waits or is refused, its replies must come in order, and a read must return the value of the last write before it.
  */
-final class GreedyClient implements SimConnection {
+final class GreedyClient implements ClientConnection.User, ClientRoute {
     static final int MAX_VALUE_BYTES = 1_500;
 
     private static final long MILLISECOND = 1_000_000L;
@@ -39,20 +33,22 @@ final class GreedyClient implements SimConnection {
     /** Far longer than any pause of a client, or of a server without faults. */
     private static final long PATIENCE_NANOS = 20_000 * MILLISECOND;
 
-    private record Call(int xid, ClientRequest request) {}
-
     private final World world;
     private final OverloadWorkload memory;
     private final int number;
     private final SplittableRandom random;
-    private final ArrayDeque<Call> calls = new ArrayDeque<>();
-    private @Nullable SimServer server;
+    private final ClientConnection connection;
+
+    /** One action for each write of the server that waits in the socket. */
+    private final ArrayDeque<Runnable> unread = new ArrayDeque<>();
+
     private @Nullable SlowSockets sockets;
-    private long connection;
-    private boolean hasSession;
-    private long lastReceivedAt;
+
+    /** The time of the last reply, or of the request that waits for one. Events and pings do not count. */
+    private long waitsSince;
+
     private long deafUntil;
-    private int lastXid;
+    private int requests;
     private int names;
     private int deleted;
 
@@ -64,16 +60,12 @@ final class GreedyClient implements SimConnection {
         this.memory = memory;
         this.number = number;
         this.random = random;
-    }
-
-    @Override
-    public long connection() {
-        return connection;
+        this.connection = new ClientConnection(world, this, this);
     }
 
     void act() {
         world.timeline().after(1 + random.nextLong(40 * MILLISECOND), this::act);
-        SimServer node = server;
+        SimServer node = connection.server();
         if (node == null) {
             if (!memory.isHealed() && random.nextInt(10) == 0) {
                 connect();
@@ -83,9 +75,9 @@ final class GreedyClient implements SimConnection {
         if (world.now() >= deafUntil) {
             read();
         }
-        if (world.now() - lastReceivedAt > PATIENCE_NANOS) {
+        if (world.now() - waitsSince > PATIENCE_NANOS) {
             giveUp(node);
-        } else if (hasSession && calls.isEmpty() && server != null) {
+        } else if (connection.isConnected() && connection.pending() == 0) {
             if (memory.isHealed()) {
                 send(new ClientRequest.CloseSession());
             } else if (random.nextInt(8) == 0) {
@@ -97,30 +89,21 @@ final class GreedyClient implements SimConnection {
     private void giveUp(SimServer node) {
         // The usual clients of a server show if it works.
         boolean servesOthers = world.clients().stream().anyMatch(client -> client.isServedBy(node));
-        if (memory.isHealed() && hasSession && servesOthers) {
-            throw new ViolationException(node + " has forgotten " + calls.size() + " requests of " + this);
+        if (memory.isHealed() && connection.isConnected() && servesOthers) {
+            throw new ViolationException(node + " has forgotten " + connection.pending() + " requests of " + this);
         }
-        node.disconnect(connection);
-        onClosed("no replies");
+        connection.disconnect("no replies");
     }
 
     private void connect() {
         SimServer node = world.nodes().get(random.nextInt(world.nodes().size()));
-        connection = world.nextConnection();
-        if (node.attach(this)) {
-            long id = connection;
-            server = node;
-            sockets = memory.socketsOf(node);
-            lastReceivedAt = world.now();
-            node.toNode(running -> running.onClientConnected(id, SimServer.CLIENT_ADDRESS, List.of()));
-            ByteWriter out = new ByteWriter(64);
-            RequestEncoder.connect(out, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, Bytes.EMPTY, false, true));
-            transmit(out);
-        }
+        sockets = memory.socketsOf(node);
+        waitsSince = world.now();
+        connection.connect(node);
     }
 
     private String own() {
-        return "/g" + connection;
+        return "/g" + connection.connection();
     }
 
     private void sendBurst() {
@@ -161,7 +144,7 @@ final class GreedyClient implements SimConnection {
     }
 
     private String text() {
-        return lastXid + "x".repeat(random.nextInt(MAX_VALUE_BYTES - 10));
+        return requests + "x".repeat(random.nextInt(MAX_VALUE_BYTES - 10));
     }
 
     private void write(Request request) {
@@ -169,56 +152,22 @@ final class GreedyClient implements SimConnection {
     }
 
     private void send(ClientRequest request) {
-        if (calls.isEmpty()) {
-            lastReceivedAt = world.now();
+        if (connection.pending() == 0) {
+            waitsSince = world.now();
         }
-        calls.addLast(new Call(++lastXid, request));
-        ByteWriter out = new ByteWriter(128);
-        RequestEncoder.encode(out, lastXid, request);
-        transmit(out);
-    }
-
-    private void transmit(ByteWriter frame) {
-        if (server != null) {
-            server.frame(connection, frame.toBytes().slice(Integer.BYTES, frame.length() - Integer.BYTES));
-        }
-    }
-
-    @Override
-    public void receive(Bytes frames, long over) {
-        if (sockets != null && over == connection) {
-            sockets.write(over, frames);
-        }
+        requests++;
+        connection.send(request, reply -> {
+            waitsSince = world.now();
+            if (reply.error() == ErrorCode.OK.code()) {
+                onSuccess(request, reply);
+            }
+        });
     }
 
     private void read() {
-        Bytes frames = sockets == null ? null : sockets.read(connection);
-        try {
-            for (ByteReader in = new ByteReader(frames == null ? Bytes.EMPTY : frames); in.remaining() > 0; ) {
-                onFrame(in.readSized());
-            }
-        } catch (MalformedBytesException e) {
-            throw new ViolationException(this + " cannot decode a reply: " + e.getMessage());
-        }
-    }
-
-    private void onFrame(Bytes frame) throws MalformedBytesException {
-        if (!hasSession) {
-            hasSession = true;
-            return;
-        }
-        ReplyDecoder reply = new ReplyDecoder();
-        reply.wrap(frame);
-        if (reply.xid() == Xid.NOTIFICATION || reply.xid() == Xid.PING) {
-            return;
-        }
-        lastReceivedAt = world.now();
-        Call call = calls.pollFirst();
-        if (call == null || call.xid != reply.xid()) {
-            throw new ViolationException(this + " got the reply " + reply.xid() + " out of order");
-        }
-        if (reply.error() == ErrorCode.OK.code()) {
-            onSuccess(call.request, reply);
+        if (sockets != null && !unread.isEmpty()) {
+            sockets.read(connection.connection());
+            unread.removeFirst().run();
         }
     }
 
@@ -241,23 +190,33 @@ final class GreedyClient implements SimConnection {
     }
 
     @Override
-    public void closedByServer(long over, CloseReason reason) {
-        if (over == connection) {
-            onClosed(reason.toString());
-        }
+    public void toServer(Runnable arrival) {
+        arrival.run();
     }
 
     @Override
-    public void onClosed(String why) {
-        world.trace(null, this + " disconnected: " + why);
-        if (sockets != null) {
-            sockets.close(connection);
-        }
-        sockets = null;
-        server = null;
-        hasSession = false;
+    public void toClient(Bytes frames, Runnable arrival) {
+        Objects.requireNonNull(sockets).write(connection.connection(), frames);
+        unread.addLast(arrival);
+    }
+
+    /** The server drops the bytes that wait in its socket. */
+    @Override
+    public void closeToClient(Runnable arrival) {
+        arrival.run();
+    }
+
+    @Override
+    public int sessionMillis() {
+        return TIMEOUT_MILLIS;
+    }
+
+    @Override
+    public void onDisconnected() {
+        Objects.requireNonNull(sockets).close(connection.connection());
+        unread.clear();
+        connection.forgetSession();
         value = null;
-        calls.clear();
     }
 
     @Override

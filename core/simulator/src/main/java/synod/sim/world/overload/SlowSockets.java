@@ -3,7 +3,6 @@ package synod.sim.world.overload;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.ReplyBacklog;
 import synod.sim.host.SimServer;
@@ -36,9 +35,8 @@ final class SlowSockets implements ReplyBacklog {
         socket.isWritable &= socket.bytes <= HIGH_WATER_BYTES;
     }
 
-    /** Returns the frames of the oldest write that the client has not read, or null. */
-    @Nullable
-    Bytes read(long connection) {
+    /** The client reads the frames of the oldest write. */
+    void read(long connection) {
         Socket socket = sockets.get(connection);
         Bytes frames = socket == null ? null : socket.unsent.pollFirst();
         if (socket != null && frames != null) {
@@ -50,7 +48,6 @@ final class SlowSockets implements ReplyBacklog {
                 node.toNode(running -> running.onClientWritable(connection));
             }
         }
-        return frames;
     }
 
     void close(long connection) {
