@@ -48,7 +48,7 @@ public final class Backups {
     }
 
     /** Snapshot whose file is kept until {@link #close}. */
-    public final class Snapshot implements AutoCloseable {
+    public static final class Snapshot implements AutoCloseable {
         private final Files files;
         private final long slot;
         private final long zxid;
