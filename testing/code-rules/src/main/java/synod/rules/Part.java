@@ -9,8 +9,10 @@ import java.util.Set;
 public enum Part {
     /** Types that all other parts share. */
     KERNEL(List.of("synod.kernel"), Set.of()),
-    /** Values and codecs that clients and servers share. */
-    PROTOCOL(List.of("synod.tree", "synod.registry", "synod.wire", "synod.transactions.xa"), Set.of("KERNEL")),
+    /** Values and codecs that clients and servers share, and the decisions of clients that the simulator runs. */
+    PROTOCOL(
+            List.of("synod.tree", "synod.registry", "synod.wire", "synod.transactions.xa", "synod.locking"),
+            Set.of("KERNEL")),
     /** Protocol cores. */
     CONSENSUS(List.of("synod.paxos", "synod.multipaxos", "synod.zab"), Set.of("KERNEL")),
     /** Journal and snapshot files behind the disk port. */

@@ -132,11 +132,8 @@ final class KeepAlives implements Runnable {
                             + " client port, the lock port needs TLS too",
                     failure);
         }
-        if (reason == Reason.TAKING_OVER || channels.isRoundOver()) {
+        if (reason == Reason.TAKING_OVER || channels.next(LockServiceException.master(failure))) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        }
-        if (reason != Reason.TAKING_OVER) {
-            channels.next(LockServiceException.master(failure));
         }
     }
 
@@ -331,9 +328,8 @@ final class KeepAlives implements Runnable {
 
     private void searchNext(@Nullable String hint) throws InterruptedException {
         isSearching = true;
-        if (channels.isRoundOver()) {
+        if (channels.next(hint)) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
-        channels.next(hint);
     }
 }

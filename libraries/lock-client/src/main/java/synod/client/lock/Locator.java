@@ -19,9 +19,11 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 import org.jspecify.annotations.Nullable;
 import synod.client.Servers;
+import synod.locking.LockServer;
 
 /**
- * Finds the servers of a cell. The client asks again in each round of its search for the master.
+ * Finds the servers of a cell. The client asks again in each round of its search for the master. It also follows a server
+ * that names another master, so one running server is enough.
  *
  * <pre>
  * db1:2281,db2:2281         these servers. A name with several addresses stands for all of them
@@ -31,9 +33,6 @@ import synod.client.Servers;
  */
 public final class Locator {
     private static final Pattern DNS = Pattern.compile("dns:(?://([^/]+)/)?([A-Za-z0-9.-]*[A-Za-z][A-Za-z0-9-]*)\\.?");
-
-    /** A lock port, with the host name that its certificate must have. */
-    record Target(Servers.Address name, InetAddress address) {}
 
     private final String text;
     private final @Nullable Servers servers;
@@ -66,12 +65,12 @@ public final class Locator {
      *
      * @throws UnknownHostException if there is no address
      */
-    List<Target> find() throws UnknownHostException {
-        List<Target> targets = new ArrayList<>();
+    List<LockServer> find() throws UnknownHostException {
+        List<LockServer> targets = new ArrayList<>();
         UnknownHostException failure = new UnknownHostException("DNS has no servers for the cell " + cell);
         for (Servers.Address server : servers == null ? services() : servers.all()) {
             try {
-                addresses(server.host()).forEach(address -> targets.add(new Target(server, address)));
+                targets.addAll(resolve(server));
             } catch (UnknownHostException e) {
                 // The other servers may be enough.
                 failure = e;
@@ -81,6 +80,13 @@ public final class Locator {
             throw failure;
         }
         return targets;
+    }
+
+    /** Looks up the addresses of one server. */
+    List<LockServer> resolve(Servers.Address server) throws UnknownHostException {
+        return addresses(server.host()).stream()
+                .map(address -> new LockServer(server.toString(), address.getHostAddress(), server.port()))
+                .toList();
     }
 
     private List<Servers.Address> services() throws UnknownHostException {

@@ -6,12 +6,11 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
-import java.net.UnknownHostException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.ClientTls;
+import synod.locking.LockServer;
+import synod.locking.MasterSearch;
 
 /**
  * The connections to the master, and the search for it. KeepAlives have a connection of their own, so that large calls do not delay
@@ -25,13 +24,8 @@ final class MasterChannels implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 128 << 20;
 
     private final LockClientSettings settings;
-
-    /** The servers that this round of the search has not tried. */
-    private final List<Locator.Target> untried = new ArrayList<>();
-
-    private List<Locator.Target> known = List.of();
-    private Locator.Target target;
-    private Locator.Target master;
+    private final MasterSearch search;
+    private LockServer master;
     private volatile ManagedChannel keepAlives;
     private volatile CallStream calls;
     private boolean isClosed;
@@ -39,39 +33,16 @@ final class MasterChannels implements AutoCloseable {
     /** @throws LockServiceException if no server has an address */
     MasterChannels(LockClientSettings settings) {
         this.settings = settings;
-        target = nextTarget(null);
-        master = target;
-        keepAlives = open(target, settings.tls());
-        calls = new CallStream(open(target, settings.tls()));
-    }
-
-    private Locator.Target nextTarget(@Nullable String hint) {
-        if (untried.isEmpty()) {
-            try {
-                known = settings.servers().find();
-            } catch (UnknownHostException e) {
-                // A session survives a failure of DNS with the last addresses.
-                if (known.isEmpty()) {
-                    throw new LockServiceException(
-                            LockServiceException.Reason.UNKNOWN_CELL,
-                            "cannot find the servers of " + settings.servers() + ": " + e.getMessage());
-                }
-            }
-            untried.addAll(known);
-        }
-        Locator.Target next = untried.stream()
-                .filter(server -> server.name().toString().equals(hint))
-                .findFirst()
-                .orElse(untried.get(0));
-        untried.remove(next);
-        return next;
+        search = new MasterSearch(new ServerLookups(settings.servers()));
+        master = search.target();
+        keepAlives = open(master, settings.tls());
+        calls = new CallStream(open(master, settings.tls()));
     }
 
     /** Uses only the API that all transports of gRPC have, so that the application can choose one. */
-    private static ManagedChannel open(Locator.Target server, LockClientSettings.@Nullable Tls tls) {
-        return Grpc.newChannelBuilderForAddress(
-                        server.address().getHostAddress(), server.name().port(), credentials(tls))
-                .overrideAuthority(server.name().toString())
+    private static ManagedChannel open(LockServer server, LockClientSettings.@Nullable Tls tls) {
+        return Grpc.newChannelBuilderForAddress(server.address(), server.port(), credentials(tls))
+                .overrideAuthority(server.name())
                 .proxyDetector(address -> null)
                 .disableServiceConfigLookUp()
                 .directExecutor()
@@ -106,30 +77,27 @@ final class MasterChannels implements AutoCloseable {
         return keepAlives;
     }
 
-    /** Returns true if the search has tried all servers. */
-    boolean isRoundOver() {
-        return untried.isEmpty();
-    }
-
     /**
      * Takes the next server for KeepAlives, because this one is not the master or does not answer.
      *
      * @param hint the master as this server knows it, or null
+     * @return true if all servers were tried
      */
-    void next(@Nullable String hint) {
-        target = nextTarget(hint);
+    boolean next(@Nullable String hint) {
+        boolean isRoundOver = search.next(hint);
         synchronized (this) {
             if (!isClosed) {
                 keepAlives.shutdownNow();
-                keepAlives = open(target, settings.tls());
+                keepAlives = open(search.target(), settings.tls());
             }
         }
+        return isRoundOver;
     }
 
     /** The search has found the master. Calls that still wait for another server fail. */
     synchronized void onFound() {
-        untried.clear();
-        known.stream().filter(server -> !server.equals(target)).forEach(untried::add);
+        search.onFound();
+        LockServer target = search.target();
         if (!isClosed
                 && (!target.equals(master)
                         || calls.connection.getState(false) == ConnectivityState.TRANSIENT_FAILURE)) {
