@@ -22,9 +22,6 @@ public final class JournalWriter {
     /** The maximum number of records that the event loop writes itself. */
     private static final int SMALL_GROUP = 4;
 
-    /** With more requests in a turn, it is faster to work on the next ones while another thread writes. */
-    private static final int FEW_WRITES = 64;
-
     /** If an fsync usually takes this long, the event loop does not write the journal itself. */
     private static final long SLOW_NANOS = 1_000_000L;
 
@@ -100,11 +97,6 @@ public final class JournalWriter {
         while (!overflow.isEmpty() && queue.offer(overflow.getFirst())) {
             overflow.removeFirst();
         }
-    }
-
-    /** Returns true if all inputs of a turn are a few requests that wait for the disk. */
-    public static boolean isTurnOfFewWrites(int inputs, int clientFrames, boolean hasReplies) {
-        return clientFrames > 0 && clientFrames <= FEW_WRITES && inputs == clientFrames && !hasReplies;
     }
 
     /** Returns true if the waiting records are so few, and the disk is so fast, that the event loop may write them itself. */

@@ -43,6 +43,11 @@ public interface Machine {
         return 0;
     }
 
+    /** Draws the time for which the end of a client's large frame is late; usually 0. */
+    default long stallInsideFrameNanos() {
+        return 0;
+    }
+
     /** Draws the time to read or write a piece of a snapshot. */
     default long blockNanos() {
         return 0;

@@ -16,6 +16,14 @@ public interface ServerOwner extends RunLog {
     /** Returns the software and the settings with which a server starts now. */
     ServerSetup setup(SimServer server);
 
+    /** Returns the limits with which a server starts now. */
+    default HostLimits limits(SimServer server) {
+        return HostLimits.WIDE;
+    }
+
+    /** A server with narrow limits has compared the memory of its requests with them. */
+    default void onRequestsChecked() {}
+
     /** Returns the unread replies of a server. */
     default ReplyBacklog backlog(SimServer server) {
         return ReplyBacklog.NONE;

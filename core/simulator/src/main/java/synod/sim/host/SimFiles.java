@@ -10,6 +10,8 @@ import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
+import synod.replica.disk.JournalGrowth;
+import synod.replica.disk.JournalQueue;
 import synod.replica.disk.JournalWriter;
 import synod.replica.disk.SnapshotEvents;
 import synod.replica.disk.SnapshotWork;
@@ -19,8 +21,8 @@ import synod.replica.paxos.PaxosReplica;
  * Journal and snapshots of one incarnation of a process. It drives the {@link JournalWriter} and the {@link SnapshotWork} of a server with
  * virtual time, in the place of their threads.
  */
-final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
-    final JournalWriter journal;
+final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Problems {
+    private final JournalWriter journal;
     final SnapshotWork snapshots;
 
     private final ArrayDeque<Object> queue = new ArrayDeque<>();
@@ -34,12 +36,15 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
     /** The position that the node assumes for its last record. */
     private long persisted;
 
-    SimFiles(SimProcess process, NodeStorage storage) {
+    SimFiles(SimProcess process, NodeStorage storage, long growthBytes) {
         this.process = process;
         this.server = process.server;
         this.storage = storage;
         this.persisted = storage.journal().lastPosition();
         this.journal = new JournalWriter(storage.journal(), queue);
+        JournalGrowth growth = new JournalGrowth();
+        growth.limitTo(growthBytes);
+        journal.limitBy(growth);
         this.snapshots = new SnapshotWork(storage.snapshots(), this, this);
     }
 
@@ -61,8 +66,24 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
         journal.persist(entry);
     }
 
+    @Override
+    public void trimBelow(long position) {
+        journal.trimBelow(position);
+    }
+
+    @Override
+    public void onSnapshotBegun() {
+        journal.onSnapshotBegun();
+    }
+
+    @Override
+    public void onSnapshotEnded() {
+        journal.onSnapshotEnded();
+    }
+
     /** Begins the next group, unless one is being written. */
-    void fsync() {
+    @Override
+    public void flush() {
         if (isBusy || queue.isEmpty()) {
             return;
         }
@@ -86,14 +107,15 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
         if (journal.trim() || isWhole) {
             resume();
         } else {
-            server.owner.count("disk full during a journal write");
+            server.owner.count(
+                    journal.fullDisk() == null ? "journal waits for a snapshot" : "disk full during a journal write");
             process.after(JournalWriter.RETRY_NANOS, this::resume);
         }
     }
 
     private void resume() {
         isBusy = false;
-        fsync();
+        flush();
     }
 
     /** Returns true if the event loop has appended records. It must then call {@link #force} before anything else. */
@@ -132,19 +154,12 @@ final class SimFiles implements SnapshotEvents, SnapshotWork.Problems {
     @Override
     public void onSaved(long slot, long trimBelow) {
         server.owner.onSnapshotSaved(server, slot);
-        process.input(node -> {
-            journal.trimBelow(trimBelow);
-            journal.onSnapshotEnded();
-            node.onSnapshotSaved(slot);
-        });
+        process.input(node -> process.turns.onSnapshotSaved(node, slot, trimBelow));
     }
 
     @Override
     public void onAbandoned() {
-        process.input(node -> {
-            journal.onSnapshotEnded();
-            node.onSnapshotAbandoned();
-        });
+        process.input(process.turns::onSnapshotAbandoned);
     }
 
     @Override

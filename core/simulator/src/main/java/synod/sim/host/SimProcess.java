@@ -13,12 +13,13 @@ import synod.kernel.Note;
 import synod.replica.DiskReader;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
-import synod.replica.disk.JournalWriter;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.JournalPort;
 import synod.replica.log.ReplyBacklog;
 import synod.replica.log.ServerStart;
+import synod.replica.loop.LoopHost;
+import synod.replica.loop.Turns;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.migration.SwitchPort;
 import synod.replica.snapshot.SnapshotPort;
@@ -29,8 +30,8 @@ import synod.snapshot.SnapshotInfo;
 import synod.zab.Zxid;
 
 /**
- * One incarnation of a server. This class replaces the event loop, which handles inputs in turns, and has the ports that both
- * protocols share. Work that it has planned has no effect after its end.
+ * One incarnation of a server. It drives the {@link Turns} of a server with virtual time, in the place of the event loop's thread, and
+ * has the ports that both protocols share. Work that it has planned has no effect after its end.
  */
 abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, SwitchPort {
     private static final int MAX_INBOX = 20_000;
@@ -41,17 +42,25 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     /** The switch that has selected this protocol, or null. */
     final @Nullable ProtocolSwitch since;
 
+    final Turns<Node> turns;
+
     private final Machine machine;
+    private final HostLimits limits;
+    private final SimClientPort port;
     private final LongMap<SimConnection> clients = new LongMap<>();
     private @Nullable SimFiles files;
-    private @Nullable Node node;
-    private List<Consumer<Node>> inbox = new ArrayList<>();
-    private int framesInInbox;
-    private boolean hasReplies;
-    private boolean isTurnPlanned;
-    private long tickAt = Long.MAX_VALUE;
-    private boolean isReopening;
-    private @Nullable ProtocolEnd protocolEnd;
+
+    /** The work that waits for the loop. */
+    private List<Runnable> inbox = new ArrayList<>();
+
+    /** True from the input that wakes the loop until the loop has nothing more to do. */
+    private boolean isAwake;
+
+    private boolean isTurnOpen;
+
+    /** The number of the only timer that is not cancelled. */
+    private long timer;
+
     private boolean isOver;
 
     SimProcess(SimServer server, ServerSetup setup, @Nullable ProtocolSwitch since) {
@@ -59,6 +68,9 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         this.setup = setup;
         this.since = since;
         this.machine = server.machine;
+        this.turns = new Turns<>(new Host(), server.clock());
+        this.limits = server.owner.limits(server);
+        this.port = new SimClientPort(this, limits);
     }
 
     // ---- start and end
@@ -74,7 +86,8 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         NodeStorage opened = NodeStorage.open(server.disk(), server.disk(), setup.journal(), reader);
         opened.opened().findings().forEach(finding -> server.owner.trace(server.id, "finds " + finding));
         opened.damagedSnapshots().forEach(damaged -> server.owner.trace(server.id, "finds " + damaged));
-        files = new SimFiles(this, opened);
+        files = new SimFiles(this, opened, limits.journalBytes());
+        turns.prepare(files);
         return opened;
     }
 
@@ -83,7 +96,16 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     }
 
     final void install(Node restored) {
-        node = restored;
+        turns.install(restored);
+    }
+
+    /** Runs the first turn. */
+    final void begin() {
+        whenAwake(() -> {
+            if (machine.hasTimer()) {
+                turns.tick();
+            }
+        });
     }
 
     final long lastSwitch() {
@@ -92,11 +114,11 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     /** Returns the node; null while the data is loaded. */
     final @Nullable Node node() {
-        return node;
+        return turns.node();
     }
 
     final Node running() {
-        return Objects.requireNonNull(node, "the node has not started");
+        return Objects.requireNonNull(node(), "the node has not started");
     }
 
     final SimFiles files() {
@@ -122,15 +144,26 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     // ---- inputs
 
+    /** Gives an input to the node, as soon as the loop runs. */
     final void input(Consumer<Node> input) {
-        if (node == null) {
+        whenAwake(() -> take(input));
+    }
+
+    /** Gives an input to the node. For the loop only. */
+    final void take(Consumer<Node> input) {
+        input.accept(Objects.requireNonNull(turns.forInput(), "the node has not started"));
+    }
+
+    /** Gives work to the loop. */
+    final void whenAwake(Runnable work) {
+        if (node() == null) {
             return;
         }
         if (inbox.size() > MAX_INBOX) {
             throw new ViolationException(server + " has " + inbox.size() + " waiting inputs");
         }
-        inbox.add(input);
-        planTurn();
+        inbox.add(work);
+        wake();
     }
 
     /** Gives the answer of the snapshot thread to a later turn. */
@@ -139,17 +172,32 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     }
 
     final void frame(long connection, Bytes frame) {
-        framesInInbox++;
-        input(own -> own.onClientFrame(connection, frame));
+        if (clients.find(connection) != null) {
+            port.onFrame(connection, frame);
+        }
     }
 
     final void attach(SimConnection client) {
         clients.put(client.connection(), client);
     }
 
-    /** Returns false if the connection is not open. */
-    final boolean detach(long connection) {
-        return clients.remove(connection) != null;
+    final void onClosedByClient(long connection) {
+        if (clients.remove(connection) != null) {
+            // The loop first reads the frames that have arrived before the end.
+            input(node -> {
+                if (!port.close(connection)) {
+                    node.onClientGone(connection);
+                }
+            });
+        }
+    }
+
+    /** The port has closed a connection without a word of the node. */
+    final void reset(long connection) {
+        SimConnection client = clients.remove(connection);
+        if (client != null) {
+            client.closedByServer(connection, CloseReason.NOT_SERVING);
+        }
     }
 
     /** Takes a connection at the quorum port. */
@@ -157,58 +205,51 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     // ---- the loop
 
-    final void planTurn() {
-        if (!isTurnPlanned) {
-            continueAfter(machine.wakeUpNanos(), this::turn);
+    private void wake() {
+        if (!isAwake) {
+            isAwake = true;
+            after(machine.wakeUpNanos(), this::run);
         }
     }
 
-    /** The loop does nothing else until the step. */
-    private void continueAfter(long nanos, Runnable step) {
-        isTurnPlanned = true;
-        after(nanos, () -> {
-            isTurnPlanned = false;
-            step.run();
-        });
-    }
-
-    private void turn() {
+    private void run() {
         if (server.isPaused()) {
-            continueAfter(server.pausedUntil() - server.timeline.now(), this::turn);
+            afterPause(this::run);
             return;
         }
-        Node own = running();
-        own.advance(server.clock(), server.wallMillis());
-        List<Consumer<Node>> inputs = inbox;
-        int frames = framesInInbox;
-        hasReplies = false;
+        List<Runnable> ready = inbox;
         inbox = new ArrayList<>();
-        framesInInbox = 0;
-        for (Consumer<Node> input : inputs) {
-            input.accept(own);
-        }
-        boolean isDue = machine.hasTimer() && own.deadline() <= server.clock();
-        if (isDue) {
-            own.onTick(machine.coin());
-        }
-        long pause = machine.pauseInsideTurnNanos();
+        ready.forEach(Runnable::run);
+        long pause = isTurnOpen ? machine.pauseInsideTurnNanos() : 0;
         if (pause > 0) {
             server.pause(pause);
-            continueAfter(server.pausedUntil() - server.timeline.now(), () -> endBatch(0, 0));
+            afterPause(this::endOpenTurn);
         } else {
-            endBatch(inputs.size() + (isDue ? 1 : 0), frames);
+            endOpenTurn();
         }
     }
 
-    private void endBatch(int inputs, int frames) {
-        finishBatch();
-        if (JournalWriter.isTurnOfFewWrites(inputs, frames, hasReplies)
-                && server.peers.isStandalone()
-                && !isReopening
-                && files().appendOnLoop()) {
+    private void afterPause(Runnable step) {
+        after(server.pausedUntil() - server.timeline.now(), step);
+    }
+
+    /** The end of a turn can open the next one, which then ends before any other input. */
+    private void endOpenTurn() {
+        if (isOver) {
+            return;
+        }
+        if (!isTurnOpen) {
+            isAwake = false;
+            if (!inbox.isEmpty()) {
+                wake();
+            }
+            return;
+        }
+        isTurnOpen = false;
+        if (turns.endBatch() && files().appendOnLoop()) {
             server.owner.count("fsync on the event loop");
-            continueAfter(files().drawFsyncNanos(), () -> {
-                files().force(this::onDurableOnLoop);
+            after(files().drawFsyncNanos(), () -> {
+                files().force(turns::onDurableOnLoop);
                 endTurn();
             });
         } else {
@@ -216,65 +257,89 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         }
     }
 
-    /** The node gets a second batch within the turn, before the inputs that have arrived during the fsync. */
-    private void onDurableOnLoop(long position) {
-        running().advance(server.clock(), server.wallMillis());
-        running().onDurable(position);
-        finishBatch();
-    }
-
-    private void finishBatch() {
-        running().endOfBatch(server.clock() + machine.workNanos());
-        check();
-        server.owner.onTurn(server, running());
+    private void endTurn() {
+        turns.endTurn();
+        endOpenTurn();
     }
 
     /** Checks the rules of the protocol that hold at the end of each batch. */
     void check() {}
 
-    private void endTurn() {
-        if (!inbox.isEmpty()) {
-            planTurn();
+    private final class Host implements LoopHost {
+        @Override
+        public long nanos() {
+            return server.clock() + machine.workNanos();
         }
-        if (!isReopening && protocolEnd == null) {
-            running().endOfTurn(server.clock() + machine.workNanos());
+
+        @Override
+        public long wallMillis() {
+            return server.wallMillis();
         }
-        planTick();
-        files().fsync();
-        if (isReopening) {
+
+        @Override
+        public long coin() {
+            return machine.coin();
+        }
+
+        @Override
+        public void onTurnOpened() {
+            isTurnOpen = true;
+        }
+
+        @Override
+        public void setTimer(long delayNanos) {
+            long own = ++timer;
+            if (machine.hasTimer()) {
+                after(machine.nanosUntil(server.clock() + delayNanos), () -> {
+                    if (timer == own) {
+                        whenAwake(turns::onTimer);
+                    }
+                });
+            }
+        }
+
+        @Override
+        public void onBatchEnded() {
+            check();
+            server.owner.onTurn(server, running());
+        }
+
+        @Override
+        public boolean hasPeers() {
+            return !server.peers.isStandalone();
+        }
+
+        @Override
+        public void flushPeers() {
+            // Each message has left at once, so that a crash can separate any two of them.
+        }
+
+        @Override
+        public void flushClients() {
+            port.flush();
+        }
+
+        @Override
+        public void refuse(long connection) {
+            close(connection, CloseReason.NOT_SERVING);
+        }
+
+        @Override
+        public void reload(boolean discardsSnapshots) {
             server.owner.count("reopened");
             files().close();
             server.end(CrashStyle.KEPT, true);
             server.start();
-        } else if (protocolEnd != null) {
-            switchProtocol(protocolEnd);
         }
-    }
 
-    private void planTick() {
-        long deadline = running().deadline();
-        if (!machine.hasTimer() || deadline == Long.MAX_VALUE) {
-            return;
+        @Override
+        public void switchProtocol(ProtocolEnd end) {
+            files().close();
+            setup.protocols().writeNext(server, setup, end);
+            // The new files must survive a loss of power at once.
+            server.end(machine.crashStyle(), false);
+            server.start(end.isNamed());
         }
-        long nanos = machine.nanosUntil(deadline);
-        long at = server.timeline.now() + nanos;
-        if (at < tickAt || tickAt <= server.timeline.now()) {
-            tickAt = at;
-            after(nanos, () -> {
-                if (tickAt == at) {
-                    tickAt = Long.MAX_VALUE;
-                    planTurn();
-                }
-            });
-        }
-    }
-
-    private void switchProtocol(ProtocolEnd end) {
-        files().close();
-        setup.protocols().writeNext(server, setup, end);
-        // The new files must survive a loss of power at once.
-        server.end(machine.crashStyle(), false);
-        server.start(end.isNamed());
     }
 
     // ---- effects
@@ -292,7 +357,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     public final void beginSnapshot(SnapshotInfo info) {
         server.effect();
         server.owner.count("snapshot");
-        files().journal.onSnapshotBegun();
+        turns.onSnapshotBegun();
         files().snapshots.begin(info);
     }
 
@@ -311,7 +376,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     @Override
     public final void abortSnapshot() {
         server.effect();
-        files().journal.onSnapshotEnded();
+        turns.onSnapshotEnded();
         files().snapshots.abort();
     }
 
@@ -326,12 +391,12 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         if (discardSnapshots) {
             throw new ViolationException(server + " has a different state than the majority");
         }
-        isReopening = true;
+        turns.reopen(false);
     }
 
     @Override
     public final void leave(ProtocolEnd end) {
-        protocolEnd = end;
+        turns.leave(end);
         server.owner.trace(
                 server.id,
                 "leaves at " + Zxid.text(end.change().zxid()) + " for "
@@ -350,17 +415,20 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     @Override
     public final void reply(long connection, byte[] buffer, int offset, int length) {
         server.effect();
-        hasReplies = true;
+        turns.onReply();
+        Bytes frames = Bytes.copyOf(buffer, offset, length);
+        port.onReplies(connection, frames);
         SimConnection client = clients.find(connection);
         if (client != null) {
             server.owner.onReply(server, running());
-            client.receive(Bytes.copyOf(buffer, offset, length), connection);
+            client.receive(frames, connection);
         }
     }
 
     @Override
     public final void close(long connection, CloseReason reason) {
         server.effect();
+        port.close(connection);
         SimConnection client = clients.remove(connection);
         if (client != null) {
             client.closedByServer(connection, reason);
@@ -375,6 +443,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     @Override
     public final void setReading(long connection, boolean on) {
         server.effect();
+        port.setReading(connection, on);
         SimConnection client = clients.find(connection);
         if (client != null) {
             client.setReading(connection, on);

@@ -208,7 +208,7 @@ public final class SimServer {
             return;
         }
         peers.onStarted(this);
-        started.planTurn();
+        started.begin();
     }
 
     private void abandonStart() {
@@ -359,8 +359,8 @@ public final class SimServer {
 
     /** A client of ZooKeeper's protocol has closed its connection. */
     public void disconnect(long connection) {
-        if (process != null && process.detach(connection)) {
-            toNode(node -> node.onClientGone(connection));
+        if (process != null) {
+            process.onClosedByClient(connection);
         }
     }
 

@@ -17,6 +17,7 @@ public enum Check {
     BACKUP("a backup has the acknowledged writes up to its zxid, and no others"),
     RECOVERY("a recovery keeps the writes that a remaining disk has"),
     NEW_ENSEMBLE("a seeded ensemble has the saved writes, and takes new ones"),
+    REQUEST_MEMORY("requests stay within their memory, and give it back"),
     PROGRESS("a quorum makes progress after the faults"),
     PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay");
 

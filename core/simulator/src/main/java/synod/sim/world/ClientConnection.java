@@ -12,6 +12,7 @@ import synod.replica.log.CloseReason;
 import synod.sim.host.SimConnection;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
+import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectReply;
@@ -331,6 +332,12 @@ public final class ClientConnection implements SimConnection {
         world.trace(
                 null,
                 user + " gets a reply: xid " + xid + ", zxid " + Long.toHexString(zxid) + ", error " + in.error());
+        if (in.error() == ErrorCode.THROTTLED_OP.code()) {
+            // The later requests build on this one, so the client gives all of them up and tries another server.
+            calls.addFirst(call);
+            disconnect("throttled");
+            return;
+        }
         user.onAnswered(call.request, frame);
         call.handler.onReply(in);
     }

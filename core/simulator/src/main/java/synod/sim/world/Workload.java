@@ -10,6 +10,7 @@ import synod.replica.migration.ProtocolEnd;
 import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
+import synod.sim.host.HostLimits;
 import synod.sim.host.ServerProtocols;
 import synod.sim.host.SimServer;
 
@@ -65,6 +66,11 @@ public interface Workload {
     /** Returns the settings with which a node starts now. */
     default ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
         return settings;
+    }
+
+    /** Returns the limits of the client port and the disk of a node that starts now. */
+    default HostLimits limits(SimServer node, HostLimits usual) {
+        return usual;
     }
 
     /** Returns the services of a node that starts with these settings. */

@@ -10,6 +10,7 @@ import synod.replica.log.ReplyBacklog;
 import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
+import synod.sim.host.HostLimits;
 import synod.sim.host.ServerProtocols;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
@@ -88,6 +89,14 @@ public final class Workloads {
             settings = workload.settings(node, settings);
         }
         return settings;
+    }
+
+    HostLimits limits(SimServer node) {
+        HostLimits limits = HostLimits.WIDE;
+        for (Workload workload : all) {
+            limits = workload.limits(node, limits);
+        }
+        return limits;
     }
 
     Services services(ReplicaSettings settings) {

@@ -7,6 +7,8 @@ import synod.sim.host.SeededMachine;
 
 /** A machine with the faults of the {@link FaultPlan} of its world. */
 final class WorldMachine extends SeededMachine {
+    private static final long LONGEST_STALL_NANOS = 2_000_000_000L;
+
     private final World world;
     private final SplittableRandom random;
     private final boolean mayLoseDisk;
@@ -21,6 +23,14 @@ final class WorldMachine extends SeededMachine {
     @Override
     public long pauseInsideTurnNanos() {
         return world.pausesInsideTurn() ? random.nextLong(world.plan().longestPauseNanos()) : 0;
+    }
+
+    /** Only a network with partitions leaves a frame incomplete. */
+    @Override
+    public long stallInsideFrameNanos() {
+        return world.plan().partitionMeanNanos() > 0 && random.nextInt(30) == 0
+                ? random.nextLong(LONGEST_STALL_NANOS)
+                : 0;
     }
 
     @Override

@@ -21,6 +21,7 @@ import synod.service.mirror.tasks.MirrorPort;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.disk.CrashStyle;
+import synod.sim.host.HostLimits;
 import synod.sim.host.ServerOwner;
 import synod.sim.host.ServerSetup;
 import synod.sim.host.SimServer;
@@ -63,6 +64,16 @@ final class WorldOwner implements ServerOwner {
                 world.workloads.services(own),
                 isTiny ? JournalSettings.tiny() : LARGE_JOURNAL,
                 world.workloads.protocols(own));
+    }
+
+    @Override
+    public HostLimits limits(SimServer node) {
+        return world.workloads.limits(node);
+    }
+
+    @Override
+    public void onRequestsChecked() {
+        world.judge(Check.REQUEST_MEMORY);
     }
 
     @Override

@@ -2,7 +2,7 @@ package synod.server.config;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.server.gateway.ThrottleSettings;
+import synod.replica.port.ThrottleSettings;
 
 /** The configuration keys that limit requests. */
 final class ThrottleKeys {

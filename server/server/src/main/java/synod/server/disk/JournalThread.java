@@ -13,6 +13,7 @@ import synod.journal.DiskFullException;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.replica.disk.JournalGrowth;
+import synod.replica.disk.JournalQueue;
 import synod.replica.disk.JournalWriter;
 import synod.server.process.ExitCode;
 import synod.server.process.FatalExit;
@@ -33,7 +34,7 @@ import synod.server.process.StallHistory;
  * succeed without the data. If the disk is full, the thread waits for free space. Until then the server acknowledges no
  * writes but answers reads, and another server may lead.
  */
-public final class JournalThread implements AutoCloseable {
+public final class JournalThread implements JournalQueue, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
     private static final int QUEUE = 1 << 14;
 
@@ -94,12 +95,12 @@ public final class JournalThread implements AutoCloseable {
         writer.limitBy(limit);
     }
 
-    /** A snapshot begins after the records that were added so far. For the event loop only. */
+    @Override
     public void onSnapshotBegun() {
         writer.onSnapshotBegun();
     }
 
-    /** The snapshot was saved or given up. For the event loop only. */
+    @Override
     public void onSnapshotEnded() {
         writer.onSnapshotEnded();
         LockSupport.unpark(thread);
@@ -115,12 +116,12 @@ public final class JournalThread implements AutoCloseable {
         writer.persist(record);
     }
 
-    /** Deletes the records below a position after the records added earlier are durable. For the event loop only. */
+    @Override
     public void trimBelow(long position) {
         writer.trimBelow(position);
     }
 
-    /** Wakes the thread if records wait. The event loop calls it at the end of each turn. */
+    @Override
     public void flush() {
         writer.refill();
         // The records must be visible before isParked is read. Otherwise both threads could wait for each other.

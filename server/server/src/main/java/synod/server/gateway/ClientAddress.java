@@ -3,15 +3,14 @@ package synod.server.gateway;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import synod.kernel.Bytes;
+import synod.replica.port.AddressMemory;
 
 /** Remote address of one or more client connections. */
 final class ClientAddress {
     private final InetAddress address;
     private final Bytes literal;
     private int connections;
-
-    /** The sum of {@link ClientConnection#requestBytes} of the connections from this address. */
-    long requestBytes;
+    private final AddressMemory memory = new AddressMemory();
 
     ClientAddress(InetAddress address) {
         this.address = address;
@@ -30,6 +29,10 @@ final class ClientAddress {
 
     InetAddress address() {
         return address;
+    }
+
+    AddressMemory memory() {
+        return memory;
     }
 
     Bytes literal() {

@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.replica.port.LimitedConnection;
 import synod.server.gateway.keeper.CompressedBlocks;
 import synod.server.gateway.keeper.KeeperFraming;
 import synod.server.gateway.stats.ConnectedSession;
@@ -24,7 +25,7 @@ import synod.wire.zookeeper.Xid;
  * <p>Most connections are idle most of the time. Therefore a connection borrows buffers and queues from the gateway
  * only while it reads, processes or answers a request.
  */
-final class ClientConnection implements FrameCutter.Sink {
+final class ClientConnection extends LimitedConnection implements FrameCutter.Sink {
     /** The minimum length of a frame: a request header without a body. */
     private static final int MIN_FRAME_BYTES = 8;
 
@@ -81,12 +82,6 @@ final class ClientConnection implements FrameCutter.Sink {
     /** Null unless the client has chosen options of ClickHouse Keeper. */
     private @Nullable KeeperFraming framing;
 
-    /** The requests in process and the reservation, as {@link RequestMemory} counts them. */
-    long requestBytes;
-
-    /** The start of a frame without a reservation, as {@link RequestMemory} counts it. */
-    int partialBytes;
-
     private int unsentBytes;
     private long sentBytes;
 
@@ -101,6 +96,7 @@ final class ClientConnection implements FrameCutter.Sink {
 
     ClientConnection(
             ClientGateway gateway, SocketFactory<?> sockets, long number, ClientAddress clientAddress, int port) {
+        super(clientAddress.memory());
         this.gateway = gateway;
         this.number = number;
         this.clientAddress = clientAddress;
@@ -109,7 +105,8 @@ final class ClientConnection implements FrameCutter.Sink {
         this.socket = sockets.create(this);
     }
 
-    long number() {
+    @Override
+    public long number() {
         return number;
     }
 
@@ -134,9 +131,24 @@ final class ClientConnection implements FrameCutter.Sink {
         return isKnown;
     }
 
-    /** Returns true if the client has no session yet. */
-    boolean isSessionless() {
+    @Override
+    public boolean isSessionless() {
         return phase != Phase.OPEN && phase != Phase.CLOSING;
+    }
+
+    @Override
+    public long timeoutMillis() {
+        return stats.timeoutMillis();
+    }
+
+    @Override
+    public int outstanding() {
+        return stats.outstanding();
+    }
+
+    @Override
+    public long outstandingBytesAbove(int threshold) {
+        return stats.outstandingBytesAbove(threshold);
     }
 
     /** Sets the identities from the client's certificate, before its first byte. */
@@ -346,7 +358,8 @@ final class ClientConnection implements FrameCutter.Sink {
     }
 
     /** Returns false from {@code onWritable(false)} to {@code onWritable(true)}. */
-    boolean isWritable() {
+    @Override
+    public boolean isWritable() {
         return (pauses & PAUSED_FOR_OUTPUT) == 0;
     }
 
@@ -425,7 +438,8 @@ final class ClientConnection implements FrameCutter.Sink {
         }
     }
 
-    void closeNow() {
+    @Override
+    public void closeNow() {
         phase = Phase.CLOSING;
         socket.close();
         releaseMemory();
@@ -484,12 +498,13 @@ final class ClientConnection implements FrameCutter.Sink {
         }
     }
 
-    boolean isPausedByReplica() {
+    @Override
+    public boolean isPausedByReplica() {
         return (pauses & PAUSED_BY_REPLICA) != 0;
     }
 
-    /** Stops or resumes reading, because there is no memory for further requests of this connection. */
-    void waitForMemory(boolean waits) {
+    @Override
+    public void waitForMemory(boolean waits) {
         if (waits) {
             pause(PAUSED_FOR_MEMORY);
             if (cutter != null) {

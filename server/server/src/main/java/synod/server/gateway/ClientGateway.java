@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,11 @@ import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReplyBacklog;
+import synod.replica.port.LimitedConnection;
+import synod.replica.port.PortHost;
+import synod.replica.port.RequestLimits;
+import synod.replica.port.RequestMemory;
+import synod.replica.port.Throttle;
 import synod.server.gateway.stats.ArrivalPool;
 import synod.server.gateway.stats.GatewayStats;
 import synod.server.gateway.stats.RequestTimes;
@@ -45,7 +52,6 @@ public final class ClientGateway implements Clients {
     private final GatewayStats counters = new GatewayStats();
     private final RequestTimes times = new RequestTimes();
     private @Nullable TrafficSampler traffic;
-    private final Throttle throttle;
     private final ConnectionTable connections = new ConnectionTable();
     private final ArrivalPool arrivals = new ArrivalPool();
     private final ConnectionLimits limits;
@@ -53,7 +59,7 @@ public final class ClientGateway implements Clients {
     private final ClientListeners listeners;
     private final PendingFlushes flushes = new PendingFlushes();
     private final UnsentBytes unsent = new UnsentBytes(connections);
-    private final RequestMemory requests;
+    private final RequestLimits requests;
     private int outstanding;
     private final @Nullable PendingLogins logins;
     private @Nullable FrameCutter spareCutter;
@@ -82,8 +88,11 @@ public final class ClientGateway implements Clients {
         this.events = events;
         this.limits = new ConnectionLimits(settings, counters, this::warn);
         this.listeners = new ClientListeners(this, sockets, settings, secure, limits);
-        this.throttle = new Throttle(settings.throttle(), events, System.nanoTime(), System.nanoTime());
-        this.requests = new RequestMemory(settings, connections, sockets.loop(), this::closeForMemory);
+        this.requests = new RequestLimits(
+                RequestMemory.Sizes.of(settings.maxOutstandingBytes(), settings.maxFrameBytes()),
+                settings.throttle(),
+                new Host(),
+                System.nanoTime());
         this.words = new FourLetterWords(this, data);
         this.logins = sasl == null ? null : new PendingLogins(sasl, sockets.loop(), this::onLoginStep);
     }
@@ -230,8 +239,7 @@ public final class ClientGateway implements Clients {
     @Override
     public void flush() {
         flushes.flush();
-        throttle.release(events.now());
-        requests.resume();
+        requests.endOfTurn(events.now());
     }
 
     FourLetterWords words() {
@@ -253,7 +261,7 @@ public final class ClientGateway implements Clients {
 
     /** Returns true if the request may be processed. Otherwise the caller closes the connection. */
     boolean admits(ClientConnection connection, Bytes body, boolean isConnect) {
-        if (isConnect && !throttle.admitsConnect(body, events.now())) {
+        if (isConnect && !throttle().admitsConnect(body, events.now())) {
             warn(
                     "throttled",
                     "closed a connection from {}: {}",
@@ -261,7 +269,7 @@ public final class ClientGateway implements Clients {
                     "too many clients connect at once");
             return false;
         }
-        if (!throttle.admits(body.length())) {
+        if (!throttle().admits(body.length())) {
             warn("large", "closed a connection from {}: {}", connection.address(), "too many large requests at once");
             return false;
         }
@@ -286,7 +294,7 @@ public final class ClientGateway implements Clients {
     }
 
     RequestMemory requests() {
-        return requests;
+        return requests.memory();
     }
 
     UnsentBytes unsent() {
@@ -295,20 +303,18 @@ public final class ClientGateway implements Clients {
 
     /** Returns the memory of the requests in process; 1 is its limit. */
     double requestMemory() {
-        return (double) requests.bytes() / settings.maxOutstandingBytes();
+        return (double) requests().bytes() / settings.maxOutstandingBytes();
     }
 
     /** Counts a complete request and passes it to the throttle. */
     void onReceived(ClientConnection connection, Bytes body, boolean isConnect) {
         counters.onFrame(body.length(), isConnect);
         outstanding++;
-        requests.onRequest(connection, body.length());
-        throttle.take(connection, body, events.now());
+        requests.onRequest(connection, body, events.now());
     }
 
     void onAnswered(ClientConnection connection, long nanos, int length) {
         counters.onSent();
-        throttle.onAnswered(length);
         outstanding--;
         requests.onAnswered(connection, length);
         latencies.add(nanos);
@@ -327,13 +333,6 @@ public final class ClientGateway implements Clients {
         warn("tls " + reason, "closed a connection from {}: TLS handshake failed: {}", connection.address(), reason);
     }
 
-    private void closeForMemory(ClientConnection connection, String reason) {
-        counters.onClosedForMemory();
-        String limit = ". Requests may use " + (settings.maxOutstandingBytes() >> 20) + " MiB, which follows from -Xmx";
-        warn("memory", "closed a connection from {}: {}", connection.address(), reason + limit);
-        connection.closeNow();
-    }
-
     void onFailure(ClientConnection connection, Throwable cause) {
         log.warn("closed a connection from {} after an unexpected error", connection.address(), cause);
     }
@@ -341,7 +340,7 @@ public final class ClientGateway implements Clients {
     void onGone(ClientConnection connection) {
         connections.remove(connection.number());
         limits.onClosed(connection.clientAddress());
-        throttle.onGone(connection);
+        requests.onGone(connection);
         if (logins != null) {
             logins.forget(connection.number());
         }
@@ -400,7 +399,7 @@ public final class ClientGateway implements Clients {
     }
 
     Throttle throttle() {
-        return throttle;
+        return requests.throttle();
     }
 
     int outstanding() {
@@ -422,5 +421,48 @@ public final class ClientGateway implements Clients {
 
     void resetConnectionStats() {
         connections.forEach(connection -> connection.stats().reset());
+    }
+
+    private final class Host implements PortHost {
+        private final SplittableRandom random = new SplittableRandom();
+
+        @Override
+        public void pass(long connection, Bytes frame) {
+            events.onClientFrame(connection, frame);
+        }
+
+        @Override
+        public void passLate(long connection, Bytes frame) {
+            events.onLateClientFrame(connection, frame);
+        }
+
+        @Override
+        public void forEachConnection(Consumer<LimitedConnection> visitor) {
+            connections.forEach(visitor::accept);
+        }
+
+        @Override
+        public void closeForMemory(long number, String reason) {
+            ClientConnection connection = connections.find(number);
+            if (connection != null) {
+                counters.onClosedForMemory();
+                String limit = ". Requests may use " + (settings.maxOutstandingBytes() >> 20)
+                        + " MiB, which follows from -Xmx";
+                warn("memory", "closed a connection from {}: {}", connection.address(), reason + limit);
+                connection.closeNow();
+            }
+        }
+
+        // Ignore the future: the task ends with the event loop.
+        @SuppressWarnings("FutureReturnValueIgnored")
+        @Override
+        public void runAfter(int millis, Runnable task) {
+            sockets.loop().schedule(task, millis, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public double random() {
+            return random.nextDouble();
+        }
     }
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
+import synod.replica.port.ThrottleSettings;
 
 /**
  * Settings of the port for clients.

@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import synod.replica.port.Throttle;
 import synod.server.gateway.stats.GatewayStats;
 import synod.server.metrics.Latencies;
 

@@ -1,8 +1,10 @@
 package synod.server.loop;
 
 import io.netty.channel.SingleThreadEventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -14,9 +16,10 @@ import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
-import synod.replica.disk.JournalWriter;
 import synod.replica.disk.SnapshotEvents;
 import synod.replica.log.CloseReason;
+import synod.replica.loop.LoopHost;
+import synod.replica.loop.Turns;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.migration.ProtocolEnd;
@@ -31,12 +34,8 @@ import synod.service.zookeeper.SaslStep;
 import synod.tree.Identity;
 
 /**
- * Connection between the event loop and the node. It passes every input to the node; {@link NodeOrders} carries out the
- * node's orders. A subclass adds the inputs of the protocol between servers.
- *
- * <p>All inputs of one turn of the event loop form a batch. The first input begins the batch and sets the time. At the
- * end of the turn, this class ends the batch, wakes the journal thread once and flushes every connection that has data
- * to send.
+ * Connection between Netty's event loop and the node. It passes every input to {@link Turns}, which decides about batches and timers;
+ * {@link NodeOrders} carries out the node's orders. A subclass adds the inputs of the protocol between servers.
  *
  * <p>Only this class catches exceptions of the node. It writes the last events to a file and ends the process.
  */
@@ -79,32 +78,23 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
     private final SingleThreadEventLoop loop;
     private final Context process;
     private final NodeOrders orders;
+    private final Turns<N> turns;
     private final SplittableRandom coins;
-    private final Runnable endOfTurn = this::endTurn;
     private final Runnable durableTask = this::onDurable;
     private final LongConsumer durableListener = this::onDurableOnLoop;
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
     private volatile long durable;
 
     private @Nullable ServerLinks links;
-
-    private @Nullable N installed;
-    private final FrameQueue frames = new FrameQueue();
-    private boolean isTurnOpen;
-    private long turnBegan;
-    private int turnInputs;
-    private int turnFrames;
     private boolean isFailed;
     private boolean isStopped;
-
-    private final LoopTimer timer;
 
     NodeLoop(Context process) {
         this.loop = process.loop;
         this.process = process;
-        this.orders = new NodeOrders(process.events);
         this.coins = new SplittableRandom(process.seed);
-        this.timer = new LoopTimer(loop, this::onTimer);
+        this.turns = new Turns<>(new Host(), System.nanoTime());
+        this.orders = new NodeOrders(process.events, turns);
     }
 
     /** Sets the receivers of replies and messages. Call it before all other methods. */
@@ -127,13 +117,12 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
         try {
             orders.begin(newJournal, newSnapshots);
             durable = lastPosition;
-            openTurn();
+            turns.prepare(newJournal);
             N node = start.start(now(), wallMillis(), coins.nextLong());
-            installed = node;
             node.measureWith(process.events.stats().clients());
-            node.advance(now(), wallMillis());
+            turns.install(node);
             onInstalled();
-            node.onTick(coins.nextLong());
+            turns.tick();
         } catch (Throwable e) {
             fail(e);
         }
@@ -142,122 +131,37 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
     /** Passes on the connections to other servers that exist already. */
     void onInstalled() {}
 
-    private void openTurn() {
-        if (isTurnOpen) {
-            return;
-        }
-        isTurnOpen = true;
-        turnInputs = 0;
-        turnFrames = 0;
-        turnBegan = System.nanoTime();
-        process.stalls.onLate(turnBegan, timer.lateness(turnBegan));
-        orders.setTime(turnBegan, process.wallClock.getAsLong());
-        N node = installed;
-        if (node != null) {
-            node.advance(now(), wallMillis());
-        }
-        loop.executeAfterEventLoopIteration(endOfTurn);
-    }
-
     /** Opens a turn and returns the node; null if none is installed. */
     final @Nullable N node() {
-        openTurn();
-        turnInputs++;
-        takeFrames();
-        return installed;
-    }
-
-    /** Passes the waiting frames to the node. They arrived before the current input, so they go first. */
-    private void takeFrames() {
         try {
-            while (frames.hasNext()) {
-                long connection = frames.connection();
-                Bytes frame = frames.take();
-                N node = installed;
-                if (node == null) {
-                    orders.close(connection, CloseReason.NOT_SERVING);
-                } else {
-                    orders.record("client frame", null, connection, frame.length());
-                    node.onClientFrame(connection, frame);
-                }
-            }
+            return turns.forInput();
         } catch (Throwable e) {
             fail(e);
+            return null;
         }
     }
 
     private void endTurn() {
-        isTurnOpen = false;
-        takeFrames();
         try {
-            N node = installed;
-            if (node != null && !orders.isReopening()) {
-                orders.setTime(System.nanoTime(), wallMillis());
-                process.stalls.onLate(now(), now() - turnBegan);
-                node.endOfBatch(now());
-            }
-            ServerLinks servers = links;
+            boolean isIdle = turns.endBatch();
             JournalThread writer = orders.journal();
-            if (writer != null) {
-                // Without peers, the event loop then has nothing else to do during the fsync.
-                if (servers == null && hasOnlyFewWrites() && node != null && !orders.isReopening()) {
-                    writer.writeOnLoop(durableListener);
-                }
-                writer.flush();
+            if (isIdle && writer != null) {
+                writer.writeOnLoop(durableListener);
             }
-            if (servers != null) {
-                servers.flush();
-            }
-            orders.flushClients();
-            ProtocolEnd end = orders.protocolEnd();
-            if (orders.isReopening()) {
-                reload();
-            } else if (end != null) {
-                retire(end);
-            } else if (node != null) {
-                node.endOfTurn(System.nanoTime());
-                timer.set(node.deadline(), now());
-            }
+            turns.endTurn();
         } catch (Throwable e) {
             fail(e);
-        }
-    }
-
-    private boolean hasOnlyFewWrites() {
-        return JournalWriter.isTurnOfFewWrites(turnInputs, turnFrames, orders.hasReplies());
-    }
-
-    /** Drops the node, closes all connections and starts to restore a new one. */
-    private void reload() {
-        if (installed == null) {
-            return;
-        }
-        installed = null;
-        process.events.onGivenUp();
-        orders.closeClients();
-        ServerLinks servers = links;
-        if (servers != null) {
-            servers.closeAll();
-        }
-        process.restart.restart(orders.isDiscarding());
-    }
-
-    /** Takes the disks from the node, and starts to switch the protocol. */
-    private void retire(ProtocolEnd end) {
-        if (!orders.isRetired()) {
-            orders.retire();
-            process.events.onGivenUp();
-            process.switchProtocol.accept(end);
         }
     }
 
     /** Returns true after a switch of the protocol. The node then only answers its last clients. */
     final boolean isRetired() {
-        return orders.isRetired();
+        return turns.isRetired();
     }
 
     @Override
     public final List<String> memberHosts() {
+        N installed = current();
         return installed == null
                 ? List.of()
                 : ServerList.of(installed.membership()).servers().stream()
@@ -272,21 +176,13 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     @Override
     public final @Nullable ServerLine lineOf(NodeId server) {
+        N installed = current();
         return installed == null ? null : installed.lineOf(server);
     }
 
     private void onTimer() {
-        // Open the turn first: it measures the delay of this timer.
-        N node = node();
-        timer.fired();
-        if (node == null || orders.isReopening() || orders.isRetired()) {
-            return;
-        }
         try {
-            if (node.deadline() <= now()) {
-                orders.record("tick", null, 0, 0);
-                node.onTick(coins.nextLong());
-            }
+            turns.onTimer();
         } catch (Throwable e) {
             fail(e);
         }
@@ -298,7 +194,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             return;
         }
         isFailed = true;
-        installed = null;
+        turns.drop();
         if (isStopped) {
             return;
         }
@@ -310,7 +206,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     @Override
     public void onClientConnected(long connection, Bytes address, List<Identity> proved) {
-        if (installed == null) {
+        if (current() == null) {
             orders.close(connection, CloseReason.NOT_SERVING);
         }
         take("client connected", connection, node -> node.onClientConnected(connection, address, proved));
@@ -318,11 +214,10 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     @Override
     public void onClientFrame(long connection, Bytes frame) {
-        openTurn();
-        turnInputs++;
-        turnFrames++;
-        if (frames.add(connection, frame)) {
-            takeFrames();
+        try {
+            turns.onClientFrame(connection, frame);
+        } catch (Throwable e) {
+            fail(e);
         }
     }
 
@@ -358,18 +253,9 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     /** Reports records that the event loop has written at the end of a turn. The replies leave before the next turn. */
     private void onDurableOnLoop(long position) {
-        N node = installed;
-        if (node == null) {
-            return;
-        }
         durable = position;
-        orders.setTime(System.nanoTime(), process.wallClock.getAsLong());
         try {
-            node.advance(now(), wallMillis());
-            orders.record("durable", null, position, 1);
-            node.onDurable(position);
-            node.endOfBatch(now());
-            orders.flushClients();
+            turns.onDurableOnLoop(position);
         } catch (Throwable e) {
             fail(e);
         }
@@ -406,42 +292,35 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     @Override
     public void onSaved(long slot, long trimBelow) {
-        onLoop("snapshot saved", slot, node -> {
-            JournalThread writer = orders.journal();
-            if (writer != null) {
-                writer.trimBelow(trimBelow);
-            }
-            orders.onSnapshotEnded();
-            node.onSnapshotSaved(slot);
-        });
+        onLoop("snapshot saved", slot, node -> turns.onSnapshotSaved(node, slot, trimBelow));
     }
 
     @Override
     public void onAbandoned() {
-        onLoop("snapshot abandoned", 0, node -> {
-            orders.onSnapshotEnded();
-            node.onSnapshotAbandoned();
-        });
+        onLoop("snapshot abandoned", 0, turns::onSnapshotAbandoned);
     }
 
     /** Returns the status of the node; null if none is installed. For the event loop only. */
     @Nullable
     Status status() {
+        N installed = current();
         return installed == null ? null : installed.status();
     }
 
     /** Returns the node for reading; null if none is installed. For the event loop only. */
     final @Nullable N current() {
-        return installed;
+        return turns.node();
     }
 
     /** Returns the id of this node's ensemble; 0 if it is unknown. */
     long ensembleId() {
+        N installed = current();
         return installed == null ? 0 : installed.ensembleId();
     }
 
     /** Returns the feature level of the ensemble; 0 if it has none yet. */
     int featureLevel() {
+        N installed = current();
         return installed == null ? FeatureLevel.NONE : installed.featureLevel();
     }
 
@@ -453,12 +332,12 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     @Override
     public long now() {
-        return orders.now();
+        return turns.now();
     }
 
     @Override
     public long wallMillis() {
-        return orders.wallMillis();
+        return turns.wallMillis();
     }
 
     @Override
@@ -479,6 +358,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
 
     /** Returns true after {@link #handOver} if another server leads or no other voter exists. For the event loop only. */
     boolean isHandedOver() {
+        N installed = current();
         return installed == null || installed.isHandedOver();
     }
 
@@ -488,12 +368,95 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
      */
     void stop() {
         isStopped = true;
-        JournalThread writer = orders.journal();
-        if (writer != null) {
-            writer.flush();
-        }
-        installed = null;
-        orders.flushClients();
+        turns.stop();
         orders.closeClients();
+    }
+
+    private final class Host implements LoopHost {
+        private final Runnable endOfTurn = NodeLoop.this::endTurn;
+        private final Runnable timerTask = NodeLoop.this::onTimer;
+        private @Nullable ScheduledFuture<?> timer;
+
+        @Override
+        public long nanos() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long wallMillis() {
+            return process.wallClock.getAsLong();
+        }
+
+        @Override
+        public long coin() {
+            return coins.nextLong();
+        }
+
+        @Override
+        public void onTurnOpened() {
+            loop.executeAfterEventLoopIteration(endOfTurn);
+        }
+
+        @Override
+        public void setTimer(long delayNanos) {
+            if (timer != null) {
+                timer.cancel(false);
+                timer = null;
+            }
+            if (delayNanos == 0) {
+                loop.execute(timerTask);
+            } else {
+                timer = loop.schedule(timerTask, delayNanos, TimeUnit.NANOSECONDS);
+            }
+        }
+
+        @Override
+        public void onDelay(long nanos) {
+            process.stalls.onLate(now(), nanos);
+        }
+
+        @Override
+        public void onInput(String kind, long first, long second) {
+            orders.record(kind, null, first, second);
+        }
+
+        @Override
+        public boolean hasPeers() {
+            return links != null;
+        }
+
+        @Override
+        public void flushPeers() {
+            if (links != null) {
+                links.flush();
+            }
+        }
+
+        @Override
+        public void flushClients() {
+            orders.flushClients();
+        }
+
+        @Override
+        public void refuse(long connection) {
+            orders.close(connection, CloseReason.NOT_SERVING);
+        }
+
+        @Override
+        public void reload(boolean discardsSnapshots) {
+            process.events.onGivenUp();
+            orders.closeClients();
+            if (links != null) {
+                links.closeAll();
+            }
+            process.restart.restart(discardsSnapshots);
+        }
+
+        @Override
+        public void switchProtocol(ProtocolEnd end) {
+            orders.retire();
+            process.events.onGivenUp();
+            process.switchProtocol.accept(end);
+        }
     }
 }

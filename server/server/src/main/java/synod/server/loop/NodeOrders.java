@@ -10,6 +10,7 @@ import synod.kernel.Note;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReplyBacklog;
+import synod.replica.loop.Turns;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.paxos.Ports;
 import synod.replica.wire.peer.PeerMessage;
@@ -34,6 +35,7 @@ final class NodeOrders implements Ports, ZabPorts {
 
     private final EventRing ring = new EventRing(KEPT_EVENTS);
     private final NodeEvents events;
+    private final Turns<?> turns;
     private final PeerProgress progress;
     private @Nullable ServiceClients clients;
     private @Nullable JournalThread journal;
@@ -43,17 +45,9 @@ final class NodeOrders implements Ports, ZabPorts {
     private @Nullable ElectionLinks elections;
     private Supplier<@Nullable MirrorPort> mirrors = () -> null;
     private Consumer<Note> listener = note -> {};
-    private long now = System.nanoTime();
-    private long wallMillis;
-    private boolean hasReplies;
-    private boolean isReopening;
-    private boolean isDiscarding;
-    private @Nullable ProtocolEnd protocolEnd;
 
-    /** True after a switch of the protocol. The node then only answers its last clients. */
-    private boolean isRetired;
-
-    NodeOrders(NodeEvents events) {
+    NodeOrders(NodeEvents events, Turns<?> turns) {
+        this.turns = turns;
         this.events = events;
         this.progress = events.stats().peers();
     }
@@ -85,39 +79,16 @@ final class NodeOrders implements Ports, ZabPorts {
         listener = toNotes;
     }
 
-    /** Takes the disks of a new node, and forgets the last orders of the old one. */
+    /** Takes the disks of a new node. */
     void begin(JournalThread newJournal, SnapshotThread newSnapshots) {
         journal = newJournal;
         snapshots = newSnapshots;
-        protocolEnd = null;
-        isReopening = false;
     }
 
     /** Takes the disks from the node, for good. */
     void retire() {
-        isRetired = true;
         journal = null;
         snapshots = null;
-    }
-
-    boolean isRetired() {
-        return isRetired;
-    }
-
-    /** Returns true if the node has asked to be restored from its disk. */
-    boolean isReopening() {
-        return isReopening;
-    }
-
-    /** Returns true if the next node must not use the snapshots. */
-    boolean isDiscarding() {
-        return isDiscarding;
-    }
-
-    /** Returns the switch of the protocol that the node has asked for, or null. */
-    @Nullable
-    ProtocolEnd protocolEnd() {
-        return protocolEnd;
     }
 
     @Nullable
@@ -125,23 +96,9 @@ final class NodeOrders implements Ports, ZabPorts {
         return journal;
     }
 
-    /** Sets the time of the next orders, in monotonic nanoseconds and in milliseconds since 1970. */
-    void setTime(long newNow, long newWallMillis) {
-        now = newNow;
-        wallMillis = newWallMillis;
-    }
-
-    long now() {
-        return now;
-    }
-
-    long wallMillis() {
-        return wallMillis;
-    }
-
     /** Records an input or an order, for the file of the last events. */
     void record(String kind, @Nullable Object what, long first, long second) {
-        ring.record(now, kind, what, first, second);
+        ring.record(turns.now(), kind, what, first, second);
     }
 
     /** Returns the content of the file of the last events. */
@@ -149,13 +106,7 @@ final class NodeOrders implements Ports, ZabPorts {
         return ring.dump(System.nanoTime());
     }
 
-    /** Returns true if the node has replied to a client of ZooKeeper since the last {@link #flushClients}. */
-    boolean hasReplies() {
-        return hasReplies;
-    }
-
     void flushClients() {
-        hasReplies = false;
         if (clients != null) {
             clients.flush();
         }
@@ -186,20 +137,19 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void reopen(boolean discardSnapshots) {
-        ring.record(now, "reopen", null, discardSnapshots ? 1 : 0, 0);
-        isReopening = !isRetired;
-        isDiscarding = discardSnapshots;
+        record("reopen", null, discardSnapshots ? 1 : 0, 0);
+        turns.reopen(discardSnapshots);
     }
 
     @Override
     public void leave(ProtocolEnd end) {
-        ring.record(now, "leave", end.change().to(), end.change().zxid(), 0);
-        protocolEnd = end;
+        record("leave", end.change().to(), end.change().zxid(), 0);
+        turns.leave(end);
     }
 
     @Override
     public void sendToElection(NodeId to, ElectionMessage message) {
-        ring.record(now, "send", message.getClass(), to.value(), 0);
+        record("send", message.getClass(), to.value(), 0);
         if (elections != null) {
             elections.send(to, message);
         }
@@ -207,7 +157,7 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void persist(JournalRecord record) {
-        ring.record(now, "persist", null, record.kind(), record.slot());
+        record("persist", null, record.kind(), record.slot());
         JournalThread writer = journal;
         if (writer != null) {
             writer.persist(record);
@@ -216,8 +166,8 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void reply(long connection, byte[] buffer, int offset, int length) {
-        ring.record(now, "reply", null, connection, length);
-        hasReplies = true;
+        record("reply", null, connection, length);
+        turns.onReply();
         if (clients != null) {
             clients.reply(connection, buffer, offset, length);
         }
@@ -225,7 +175,7 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void close(long connection, CloseReason reason) {
-        ring.record(now, "close", reason, connection, 0);
+        record("close", reason, connection, 0);
         if (clients != null) {
             clients.close(connection, reason);
         }
@@ -252,21 +202,20 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void note(Note note) {
-        if (isRetired) {
+        if (turns.isRetired()) {
             return;
         }
-        ring.record(now, "note", note.getClass(), 0, 0);
+        record("note", note.getClass(), 0, 0);
         JournalThread writer = journal;
-        events.onNote(note, now, wallMillis, writer == null ? 0 : writer.runningFsyncNanos(now));
+        long now = turns.now();
+        events.onNote(note, now, turns.wallMillis(), writer == null ? 0 : writer.runningFsyncNanos(now));
         listener.accept(note);
     }
 
     @Override
     public void beginSnapshot(SnapshotInfo info) {
-        ring.record(now, "begin snapshot", null, info.slot(), info.journalPosition());
-        if (journal != null) {
-            journal.onSnapshotBegun();
-        }
+        record("begin snapshot", null, info.slot(), info.journalPosition());
+        turns.onSnapshotBegun();
         if (snapshots != null) {
             snapshots.begin(info);
         }
@@ -288,16 +237,9 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void abortSnapshot() {
-        onSnapshotEnded();
+        turns.onSnapshotEnded();
         if (snapshots != null) {
             snapshots.abort();
-        }
-    }
-
-    /** Lets the journal continue, if it waits for the snapshot. */
-    void onSnapshotEnded() {
-        if (journal != null) {
-            journal.onSnapshotEnded();
         }
     }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.replica.port.ThrottleSettings;
 import synod.server.Features;
-import synod.server.gateway.ThrottleSettings;
 
 /** Checks that no key of ZooKeeper is ignored without a message. */
 public final class KnownKeysTest {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.HostPort;
+import synod.replica.port.ThrottleSettings;
 import synod.server.net.Sockets;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;

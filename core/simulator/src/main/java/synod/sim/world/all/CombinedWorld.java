@@ -19,6 +19,7 @@ import synod.sim.world.migration.SwitchWorkload;
 import synod.sim.world.mirror.MirrorWorkload;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
+import synod.sim.world.overload.SmallHostWorkload;
 import synod.sim.world.upgrade.UpgradeWorkload;
 import synod.sim.world.zookeeper.AccessWorkload;
 import synod.sim.world.zookeeper.KeyWorkload;
@@ -98,6 +99,7 @@ public final class CombinedWorld {
             case ACCESS -> new AccessWorkload(seed);
             case MULTI -> new MultiWorkload();
             case UNEQUAL_SETTINGS -> new UnequalSettings(seed);
+            case SMALL_HOSTS -> new SmallHostWorkload(seed);
             case LASTING_FAULTS -> new LastingFaults(seed);
         };
     }

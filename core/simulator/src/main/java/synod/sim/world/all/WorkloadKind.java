@@ -37,6 +37,8 @@ public enum WorkloadKind {
     MULTI(3),
     /** Limits that differ between the servers, and between their starts. */
     UNEQUAL_SETTINGS(3),
+    /** Little memory for requests, a throttle, and a journal that waits for snapshots. */
+    SMALL_HOSTS(4),
     /** Faults of a minority that never heal. It comes last, because it needs the first members. */
     LASTING_FAULTS(3);
 

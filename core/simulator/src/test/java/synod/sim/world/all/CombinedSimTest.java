@@ -45,6 +45,7 @@ final class CombinedSimTest {
             case ACCESS -> Check.ACCESS.rule();
             case MULTI -> "multi rolled back";
             case UNEQUAL_SETTINGS -> "start with other limits";
+            case SMALL_HOSTS -> Check.REQUEST_MEMORY.rule();
             case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
         };
     }

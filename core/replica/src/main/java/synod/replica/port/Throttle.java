@@ -1,9 +1,7 @@
-package synod.server.gateway;
+package synod.replica.port;
 
 import java.util.ArrayDeque;
-import java.util.SplittableRandom;
 import synod.kernel.Bytes;
-import synod.server.loop.ClientEvents;
 
 /**
  * Limits between the client connections and the replica, as {@link ThrottleSettings} describes them. For the event loop
@@ -12,16 +10,15 @@ import synod.server.loop.ClientEvents;
  * <p>Waiting requests keep their order across all connections. If a connection closes, its waiting requests are
  * dropped. The queue is limited, because the gateway stops reading while too many bytes are in process.
  */
-final class Throttle {
+public final class Throttle {
     private static final int SESSION_OFFSET = Integer.BYTES + Long.BYTES + Integer.BYTES;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private record Waiting(ClientConnection connection, Bytes frame, long arrivedNanos) {}
+    private record Waiting(LimitedConnection connection, Bytes frame, long arrivedNanos) {}
 
     private final ThrottleSettings settings;
-    private final ClientEvents events;
+    private final PortHost host;
     private final TokenBucket bucket;
-    private final SplittableRandom random;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private int inProcess;
     private long largeBytes;
@@ -30,15 +27,14 @@ final class Throttle {
     private long late;
     private long overdue;
 
-    Throttle(ThrottleSettings settings, ClientEvents events, long nowNanos, long seed) {
+    Throttle(ThrottleSettings settings, PortHost host, long nowNanos) {
         this.settings = settings;
-        this.events = events;
+        this.host = host;
         this.bucket = new TokenBucket(settings.connects(), nowNanos / NANOS_PER_MILLI);
-        this.random = new SplittableRandom(seed);
     }
 
     /** Returns true if a connect request may be processed now. */
-    boolean admitsConnect(Bytes request, long nowNanos) {
+    public boolean admitsConnect(Bytes request, long nowNanos) {
         if (settings.connects().tokens() == 0) {
             return true;
         }
@@ -48,11 +44,11 @@ final class Throttle {
                 price = settings.connects().oldSessionTokens();
             }
         }
-        return bucket.take(price, nowNanos / NANOS_PER_MILLI, random.nextDouble());
+        return bucket.take(price, nowNanos / NANOS_PER_MILLI, host.random());
     }
 
     /** Returns true if a request of this length may be processed now. It counts until {@link #onAnswered}. */
-    boolean admits(int length) {
+    public boolean admits(int length) {
         if (isLarge(length)) {
             if (largeBytes + length > settings.maxLargeBytes()) {
                 largeRefused++;
@@ -68,12 +64,12 @@ final class Throttle {
     }
 
     /** Passes a request to the replica, or keeps it until the limit allows it. */
-    void take(ClientConnection connection, Bytes frame, long nowNanos) {
+    void take(LimitedConnection connection, Bytes frame, long nowNanos) {
         if (settings.requests() == 0) {
-            events.onClientFrame(connection.number(), frame);
+            host.pass(connection.number(), frame);
         } else if (queue.isEmpty() && inProcess < settings.requests()) {
             inProcess++;
-            events.onClientFrame(connection.number(), frame);
+            host.pass(connection.number(), frame);
         } else {
             waited++;
             queue.addLast(new Waiting(connection, frame, nowNanos));
@@ -89,14 +85,14 @@ final class Throttle {
     }
 
     /** Removes the requests of a closed connection. */
-    void onGone(ClientConnection connection) {
+    void onGone(LimitedConnection connection) {
         if (settings.largeRequestBytes() >= 0) {
-            largeBytes -= connection.stats().outstandingBytesAbove(settings.largeRequestBytes());
+            largeBytes -= connection.outstandingBytesAbove(settings.largeRequestBytes());
         }
         if (settings.requests() > 0) {
             int before = queue.size();
             queue.removeIf(waiting -> waiting.connection() == connection);
-            inProcess -= connection.stats().outstanding() - (before - queue.size());
+            inProcess -= connection.outstanding() - (before - queue.size());
         }
     }
 
@@ -111,7 +107,7 @@ final class Throttle {
             }
             long nanos = nowNanos - next.arrivedNanos();
             inProcess++;
-            long timeout = next.connection().stats().timeoutMillis();
+            long timeout = next.connection().timeoutMillis();
             if (settings.closesOverdue() && timeout > 0 && nanos > timeout * NANOS_PER_MILLI) {
                 overdue++;
                 next.connection().closeNow();
@@ -119,40 +115,40 @@ final class Throttle {
                     && nanos > settings.lateMillis() * NANOS_PER_MILLI
                     && !next.connection().isSessionless()) {
                 late++;
-                events.onLateClientFrame(next.connection().number(), next.frame());
+                host.passLate(next.connection().number(), next.frame());
             } else {
-                events.onClientFrame(next.connection().number(), next.frame());
+                host.pass(next.connection().number(), next.frame());
             }
         }
     }
 
     /** Returns the number of requests that had to wait. */
-    long waited() {
+    public long waited() {
         return waited;
     }
 
     /** Returns the number of operations that were refused because they waited too long. */
-    long late() {
+    public long late() {
         return late;
     }
 
     /** Returns the number of requests that waited longer than the timeout of their session. */
-    long overdue() {
+    public long overdue() {
         return overdue;
     }
 
     /** Returns the number of connections that were closed because of a large request. */
-    long largeRefused() {
+    public long largeRefused() {
         return largeRefused;
     }
 
     /** Returns the number of tokens missing in the bucket for connect requests. */
-    int tokenDeficit() {
+    public int tokenDeficit() {
         return bucket.deficit();
     }
 
     /** Returns the share of connect requests that are refused at random, from 0 to 1. */
-    double refusedShare() {
+    public double refusedShare() {
         return bucket.refusedShare();
     }
 }

@@ -1,4 +1,4 @@
-package synod.server.gateway;
+package synod.replica.port;
 
 /**
  * Limits for clients that together send too many requests. By default there are none.

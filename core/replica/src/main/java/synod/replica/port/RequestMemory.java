@@ -1,18 +1,13 @@
-package synod.server.gateway;
+package synod.replica.port;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /**
  * Limits the memory of requests, from their first byte to their reply. For the event loop only.
@@ -24,17 +19,26 @@ import java.util.function.BiConsumer;
  * <p>A large frame reserves its whole length before the gateway reads on. Otherwise many half frames could fill the memory, and
  * none could be completed. A large compressed block reserves its plain length in the same way.
  */
-// Ignore the future of the next check: it ends with the event loop.
-@SuppressWarnings("FutureReturnValueIgnored")
-final class RequestMemory {
-    /** A frame, or all requests of a connection, up to this length count as small. */
-    private static final int SMALL_BYTES = 16 << 10;
+public final class RequestMemory {
+    /**
+     * The sizes that decide.
+     *
+     * @param limitBytes the memory for all requests
+     * @param maxFrameBytes the maximum length of a frame
+     * @param smallBytes a frame, or all requests of a connection, up to this length count as small
+     */
+    public record Sizes(long limitBytes, int maxFrameBytes, int smallBytes) {
+        /** Returns the sizes of a server. */
+        public static Sizes of(long limitBytes, int maxFrameBytes) {
+            return new Sizes(limitBytes, maxFrameBytes, 16 << 10);
+        }
+    }
 
     /** The objects that belong to a request, besides its bytes. */
     private static final int REQUEST_OVERHEAD_BYTES = 64;
 
-    /** While memory is scarce, one read takes at most this many bytes that have no reservation. */
-    private static final int SCARCE_READ_BYTES = 4 << 10;
+    /** While memory is scarce, one read takes at most this fraction of a small frame without a reservation. */
+    private static final int SCARCE_READS = 4;
 
     /** A connection without requests may take memory until its address has this multiple of the free memory. */
     private static final int FIRST_REQUEST_FACTOR = 3;
@@ -58,19 +62,18 @@ final class RequestMemory {
 
     private final long limit;
     private final long lastLimit;
-    private final ConnectionTable connections;
-    private final ScheduledExecutorService loop;
-    private final BiConsumer<ClientConnection, String> close;
-    private final Map<ClientConnection, Reservation> reserved = new LinkedHashMap<>();
+    private final int smallBytes;
+    private final PortHost host;
+    private final Map<LimitedConnection, Reservation> reserved = new LinkedHashMap<>();
 
     /** The connections that wait for a reservation, oldest first, with the lengths of their frames. */
-    private final Map<ClientConnection, Integer> waiting = new LinkedHashMap<>();
+    private final Map<LimitedConnection, Integer> waiting = new LinkedHashMap<>();
 
     /** The connections that wait for replies to their earlier requests. */
-    private final Set<ClientConnection> paused = new LinkedHashSet<>();
+    private final Set<LimitedConnection> paused = new LinkedHashSet<>();
 
     /** The compressed bytes that connections hold in addition to their next block. */
-    private final Map<ClientConnection, Integer> held = new HashMap<>();
+    private final Map<LimitedConnection, Integer> held = new LinkedHashMap<>();
 
     /** Requests in process, and reservations. */
     private long activeBytes;
@@ -84,57 +87,51 @@ final class RequestMemory {
     private boolean isChanged;
     private boolean isCheckScheduled;
 
-    /** @param close closes a connection at once, and logs the reason */
-    RequestMemory(
-            GatewaySettings settings,
-            ConnectionTable connections,
-            ScheduledExecutorService loop,
-            BiConsumer<ClientConnection, String> close) {
-        this.limit = settings.maxOutstandingBytes();
-        this.lastLimit = 2 * limit + settings.maxFrameBytes();
-        this.connections = connections;
-        this.loop = loop;
-        this.close = close;
+    RequestMemory(Sizes sizes, PortHost host) {
+        this.limit = sizes.limitBytes();
+        this.lastLimit = 2 * limit + sizes.maxFrameBytes();
+        this.smallBytes = sizes.smallBytes();
+        this.host = host;
     }
 
     /** Returns the memory of all requests. */
-    long bytes() {
+    public long bytes() {
         return activeBytes + partialBytes;
     }
 
     /** Returns the number of connections that are not read for lack of memory. */
-    int waitingConnections() {
+    public int waitingConnections() {
         return waiting.size() + paused.size();
     }
 
     /** Returns the maximum length of the next read from a connection. */
-    int readBytes(ClientConnection connection) {
+    public int readBytes(LimitedConnection connection) {
         if (bytes() < limit / 2) {
             return Integer.MAX_VALUE;
         }
         Reservation own = reserved.get(connection);
-        return SCARCE_READ_BYTES + (own == null ? 0 : own.length - own.arrived);
+        return smallBytes / SCARCE_READS + (own == null ? 0 : own.length - own.arrived);
     }
 
     /** A frame is complete. It counts until {@link #onAnswered}. */
-    void onRequest(ClientConnection connection, int length) {
+    void onRequest(LimitedConnection connection, int length) {
         // A short frame ends a reservation too if it was in a large block.
         Reservation own = reserved.isEmpty() ? null : reserved.remove(connection);
         add(connection, length + REQUEST_OVERHEAD_BYTES - (own == null ? 0 : own.length));
     }
 
-    void onAnswered(ClientConnection connection, int length) {
+    void onAnswered(LimitedConnection connection, int length) {
         add(connection, -Math.min(connection.requestBytes, length + REQUEST_OVERHEAD_BYTES));
         isChanged = true;
     }
 
-    private void add(ClientConnection connection, long bytes) {
+    private void add(LimitedConnection connection, long bytes) {
         connection.requestBytes += bytes;
-        connection.clientAddress().requestBytes += bytes;
+        connection.addressMemory.requestBytes += bytes;
         activeBytes += bytes;
     }
 
-    private void setPartial(ClientConnection connection, int bytes) {
+    private void setPartial(LimitedConnection connection, int bytes) {
         partialBytes += bytes - connection.partialBytes;
         connection.partialBytes = bytes;
     }
@@ -145,8 +142,8 @@ final class RequestMemory {
      * @param length the length of the incomplete frame at the end of the read; 0 if there is none
      * @param arrived the bytes of that frame that have arrived
      */
-    void onRead(ClientConnection connection, int length, int arrived) {
-        if (length <= SMALL_BYTES) {
+    public void onRead(LimitedConnection connection, int length, int arrived) {
+        if (length <= smallBytes) {
             setPartial(connection, length);
             if (!waiting.isEmpty() && waiting.remove(connection) != null) {
                 connection.waitForMemory(false);
@@ -169,11 +166,11 @@ final class RequestMemory {
      * @param arrived the part of it that is in use
      * @param otherBytes the memory of later blocks
      */
-    void onBlock(ClientConnection connection, int length, int arrived, int otherBytes) {
+    public void onBlock(LimitedConnection connection, int length, int arrived, int otherBytes) {
         setHeld(connection, otherBytes);
         Reservation own = reserved.get(connection);
         // The last block may have begun a frame of another length, or this block may reach far beyond its frame.
-        if (own != null && (length <= SMALL_BYTES || Math.abs(length - own.length) > SMALL_BYTES)) {
+        if (own != null && (length <= smallBytes || Math.abs(length - own.length) > smallBytes)) {
             reserved.remove(connection);
             add(connection, -own.length);
             isChanged = true;
@@ -182,12 +179,12 @@ final class RequestMemory {
         onRead(connection, length, own == null ? arrived : Math.min(arrived, own.length));
     }
 
-    private void setHeld(ClientConnection connection, int bytes) {
+    private void setHeld(LimitedConnection connection, int bytes) {
         Integer before = bytes == 0 ? held.remove(connection) : held.put(connection, bytes);
         partialBytes += bytes - (before == null ? 0 : before);
     }
 
-    private void onLargeFrame(ClientConnection connection, int length, int arrived) {
+    private void onLargeFrame(LimitedConnection connection, int length, int arrived) {
         Reservation own = reserved.get(connection);
         if (own != null) {
             own.arrived = arrived;
@@ -204,8 +201,8 @@ final class RequestMemory {
         }
     }
 
-    private boolean isAboveShare(ClientConnection connection) {
-        return connection.requestBytes > SMALL_BYTES && connection.clientAddress().requestBytes >= limit - activeBytes;
+    private boolean isAboveShare(LimitedConnection connection) {
+        return connection.requestBytes > smallBytes && connection.addressMemory.requestBytes >= limit - activeBytes;
     }
 
     /** Reads the connections again that have room now. Call it at the end of a turn. */
@@ -215,7 +212,7 @@ final class RequestMemory {
         }
         isChanged = false;
         reserve();
-        List<ClientConnection> resumed =
+        List<LimitedConnection> resumed =
                 paused.stream().filter(connection -> !isAboveShare(connection)).toList();
         resumed.forEach(paused::remove);
         resumed.forEach(connection -> connection.waitForMemory(false));
@@ -224,15 +221,15 @@ final class RequestMemory {
     /** Gives reservations in the order of waiting, except to addresses that have their share. */
     private void reserve() {
         isShort = false;
-        List<ClientConnection> resumed = new ArrayList<>();
-        for (Iterator<Map.Entry<ClientConnection, Integer>> each =
+        List<LimitedConnection> resumed = new ArrayList<>();
+        for (Iterator<Map.Entry<LimitedConnection, Integer>> each =
                         waiting.entrySet().iterator();
                 each.hasNext(); ) {
-            Map.Entry<ClientConnection, Integer> next = each.next();
-            ClientConnection connection = next.getKey();
+            Map.Entry<LimitedConnection, Integer> next = each.next();
+            LimitedConnection connection = next.getKey();
             int length = next.getValue();
             long share = (limit - activeBytes) * (connection.requestBytes == 0 ? FIRST_REQUEST_FACTOR : 1);
-            if (connection.clientAddress().requestBytes >= share || connection.isPausedByReplica()) {
+            if (connection.addressMemory.requestBytes >= share || connection.isPausedByReplica()) {
                 continue;
             }
             // A frame may be longer than the whole limit.
@@ -254,7 +251,7 @@ final class RequestMemory {
     private void scheduleCheck() {
         if (!isCheckScheduled) {
             isCheckScheduled = true;
-            loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            host.runAfter(CHECK_MILLIS, this::check);
         }
     }
 
@@ -264,21 +261,23 @@ final class RequestMemory {
         if (waiting.isEmpty()) {
             return;
         }
-        Set<ClientAddress> delayed = new HashSet<>();
-        waiting.keySet().forEach(connection -> delayed.add(connection.clientAddress()));
-        List<ClientConnection> stalled = new ArrayList<>();
+        Set<AddressMemory> delayed = new LinkedHashSet<>();
+        waiting.keySet().forEach(connection -> delayed.add(connection.addressMemory));
+        List<LimitedConnection> stalled = new ArrayList<>();
         reserved.forEach((connection, reservation) -> {
             boolean isRead = !connection.isPausedByReplica() && connection.isWritable();
-            if (reservation.arrived - reservation.arrivedAtCheck >= SMALL_BYTES || !isRead) {
+            if (reservation.arrived - reservation.arrivedAtCheck >= smallBytes || !isRead) {
                 reservation.arrivedAtCheck = reservation.arrived;
                 reservation.stalledChecks = 0;
             } else if (++reservation.stalledChecks >= STALLED_CHECKS
-                    && (isShort || delayed.contains(connection.clientAddress()))) {
+                    && (isShort || delayed.contains(connection.addressMemory))) {
                 stalled.add(connection);
             }
         });
-        for (ClientConnection connection : stalled) {
-            close.accept(connection, "it has stopped in the middle of a large request while others wait for memory");
+        for (LimitedConnection connection : stalled) {
+            host.closeForMemory(
+                    connection.number(),
+                    "it has stopped in the middle of a large request while others wait for memory");
         }
         reserve();
         scheduleCheck();
@@ -286,17 +285,17 @@ final class RequestMemory {
 
     /** The last resort against very many connections that are each below their share. */
     private void closeLargest() {
-        List<ClientConnection> all = new ArrayList<>();
-        connections.forEach(all::add);
+        List<LimitedConnection> all = new ArrayList<>();
+        host.forEachConnection(all::add);
         all.sort(Comparator.comparingLong(
                 connection -> -connection.requestBytes - connection.partialBytes - held.getOrDefault(connection, 0)));
-        for (Iterator<ClientConnection> each = all.iterator(); each.hasNext() && bytes() > lastLimit - limit / 4; ) {
-            close.accept(each.next(), "its requests use the most memory, and none is left");
+        for (Iterator<LimitedConnection> each = all.iterator(); each.hasNext() && bytes() > lastLimit - limit / 4; ) {
+            host.closeForMemory(each.next().number(), "its requests use the most memory, and none is left");
         }
     }
 
     /** A connection is closed. Further calls for it have no effect. */
-    void forget(ClientConnection connection) {
+    public void forget(LimitedConnection connection) {
         reserved.remove(connection);
         waiting.remove(connection);
         paused.remove(connection);
@@ -307,7 +306,7 @@ final class RequestMemory {
     }
 
     /** The replica reads a connection again, which may have waited for a reservation meanwhile. */
-    void onResumedByReplica() {
+    public void onResumedByReplica() {
         isChanged = true;
     }
 }

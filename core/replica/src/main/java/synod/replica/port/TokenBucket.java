@@ -1,4 +1,4 @@
-package synod.server.gateway;
+package synod.replica.port;
 
 /**
  * Token bucket that limits connect requests. The caller supplies the time and the random numbers.

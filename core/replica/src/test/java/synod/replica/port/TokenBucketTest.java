@@ -1,4 +1,4 @@
-package synod.server.gateway;
+package synod.replica.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

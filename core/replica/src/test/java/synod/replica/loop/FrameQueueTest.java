@@ -1,4 +1,4 @@
-package synod.server.loop;
+package synod.replica.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package synod.server.loop;
+package synod.replica.loop;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,0 +1,6 @@
+package synod.replica.port;
+
+/** The part of {@link RequestMemory} that all connections from one address use. */
+public final class AddressMemory {
+    long requestBytes;
+}
