@@ -56,6 +56,8 @@ public sealed interface ConsensusNote extends Note {
          * This node's own disk has completed no write for an election timeout, while the disks of other voters have.
          */
         DISK_STALLED,
+        /** The voters in reach do not choose a slot, and another leader may reach voters that would. */
+        SLOT_STALLED,
         /** The membership has changed. A leader of the new membership needs the promises of its voters. */
         MEMBERSHIP_CHANGED
     }

@@ -357,4 +357,17 @@ final class Heartbeats {
         long silentSince = now - settings.quorumTimeoutNanos();
         return pauses.hasRunSince(silentSince) && !isFollowedSince(silentSince);
     }
+
+    /**
+     * Returns true if other voters might choose a slot without this node: those that have voted for it, and those that this node does not
+     * hear. This node cannot know if the latter have stopped, or if only its links to them are broken.
+     */
+    boolean mayOthersChoose(long now, long votes) {
+        long others = votes;
+        for (NodeId voter : members.otherVoters()) {
+            others |= isAnswering(now, voter) ? 0 : members.bit(voter);
+        }
+        return pauses.hasRunSince(now - settings.quorumTimeoutNanos())
+                && members.quorums().isAcceptQuorum(others & ~members.bit(members.self()));
+    }
 }

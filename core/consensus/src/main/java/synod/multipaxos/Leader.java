@@ -445,6 +445,14 @@ final class Leader {
             }
             return StepDownReason.DISK_STALLED;
         }
+        // A voter with a full disk still answers heartbeats, and so keeps the healthy voters from electing another
+        // leader.
+        if (!window.isEmpty()
+                && now - window.sentAt(window.low())
+                        >= settings.stalledSlotNanos() + settings.transferNanos(window.weight())
+                && heartbeats.mayOthersChoose(now, window.votes(window.low()))) {
+            return StepDownReason.SLOT_STALLED;
+        }
         if (transfer != null && now >= transfer.until()) {
             out.note(new ConsensusNote.TransferFailed(transfer.successor()));
             transfer = null;

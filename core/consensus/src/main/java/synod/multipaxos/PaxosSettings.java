@@ -139,6 +139,14 @@ public record PaxosSettings(
         return 4 * electionTimeoutNanos;
     }
 
+    /**
+     * Returns the time for which a slot may stay open before its leader doubts that the voters in its reach can choose it. With the
+     * defaults, it is about the time after which ZooKeeper's leader gives up a follower that does not acknowledge.
+     */
+    public long stalledSlotNanos() {
+        return 32 * electionTimeoutNanos;
+    }
+
     private static void positive(String name, long value) {
         if (value <= 0) {
             throw new IllegalArgumentException(name + " must be positive, but is " + value);

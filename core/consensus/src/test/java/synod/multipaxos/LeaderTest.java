@@ -21,13 +21,17 @@ final class LeaderTest {
 
     /** Lets time pass while voters 2 and 3 answer every heartbeat. */
     private void keepAlive(long nanos) {
+        keepAlive(nanos, 3);
+    }
+
+    private void keepAlive(long nanos, int lastVoter) {
         long end = replica.now + nanos;
         while (replica.now < end) {
             replica.now += replica.settings.heartbeatNanos();
             for (Message.Heartbeat beat : TestReplica.messages(Message.Heartbeat.class, replica.tick())) {
                 round = beat.round();
             }
-            for (int voter = 2; voter <= 3; voter++) {
+            for (int voter = 2; voter <= lastVoter; voter++) {
                 replica.receive(voter, new Message.HeartbeatAck(ballot, round, 1, NodeNumbers.NONE));
             }
         }
@@ -107,6 +111,26 @@ final class LeaderTest {
         replica.acceptedBy(2, ballot, 2, 2);
         keepAlive(10 * timeout);
         assertThat(replica.core.isLeading()).isTrue();
+        assertThat(reasons()).isEmpty();
+    }
+
+    /** Voter 3 may be healthy, and out of the reach of this leader only. */
+    @Test
+    void stepsDownIfASilentVoterCouldChooseAStalledSlot() {
+        replica.propose("a");
+        replica.acceptedBy(2, ballot, 2, 2);
+        keepAlive(replica.settings.stalledSlotNanos() - timeout, 2);
+        assertThat(replica.core.isLeading()).isTrue();
+        keepAlive(timeout, 2);
+        assertThat(reasons()).containsExactly(StepDownReason.SLOT_STALLED);
+    }
+
+    /** Another leader would have to wait for the disk of voter 2 too. */
+    @Test
+    void staysLeaderIfTheOthersCannotChooseAStalledSlotEither() {
+        replica.propose("a");
+        replica.acceptedBy(1, ballot, 2, 2);
+        keepAlive(3 * replica.settings.stalledSlotNanos(), 2);
         assertThat(reasons()).isEmpty();
     }
 

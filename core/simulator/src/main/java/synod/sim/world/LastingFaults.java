@@ -47,9 +47,7 @@ public final class LastingFaults implements Workload {
             return;
         }
         repair(world);
-        List<Fault> choices = new ArrayList<>(List.of(Fault.values()));
-        // A known gap: a leader that reaches only some voters stays, although one that it needs has a full disk.
-        choices.remove(random.nextBoolean() ? Fault.REACHES_SOME : Fault.HAS_A_FULL_DISK);
+        List<Fault> choices = List.of(Fault.values());
         Map<NodeId, Fault> faults = new TreeMap<>();
         for (SimServer node : world.nodes()) {
             if (!core.contains(node)) {

@@ -110,6 +110,7 @@ final class LeadershipLog {
             case QUORUM_LOST -> "no quorum of voters responds";
             case TRANSFERRED -> "handed over to another server";
             case DISK_STALLED -> "this server's disk does not respond";
+            case SLOT_STALLED -> "some voters are out of reach, and too few of the others store writes";
             case MEMBERSHIP_CHANGED -> "the members have changed";
         };
     }
