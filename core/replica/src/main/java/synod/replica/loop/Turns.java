@@ -2,6 +2,7 @@ package synod.replica.loop;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
 import synod.replica.Node;
 import synod.replica.disk.JournalQueue;
 import synod.replica.migration.ProtocolEnd;
@@ -252,6 +253,9 @@ public final class Turns<N extends Node> {
         }
         host.flushPeers();
         flushClients();
+        if (!isOpen && frames.hasNext()) {
+            throw new InvariantViolationException("a frame of a client waits outside of a turn");
+        }
         N running = node;
         if (running == null) {
             return;

@@ -55,6 +55,12 @@ public final class Hunt {
         return OverloadWorkload.run(seed, 0, null).failure();
     }
 
+    /** Simulates whole servers with narrow limits around their nodes. Returns the first error, or null. */
+    public static @Nullable String loop(long seed) {
+        Set<WorkloadKind> kinds = Set.of(WorkloadKind.KEYS, WorkloadKind.LARGE_VALUES, WorkloadKind.SMALL_HOSTS);
+        return CombinedWorld.run(WorldShape.usual(seed, 0, kinds), null).failure();
+    }
+
     /** Simulates a rolling upgrade. Returns the first error, or null. */
     public static @Nullable String upgrade(long seed) {
         return MixedLevelWorld.run(seed, null).failure();

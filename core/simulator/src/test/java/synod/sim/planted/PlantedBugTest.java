@@ -15,6 +15,10 @@ final class PlantedBugTest extends BugListsTestCase {
 
     @Override
     protected Stream<BugList> lists() {
+        return all();
+    }
+
+    static Stream<BugList> all() {
         Stream<BugList> ofProtocols = Stream.of(
                 new BugList("decree", CorePlantedBugTest.bugsOfTheDecree().toList()),
                 new BugList("log", CorePlantedBugTest.bugsOfTheLog().toList()),
@@ -22,6 +26,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("zabServers", ZabPlantedBugTest.bugsOfServers().toList()),
                 new BugList("switches", SwitchPlantedBugTest.bugs().toList()),
                 new BugList("world", ReplicaPlantedBugTest.bugs().toList()),
+                new BugList("loop", LoopPlantedBugTest.bugs().toList()),
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),
                 new BugList("upgrade", UpgradePlantedBugTest.bugs().toList()),
                 new BugList("memory", MemoryPlantedBugTest.bugs().toList()),

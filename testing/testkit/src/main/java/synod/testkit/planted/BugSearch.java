@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,19 @@ public final class BugSearch {
     /** Returns true if a simulation among the broken classes reports a failure with this seed. */
     public boolean isFound(String simulation, PlantedBug bug, long seed) throws ReflectiveOperationException {
         return simulation(simulation, bug).invoke(null, seed) != null;
+    }
+
+    /** Returns the first of these seeds with which the bug makes any rule fail. It fails if that seed also fails without the bug. */
+    public OptionalLong firstFailure(String simulation, PlantedBug bug, LongStream seeds)
+            throws ReflectiveOperationException {
+        Method run = simulation(simulation, bug);
+        for (long seed : seeds.toArray()) {
+            if (run.invoke(null, seed) != null) {
+                assertPassesWithoutBug(simulation, seed);
+                return OptionalLong.of(seed);
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /**

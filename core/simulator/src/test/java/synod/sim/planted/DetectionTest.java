@@ -1,0 +1,60 @@
+package synod.sim.planted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.sim.world.all.WorkloadKind;
+import synod.testkit.planted.BugListsTestCase.BugList;
+import synod.testkit.planted.PlantedBug;
+
+/** Measures which share of the planted bugs of whole servers the first seeds of {@code sim all} find. */
+@Tag("full")
+final class DetectionTest {
+    private static final int SEEDS = 200;
+
+    private static final Set<String> WITHOUT_SERVERS = Set.of("decree", "log", "membership", "xa", "zab");
+
+    /** Seeds without the workload of a list are not run. This saves most of the time, and can only lower the share. */
+    private static final Map<String, WorkloadKind> NEEDED = Map.ofEntries(
+            Map.entry("locks", WorkloadKind.LOCKS),
+            Map.entry("memory", WorkloadKind.OVERLOAD),
+            Map.entry("mirrors", WorkloadKind.MIRROR),
+            Map.entry("mirrorScripts", WorkloadKind.MIRROR),
+            Map.entry("oneShotWatches", WorkloadKind.ONE_SHOT_WATCHES),
+            Map.entry("registry", WorkloadKind.XA),
+            Map.entry("siteLocks", WorkloadKind.MIRROR),
+            Map.entry("switches", WorkloadKind.SWITCH),
+            Map.entry("upgrade", WorkloadKind.UPGRADE));
+
+    /** {@code -Dsynod.lists=REGEX} selects lists, so that several processes can share the work. */
+    @Test
+    void shareOfTheBugsThatSimAllFinds() throws ReflectiveOperationException {
+        assumeTrue(Boolean.getBoolean("synod.measure"), "needs -Dsynod.measure=true");
+        String selected = System.getProperty("synod.lists", ".*");
+        int planted = 0;
+        int found = 0;
+        for (BugList list : PlantedBugTest.all().toList()) {
+            String name = list.simulation();
+            if (WITHOUT_SERVERS.contains(name) || !name.matches(selected)) {
+                continue;
+            }
+            WorkloadKind needed = NEEDED.get(name);
+            for (PlantedBug bug : list.bugs()) {
+                LongStream seeds = LongStream.rangeClosed(1, SEEDS)
+                        .filter(seed -> needed == null || WorkloadKind.of(seed).contains(needed));
+                OptionalLong first = Hunt.SEARCH.firstFailure("all", bug, seeds);
+                System.out.println(name + " | " + bug + " | " + (first.isPresent() ? first.getAsLong() : "missed"));
+                planted++;
+                found += first.isPresent() ? 1 : 0;
+            }
+        }
+        System.out.println(found + " of " + planted + " planted bugs found within " + SEEDS + " seeds");
+        assertThat(found).isPositive();
+    }
+}

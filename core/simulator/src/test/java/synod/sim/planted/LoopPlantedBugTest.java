@@ -1,0 +1,55 @@
+package synod.sim.planted;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
+
+/** Bugs in the turns of the event loop and in the limits of the client port, which the simulator shares with a server. */
+@Tag("full")
+final class LoopPlantedBugTest {
+    static Stream<PlantedBug> bugs() {
+        return Stream.of(
+                PlantedBug.of(
+                        "the frames of a turn wait for another input",
+                        "Turns",
+                        "        isOpen = false;\n        takeFrames();",
+                        "        isOpen = false;"),
+                PlantedBug.of(
+                        "a turn does not set the timer",
+                        "Turns",
+                        "timer.set(running.deadline(), now);",
+                        "if (inputs == 0) { timer.set(running.deadline(), now); }"),
+                PlantedBug.of("an fsync on the loop is not reported", "Turns", "running.onDurable(position);", ""),
+                PlantedBug.of("a fetched snapshot is not loaded", "Turns", "isReopening = !isRetired;", ""),
+                PlantedBug.of(
+                        "the journal waits for a snapshot that has ended", "Turns", "journal.onSnapshotEnded();", ""),
+                PlantedBug.of(
+                        "a closed connection keeps its memory",
+                        "RequestMemory",
+                        "add(connection, -connection.requestBytes);",
+                        ""),
+                PlantedBug.of(
+                        "a connection that waits for memory is not read again",
+                        "RequestMemory",
+                        "        resumed.forEach(paused::remove);\n        resumed.forEach(connection -> connection.waitForMemory(false));",
+                        ""),
+                PlantedBug.of(
+                        "a request overtakes those in the throttle",
+                        "Throttle",
+                        "queue.addLast(new Waiting(",
+                        "queue.addFirst(new Waiting("),
+                PlantedBug.of(
+                        "a closed connection keeps its places in the throttle",
+                        "Throttle",
+                        "inProcess -= connection.outstanding() - (before - queue.size());",
+                        ""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(PlantedBug bug) throws Exception {
+        Hunt.SEARCH.assertFound("loop", bug);
+    }
+}
