@@ -193,6 +193,9 @@ public final class LogSwitcher implements Switcher {
             leave(way, switched.change(), host.state);
         } else if (switched.change().zxid() > way.since().zxid() && isMissed(from, switched.change())) {
             leave(way, switched.change(), null);
+        } else if (switched.change().zxid() < way.since().zxid()) {
+            // The sender was no member during a switch, so no server has told it.
+            way.port().sendToElection(from, new ElectionMessage.Switched(way.since()));
         }
     }
 
@@ -204,7 +207,22 @@ public final class LogSwitcher implements Switcher {
         return !isFinished
                 && !mayStillApply
                 && change.zxid() > host.state.zxid()
-                && (change.names(self, diskId) || change.concerns(log.membership(), from));
+                && (change.names(self, diskId)
+                        || change.concerns(log.membership(), from)
+                        || (isBlank() && log.membership().contains(from)));
+    }
+
+    /** Returns true if this server has switched as an empty disk, and has not joined the log yet. It has no data to lose. */
+    private boolean isBlank() {
+        return log.ensembleId() == 0;
+    }
+
+    /**
+     * Returns the ensemble of this server, or 0. A blank folder belongs to the ensemble of its switch already. Otherwise it could join the log
+     * of a later switch, and would then tell late servers the wrong one.
+     */
+    public long ensembleId() {
+        return way != null && isBlank() ? way.since().identityOf(self).ensembleId() : log.ensembleId();
     }
 
     /** Returns the time at which {@link #endOfBatch} is due. */
@@ -288,11 +306,15 @@ public final class LogSwitcher implements Switcher {
                 log.durableUpTo() >= storedAt);
         reports.put(self, own);
         for (NodeId member : members.all()) {
-            if (!member.equals(self) && isMigrating()) {
+            if (member.equals(self)) {
+                continue;
+            }
+            if (isMigrating()) {
                 peers.send(member, own);
-                if (!reports.containsKey(member)) {
-                    back.port().sendToElection(member, new ElectionMessage.Switched(back.since()));
-                }
+            }
+            // A server that knows a later switch answers with that one.
+            if (isBlank() || (isMigrating() && !reports.containsKey(member))) {
+                back.port().sendToElection(member, new ElectionMessage.Switched(back.since()));
             }
         }
     }

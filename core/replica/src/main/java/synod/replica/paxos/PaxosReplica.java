@@ -315,7 +315,7 @@ public final class PaxosReplica implements Node {
 
     @Override
     public long ensembleId() {
-        return log.ensembleId();
+        return proposer.switcher().ensembleId();
     }
 
     @Override

@@ -117,7 +117,17 @@ class LogSwitcherTest {
                 stub(PeerPort.class, Map.of()),
                 stub(
                         OrderedLog.class,
-                        Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L)),
+                        Map.of(
+                                "isLeading",
+                                true,
+                                "isVoting",
+                                true,
+                                "membership",
+                                MEMBERS,
+                                "durableUpTo",
+                                0L,
+                                "ensembleId",
+                                9L)),
                 new LogApplier(StateMachines.of(commands), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
                 new LogSwitcher.Host(state, stub(CommandLog.class, Map.of("begin", submitted)), obstacles, () -> true));
         switcher.endOfBatch(0, true);

@@ -3,12 +3,8 @@ package synod.replica.migration.files;
 import java.util.List;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
-import synod.kernel.Member;
-import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.multipaxos.NodeNumbers;
 import synod.multipaxos.Record;
-import synod.multipaxos.ReplicaIdentity;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.migration.SwitchRule;
 import synod.replica.paxos.JournalEntries;
@@ -54,7 +50,7 @@ public final class NextProtocol {
             }
             try (Journal log =
                     Journal.open(journal, settings, (position, entry) -> {}).journal()) {
-                log.append(JournalEntries.of(new Record.Identified(identity(self, change))));
+                log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));
                 // A voter that lacks the first snapshot, or loses it, must not report its slot as free.
                 log.append(JournalEntries.of(new Record.ChosenUpTo(NewState.SLOT, NewState.SLOT)));
                 log.fsync();
@@ -64,17 +60,5 @@ public final class NextProtocol {
         if (first != null) {
             files.deleteOld(change);
         }
-    }
-
-    /** The switch forms the ensemble, so the log does not wait for all voters as that of a new ensemble does. */
-    private static ReplicaIdentity identity(NodeId self, ProtocolSwitch change) {
-        Membership members = change.members().membership();
-        NodeNumbers voters = NodeNumbers.NONE;
-        for (Member voter : members.voters()) {
-            voters = voters.with(voter.id(), change.diskIds().of(voter.id()));
-        }
-        boolean isVoting = members.indexOf(self) >= 0;
-        return new ReplicaIdentity(
-                change.diskIds().of(self), List.of(), voters, members.quorums(), NodeNumbers.NONE, isVoting);
     }
 }

@@ -1,5 +1,6 @@
 package synod.replica.wire.quorum;
 
+import java.util.List;
 import java.util.zip.CRC32C;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -9,6 +10,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.NodeNumbers;
+import synod.multipaxos.ReplicaIdentity;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.NodeIdCodec;
@@ -48,6 +50,20 @@ public record ProtocolSwitch(long zxid, ServerProtocol to, ZabMembers members, N
                 .count();
         // One common line may be the wrong address itself.
         return known.contains(sender) && common > 1;
+    }
+
+    /**
+     * Returns the first identity of a member in the log after a switch to Multi-Paxos. The switch forms the ensemble, so the log does not
+     * wait for all voters as that of a new ensemble does.
+     */
+    public ReplicaIdentity identityOf(NodeId server) {
+        Membership first = members.membership();
+        NodeNumbers voters = NodeNumbers.NONE;
+        for (Member voter : first.voters()) {
+            voters = voters.with(voter.id(), diskIds.of(voter.id()));
+        }
+        boolean isVoting = first.indexOf(server) >= 0;
+        return new ReplicaIdentity(diskIds.of(server), List.of(), voters, first.quorums(), NodeNumbers.NONE, isVoting);
     }
 
     /** Returns the bytes. */

@@ -4,21 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalExtent;
+import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
+import synod.replica.migration.ProtocolEnd;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.snapshot.SnapshotSettings;
+import synod.replica.wire.quorum.ZabRecordCodec;
 import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -50,6 +57,27 @@ final class MigrationScriptsTest implements ServerOwner {
             () -> new NetworkFaults(MILLISECOND, 0, 0, lostVotesPerMille, 0, false, 10_000, 0, 0, false));
     private final List<SimServer> servers = network.servers();
     private final Set<NodeId> stalledDisks = new TreeSet<>();
+
+    /** These servers crash when they are about to store an epoch as their current one. */
+    private final Set<NodeId> crashAtEpoch = new TreeSet<>();
+
+    /** These servers are cut off as soon as they leave their protocol. */
+    private final Set<NodeId> cutOffAtSwitch = new TreeSet<>();
+
+    @Override
+    public void onPersist(SimServer server, JournalRecord entry) {
+        if (entry.kind() == ZabRecordCodec.CURRENT_EPOCH && entry.slot() > 0 && crashAtEpoch.remove(server.id)) {
+            server.crashAfter(1);
+            server.effect();
+        }
+    }
+
+    @Override
+    public void onLeft(SimServer server, ProtocolEnd end) {
+        if (cutOffAtSwitch.remove(server.id)) {
+            network.isolate(server.id);
+        }
+    }
 
     @Override
     public ServerSetup setup(SimServer server) {
@@ -118,6 +146,23 @@ final class MigrationScriptsTest implements ServerOwner {
         awaitAll();
     }
 
+    @Test
+    void newEnsembleFormsAfterOnlyItsFirstLeaderHasStoredAnEpoch() {
+        for (SimServer server : servers) {
+            server.crashHere();
+            server.exchange(server.newDisk());
+        }
+        SimServer leader = servers.get(2);
+        servers.subList(0, 2).forEach(follower -> crashAtEpoch.add(follower.id));
+        servers.forEach(SimServer::start);
+        repeat("both followers crash", () -> {}, crashAtEpoch::isEmpty);
+        leader.crashHere();
+
+        servers.forEach(SimServer::start);
+
+        awaitAll();
+    }
+
     private void switchAll(List<SimServer> members, boolean toZab) {
         repeat(
                 "the switch",
@@ -155,6 +200,38 @@ final class MigrationScriptsTest implements ServerOwner {
         changeMembers(single, LINES);
         awaitAll();
         return single;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removedServerWithABlankFolderLearnsTheLastSwitchBeforeItJoins(boolean isFinished) {
+        SimServer asked = servers.get(0);
+        SimServer removed = servers.get(2);
+        List<SimServer> others = servers.subList(0, 2);
+        switchAll(servers, false);
+        changeMembers(asked, "server.1=n1:1:2\nserver.2=n2:1:2\n");
+        removed.crashHere();
+        removed.exchange(removed.newDisk());
+        cutOffAtSwitch.add(removed.id);
+        removed.start();
+        repeat("a blank folder with the first switch", () -> {}, () -> removed.lastSwitch() == asked.lastSwitch());
+        removed.crashHere();
+        switchAll(others, true);
+        switchAll(others, false);
+        if (isFinished) {
+            repeat(
+                    "the end of the migration",
+                    () -> asked.input(
+                            replica -> replica.switcher().finish(Bytes.wrap(new byte[Sessions.PASSWORD_SIZE]))),
+                    () -> !Objects.requireNonNull(asked.node()).switcher().isMigrating());
+        }
+
+        network.heal();
+        removed.start();
+        changeMembers(asked, LINES);
+        awaitAll();
+
+        assertThat(removed.lastSwitch()).isEqualTo(asked.lastSwitch());
     }
 
     @Test
