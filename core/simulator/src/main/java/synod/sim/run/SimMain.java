@@ -217,7 +217,7 @@ public final class SimMain {
         Consumer<String> trace = options.trace ? out::println : null;
         return switch (subject) {
             case LOG, MEMBERS, ZAB -> runCores(subject, seed);
-            case SWITCH -> runSwitches(seed);
+            case SWITCH -> outcome(subject, ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, trace));
             case XA -> runManagers(seed);
             case REPLICA -> outcome(subject, WorldRun.run(WorldSettings.usual().withNodes(options.nodes), seed, trace));
             case ALL -> runAll(options.shape.apply(WorldShape.of(seed, options.nodes)), trace);
@@ -279,21 +279,6 @@ public final class SimMain {
                 Subject.XA,
                 decided + " decisions",
                 new WorldResult(seed, run.failure(), 0, run.events(), decided, counts, run.fingerprint()));
-    }
-
-    private SeedRun runSwitches(long seed) {
-        ZabWorld.Result run = ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, sink());
-        return outcome(
-                Subject.SWITCH,
-                run.acknowledged() + " writes",
-                new WorldResult(
-                        seed,
-                        text(run.failure()),
-                        run.simulatedNanos(),
-                        run.events(),
-                        run.acknowledged(),
-                        new TreeMap<>(run.counts()),
-                        run.fingerprint()));
     }
 
     private SeedRun runCores(Subject subject, long seed) {

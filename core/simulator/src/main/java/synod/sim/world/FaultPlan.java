@@ -142,6 +142,34 @@ public record FaultPlan(
                 false);
     }
 
+    /** Returns a plan for workloads that cause their own faults. It has lost messages, slow disks and crashes that lose power. */
+    public static FaultPlan ofMachines(long fsyncNanos, int badDisks) {
+        return new FaultPlan(
+                3 * MILLISECOND / 4,
+                3,
+                30,
+                0,
+                false,
+                100_000,
+                0,
+                0,
+                false,
+                false,
+                0,
+                1_000,
+                0,
+                MILLISECOND,
+                0,
+                false,
+                fsyncNanos,
+                10,
+                0,
+                badDisks,
+                DiskFaults.NONE,
+                0,
+                false);
+    }
+
     /** Returns this plan without some groups of faults. */
     public FaultPlan without(Set<Group> groups) {
         Function<Group, FaultPlan> source = group -> groups.contains(group) ? none() : this;

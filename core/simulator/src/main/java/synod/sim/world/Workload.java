@@ -129,6 +129,9 @@ public interface Workload {
     /** The process of a node has ended. */
     default void onEnded(SimServer node, CrashStyle style) {}
 
+    /** The nodes have started for the first time, and no client has. The workload may run the world. */
+    default void onStarted(World world) {}
+
     /** The ensemble has formed, and faults begin. */
     default void onFormed(World world) {}
 

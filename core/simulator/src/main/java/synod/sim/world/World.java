@@ -19,6 +19,7 @@ import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.disk.CrashStyle;
+import synod.sim.disk.SimDisk;
 import synod.sim.host.RunLog;
 import synod.sim.host.SimNetwork;
 import synod.sim.host.SimServer;
@@ -312,6 +313,7 @@ public final class World {
         }
         count("reads " + reads);
         nodes.forEach(SimServer::start);
+        workloads.forEach(workload -> workload.onStarted(this));
         clients.forEach(SimClient::start);
         form();
         workloads.forEach(workload -> workload.onFormed(this));
@@ -352,7 +354,7 @@ public final class World {
         timeline.runUntil(end);
     }
 
-    /** Forms the ensemble without faults. A new ensemble needs all its voters once, so it need not tolerate faults here. */
+    /** Forms the ensemble without further faults, because a new ensemble needs all its voters once. */
     public void form() {
         long end = now() + 60 * SECOND;
         FaultPlan drawn = plan;
@@ -487,6 +489,11 @@ public final class World {
         node.crashHere();
         owner.reformat(node);
         node.start();
+    }
+
+    /** Gives another disk to a server that is down, and returns its present one. The checkers take that one for lost. */
+    public SimDisk exchangeDisk(SimServer node, SimDisk other) {
+        return owner.exchangeDisk(node, other);
     }
 
     /** Sometimes forces an election, because a voter that forgot its promises does harm then. */

@@ -21,6 +21,7 @@ import synod.service.mirror.tasks.MirrorPort;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.disk.CrashStyle;
+import synod.sim.disk.SimDisk;
 import synod.sim.host.HostLimits;
 import synod.sim.host.ServerOwner;
 import synod.sim.host.ServerSetup;
@@ -40,10 +41,14 @@ final class WorldOwner implements ServerOwner {
     /** Each switch to Multi-Paxos begins a new log. The key is the zxid of the switch, or 0. */
     private final TreeMap<Long, WorldChecker> checkers = new TreeMap<>();
 
+    /** Zxids grow across switches, and a replaced server forgets its last one. So one checker follows all of ZAB. */
+    private final ZabLogChecker zabChecker;
+
     /** @param service changes the settings of the ZooKeeper service of all servers */
     WorldOwner(World world, UnaryOperator<ZooKeeperSettings> service) {
         this.world = world;
         this.service = service;
+        this.zabChecker = new ZabLogChecker(world);
     }
 
     WorldChecker checker(SimServer node) {
@@ -105,7 +110,9 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onStarted(SimServer node, NodeStorage storage) {
-        if (node.replica() != null) {
+        if (node.usesZab()) {
+            zabChecker.onStarted(node, storage);
+        } else {
             checker(node).onStarted(node, storage);
         }
         world.workloads.forEach(
@@ -147,22 +154,29 @@ final class WorldOwner implements ServerOwner {
 
     /** Replaces the disk by an empty one. Call this only while the process is down. */
     void reformat(SimServer node) {
-        node.exchange(node.newDisk());
-        checkers.values().forEach(checker -> checker.onDiskLost(node));
+        exchangeDisk(node, node.newDisk());
         trace(node.id, "gets an empty disk");
         world.onDiskReplaced();
     }
 
+    SimDisk exchangeDisk(SimServer node, SimDisk other) {
+        checkers.values().forEach(checker -> checker.onDiskLost(node));
+        return node.exchange(other);
+    }
+
     @Override
     public void onLeft(SimServer node, ProtocolEnd end) {
+        zabChecker.onSwitched(end.change());
         world.workloads.forEach(workload -> workload.onLeft(node, end));
     }
 
-    // ---- events of the log. A node with ZAB checks its own rules.
+    // ---- events of the log
 
     @Override
     public void onPersist(SimServer node, JournalRecord entry) {
-        if (!node.usesZab()) {
+        if (node.usesZab()) {
+            zabChecker.onPersist(node, entry);
+        } else {
             checker(node).onPersist(node, entry);
             world.workloads.forEach(workload -> workload.onPersist(node));
         }
@@ -170,7 +184,9 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onForced(SimServer node, long position) {
-        if (!node.usesZab()) {
+        if (node.usesZab()) {
+            zabChecker.onForced(node, position);
+        } else {
             checker(node).onForced(node, position);
             world.workloads.forEach(workload -> workload.onForced(node, position));
         }
@@ -192,6 +208,8 @@ final class WorldOwner implements ServerOwner {
     public void onReply(SimServer node, Node running) {
         if (running instanceof PaxosReplica replica) {
             checker(node).onReply(node, replica);
+        } else {
+            zabChecker.onReply(node, running);
         }
     }
 
@@ -199,6 +217,8 @@ final class WorldOwner implements ServerOwner {
     public void onTurn(SimServer node, Node running) {
         if (running instanceof PaxosReplica replica) {
             checker(node).onTurn(node, replica);
+        } else {
+            zabChecker.onTurn(node, running);
         }
     }
 

@@ -8,7 +8,7 @@
  * <p>{@code ZabNetwork} keeps the order of messages on a connection, as TCP does. A lost message ends its connection.
  * {@code ZabChecker} sees the disks and the delivered transactions of all servers. It does not use the state of the cores.
  *
- * <p>{@link synod.sim.zab.ZabWorld} runs complete servers instead, with faults that aim at ZAB and at a switch of the protocol.
+ * <p>{@link synod.sim.zab.ZabWorld} has presets of a world with complete servers instead, and with faults that aim at ZAB and at a switch of the protocol.
  */
 @NullMarked
 package synod.sim.zab;

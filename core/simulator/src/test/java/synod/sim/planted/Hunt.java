@@ -130,16 +130,12 @@ public final class Hunt {
 
     /** Runs whole servers that switch between ZAB and Multi-Paxos. */
     public static @Nullable String switches(long seed) {
-        Throwable failure =
-                ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, TraceSink.NONE).failure();
-        return failure == null ? null : failure.toString();
+        return ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, null).failure();
     }
 
     /** Runs whole servers with ZAB. */
     public static @Nullable String zabServers(long seed) {
-        Throwable failure =
-                ZabWorld.run(seed, ZabWorld.Plan.FAULTS, TraceSink.NONE).failure();
-        return failure == null ? null : failure.toString();
+        return ZabWorld.run(seed, ZabWorld.Plan.FAULTS, null).failure();
     }
 
     /** Runs a world of {@code sim all}. */

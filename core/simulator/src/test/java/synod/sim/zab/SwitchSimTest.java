@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.sim.multipaxos.TraceSink;
+import synod.sim.world.WorldResult;
 
 /** Simulates whole servers that switch between ZAB and Multi-Paxos. {@code bin/synod sim switch --seeds N} runs more. */
 final class SwitchSimTest {
     private static final int SEEDS = Integer.getInteger("synod.seeds", 200) / 10;
 
-    private static ZabWorld.Result run(long seed) {
-        return ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, TraceSink.NONE);
+    private static WorldResult run(long seed) {
+        return ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, null);
     }
 
     @Test
@@ -21,11 +21,11 @@ final class SwitchSimTest {
     void noWriteAndNoSessionIsLost() {
         Map<String, Integer> seen = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            ZabWorld.Result result = run(seed);
+            WorldResult result = run(seed);
             assertThat(result.failure())
                     .as("replay: bin/synod sim switch --seed %d", seed)
                     .isNull();
-            result.counts().forEach((what, count) -> seen.merge(what, count, Integer::sum));
+            result.effects().forEach((what, count) -> seen.merge(what, count, Integer::sum));
         }
         // A simulation without switches and faults would prove nothing.
         assertThat(seen.get("switch to ZAB")).isGreaterThan(SEEDS);

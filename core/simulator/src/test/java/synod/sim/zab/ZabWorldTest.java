@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.sim.multipaxos.TraceSink;
+import synod.sim.world.WorldResult;
+import synod.sim.world.migration.AcknowledgedWrites;
 
 /** Simulates whole servers with ZAB. */
 @Tag("full")
@@ -18,10 +19,10 @@ final class ZabWorldTest {
         Map<String, Integer> seen = new TreeMap<>();
         int acknowledged = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
-            ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.FAULTS, TraceSink.NONE);
+            WorldResult result = ZabWorld.run(seed, ZabWorld.Plan.FAULTS, null);
             assertThat(result.failure()).as("seed %d", seed).isNull();
-            acknowledged += result.acknowledged();
-            result.counts().forEach((what, count) -> seen.merge(what, count, Integer::sum));
+            acknowledged += result.effects().getOrDefault(AcknowledgedWrites.ACKNOWLEDGED, 0);
+            result.effects().forEach((what, count) -> seen.merge(what, count, Integer::sum));
         }
         // A simulation without writes and faults would prove nothing.
         assertThat(acknowledged).isGreaterThan(200 * SEEDS);
@@ -31,7 +32,7 @@ final class ZabWorldTest {
     @Test
     void newEnsembleFormsAfterCrashesInItsFirstElection() {
         for (long seed = 1; seed <= 10L * SEEDS; seed++) {
-            ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, TraceSink.NONE);
+            WorldResult result = ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, null);
             assertThat(result.failure()).as("seed %d", seed).isNull();
         }
     }
@@ -39,10 +40,11 @@ final class ZabWorldTest {
     @Test
     void everySessionStaysWithoutFaults() {
         for (long seed = 1; seed <= 3; seed++) {
-            ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.NO_FAULTS, TraceSink.NONE);
+            WorldResult result = ZabWorld.run(seed, ZabWorld.Plan.NO_FAULTS, null);
             assertThat(result.failure()).isNull();
-            assertThat(result.sessions()).isEqualTo(4);
-            assertThat(result.acknowledged()).isGreaterThan(500);
+            assertThat(result.effects()).doesNotContainKey("session ended");
+            assertThat(result.effects().getOrDefault(AcknowledgedWrites.ACKNOWLEDGED, 0))
+                    .isGreaterThan(500);
         }
     }
 }

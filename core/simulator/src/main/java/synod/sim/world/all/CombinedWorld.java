@@ -15,7 +15,9 @@ import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.members.MemberWorkload;
+import synod.sim.world.migration.FirstElectionWorkload;
 import synod.sim.world.migration.SwitchWorkload;
+import synod.sim.world.migration.ZabFaultWorkload;
 import synod.sim.world.mirror.MirrorWorkload;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
@@ -85,6 +87,8 @@ public final class CombinedWorld {
     private static Workload create(WorkloadKind kind, Set<WorkloadKind> kinds, long seed, @Nullable Workload mirror) {
         return switch (kind) {
             case SWITCH -> new SwitchWorkload(seed);
+            case ZAB_FAULTS -> new ZabFaultWorkload(seed);
+            case FIRST_ELECTION -> new FirstElectionWorkload(seed);
             case KEYS -> new KeyWorkload();
             case WATCHES -> new WatchWorkload(true);
             case MEMBERS -> new MemberWorkload(seed);

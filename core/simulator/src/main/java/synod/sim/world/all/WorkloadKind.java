@@ -9,6 +9,10 @@ import java.util.SplittableRandom;
 public enum WorkloadKind {
     /** A migration from ZAB, with switches in both directions. */
     SWITCH(5),
+    /** Crashes, lost connections and strangers while the servers use ZAB. */
+    ZAB_FAULTS(2),
+    /** Crashes in the first election of ZAB. */
+    FIRST_ELECTION(2),
     /** Linearizable reads and writes of shared znodes. */
     KEYS(2),
     /** A persistent watch on the whole tree. */
@@ -62,6 +66,9 @@ public enum WorkloadKind {
             if (new SplittableRandom(mixed + kind.name().hashCode()).nextInt(kind.oneIn) == 0) {
                 kinds.add(kind);
             }
+        }
+        if (!kinds.contains(SWITCH)) {
+            kinds.removeAll(Set.of(ZAB_FAULTS, FIRST_ELECTION));
         }
         return kinds;
     }

@@ -1,19 +1,14 @@
 package synod.sim.world.migration;
 
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.migration.SwitchRule;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.replica.zab.ZabMemory;
-import synod.replica.zab.ZabReplicaSettings;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.session.ZooKeeperPassword;
@@ -22,8 +17,6 @@ import synod.sim.host.SimServer;
 import synod.sim.world.SimClient;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
-import synod.sim.zab.SwitchOperator;
-import synod.zab.ZabSettings;
 
 /**
  * A migration under faults. The ensemble begins with ZAB, and a {@link SwitchOperator} switches it to Multi-Paxos and back. In half
@@ -36,16 +29,29 @@ public final class SwitchWorkload implements Workload {
     private static final long FINISH_NANOS = 120 * SECOND;
 
     private final SplittableRandom random;
-    private final ZabSettings zab;
-    private final Map<NodeId, ZabReplicaSettings> settings = new TreeMap<>();
+    private final ZabEnsemble ensemble;
+
+    /** The clients of a migration that is never finished, or null. */
+    private final @Nullable AcknowledgedWrites endless;
+
     private @Nullable World created;
     private @Nullable SwitchOperator operator;
     private long finishAt = Long.MAX_VALUE;
 
     /** Creates the operator of a seed. */
     public SwitchWorkload(long seed) {
-        random = new SplittableRandom(seed ^ 0x2ab5L);
-        zab = ZabSettings.tiny().withReconfiguration(random.nextBoolean());
+        this(seed, null);
+    }
+
+    private SwitchWorkload(long seed, @Nullable AcknowledgedWrites endless) {
+        this.random = new SplittableRandom(seed ^ 0x2ab5L);
+        this.ensemble = new ZabEnsemble(seed);
+        this.endless = endless;
+    }
+
+    /** Returns an operator that never finishes. The ensemble keeps its last protocol, and must work without one of its servers. */
+    public static SwitchWorkload endless(long seed, AcknowledgedWrites writes) {
+        return new SwitchWorkload(seed, writes);
     }
 
     @Override
@@ -56,46 +62,34 @@ public final class SwitchWorkload implements Workload {
     @Override
     public void onCreated(World world) {
         created = world;
-        // The world has its own faults of disks.
-        operator = new SwitchOperator(
-                world.timeline(), world.network(), world.log(), this::settingsOf, false, random.split());
+        operator = new SwitchOperator(world, ensemble::settingsOf, random.split());
     }
 
     private SwitchOperator operator() {
         return Objects.requireNonNull(operator);
     }
 
-    private ZabReplicaSettings settingsOf(SimServer node) {
-        return Objects.requireNonNull(settings.get(node.id));
-    }
-
-    /** Both protocols have the same ZooKeeper service, with the limits that the other workloads have set. */
     @Override
     public ServerProtocols protocols(ReplicaSettings common, ServerProtocols usual) {
-        ZabReplicaSettings own = new ZabReplicaSettings(
-                common.self(),
-                common.membership(),
-                0,
-                zab,
-                common.snapshots(),
-                common.zookeeper().withSecret(Sessions.ZOOKEEPER_SECRET),
-                1 << 20,
-                ZabMemory.TINY);
-        settings.put(common.self(), own);
-        return ServerProtocols.fromZab(own);
+        return ensemble.protocols(common, usual);
+    }
+
+    @Override
+    public boolean expectsRefusal(SimServer node) {
+        return operator().hasOldFolder(node);
     }
 
     @Override
     public void onFormed(World world) {
-        finishAt = random.nextBoolean() ? world.now() + random.nextLong(8 * SECOND) : Long.MAX_VALUE;
+        finishAt = endless == null && random.nextBoolean() ? world.now() + random.nextLong(8 * SECOND) : Long.MAX_VALUE;
         operate(world, operator());
     }
 
     private void operate(World world, SwitchOperator switcher) {
-        world.timeline().after(random.nextLong(100 * MILLISECOND, 200 * MILLISECOND), () -> {
+        world.timeline().after(random.nextLong(100 * MILLISECOND, 120 * MILLISECOND), () -> {
             if (world.now() < finishAt) {
                 switcher.act();
-            } else if (switcher.isFinished()) {
+            } else if (endless != null || switcher.isFinished()) {
                 return;
             } else {
                 switcher.finish();
@@ -138,11 +132,33 @@ public final class SwitchWorkload implements Workload {
 
     @Override
     public void onHealed(World world) {
+        if (endless != null) {
+            requireQuorumIsEnough(world, endless);
+            return;
+        }
         world.await("all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, operator()::isFinished);
         world.count("migration finished");
     }
 
-    /** A removed server hears of no switch. Its folder is of no use afterwards, so it returns as a new server does. */
+    private void requireQuorumIsEnough(World world, AcknowledgedWrites writes) {
+        world.nodes().forEach(SimServer::start);
+        SimServer absent = operator().dispensable();
+        world.network().isolate(absent.id);
+        absent.crashHere();
+        if (!writes.serveSoon(world, absent)) {
+            throw SwitchRule.QUORUM_IS_ENOUGH.broken("the servers do not work without " + absent.id);
+        }
+        world.network().heal();
+        absent.start();
+        if (!writes.serveSoon(world, null)) {
+            throw SwitchRule.LATE_SERVERS.broken(absent.id + " does not join the others");
+        }
+    }
+
+    /**
+     * A removed server gives up its data only for a switch that shares two servers with its own list, because the sender could belong to
+     * another ensemble. Otherwise the operator empties its folder.
+     */
     @Override
     public void onTurn(SimServer leader, PaxosReplica replica) {
         World world = Objects.requireNonNull(created);
@@ -157,9 +173,15 @@ public final class SwitchWorkload implements Workload {
         }
     }
 
-    private static boolean isLeftBehind(SimServer node, SimServer leader, PaxosReplica replica) {
+    private boolean isLeftBehind(SimServer node, SimServer leader, PaxosReplica replica) {
+        PaxosReplica old = node.replica();
         return node.lastSwitch() < leader.lastSwitch()
-                && node.replica() != null
+                && old != null
+                && old.status().ensembleId() != 0
+                && old.membership().all().stream()
+                                .filter(operator().membersAt(leader.lastSwitch())::contains)
+                                .count()
+                        < 2
                 && (leader.isLeading() || replica.status().role() == Status.Role.STANDALONE)
                 && !replica.membership().contains(node.id);
     }

@@ -1,4 +1,4 @@
-/** The workload that switches the protocol of a world between ZAB and Multi-Paxos. */
+/** Workloads for servers that begin with ZAB: their faults, their clients, and the operator that switches the protocol. */
 @NullMarked
 package synod.sim.world.migration;
 

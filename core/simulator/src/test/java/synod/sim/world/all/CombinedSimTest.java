@@ -30,6 +30,8 @@ final class CombinedSimTest {
     private static String evidence(WorkloadKind kind) {
         return switch (kind) {
             case SWITCH -> "switch to PAXOS";
+            case ZAB_FAULTS -> "stranger";
+            case FIRST_ELECTION -> "crashes in the first election";
             case KEYS -> Check.LINEARIZABLE.rule();
             case WATCHES -> "watch event";
             case MEMBERS -> "member change requested";

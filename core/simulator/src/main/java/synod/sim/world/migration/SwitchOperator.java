@@ -1,8 +1,9 @@
-package synod.sim.zab;
+package synod.sim.world.migration;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import synod.journal.DiskFullException;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
+import synod.kernel.Membership;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
 import synod.replica.log.UnusableStateException;
@@ -26,19 +28,22 @@ import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
+import synod.sim.disk.DiskFaults;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.RunLog;
 import synod.sim.host.SimNetwork;
 import synod.sim.host.SimServer;
 import synod.sim.host.Timeline;
+import synod.sim.world.World;
 
 /**
  * Switches the protocol of an ensemble whenever its leader allows it, and replaces servers. Most of its faults hit the few
  * milliseconds of a switch. It also checks that all servers take the same switches with the same state.
  */
-public final class SwitchOperator {
+final class SwitchOperator {
     private static final long MILLISECOND = 1_000_000L;
 
+    private final World world;
     private final Timeline timeline;
     private final SimNetwork network;
     private final RunLog log;
@@ -65,25 +70,17 @@ public final class SwitchOperator {
 
     private boolean hasFaults = true;
 
-    /**
-     * Creates an operator for all servers of a network.
-     *
-     * @param losesDisk true if one random server may get an empty or an old disk
-     */
-    public SwitchOperator(
-            Timeline timeline,
-            SimNetwork network,
-            RunLog log,
-            Function<SimServer, ZabReplicaSettings> settings,
-            boolean losesDisk,
-            SplittableRandom random) {
-        this.timeline = timeline;
-        this.network = network;
-        this.log = log;
-        this.servers = network.servers();
+    /** Creates an operator for all servers of a world. */
+    SwitchOperator(World world, Function<SimServer, ZabReplicaSettings> settings, SplittableRandom random) {
+        this.world = world;
+        this.timeline = world.timeline();
+        this.network = world.network();
+        this.log = world.log();
+        this.servers = world.nodes();
         this.settings = settings;
         this.random = random;
-        this.unlucky = losesDisk ? anyServer() : null;
+        this.unlucky =
+                servers.stream().filter(SimServer::mayLoseDisk).findFirst().orElse(null);
     }
 
     private SimServer anyServer() {
@@ -100,20 +97,21 @@ public final class SwitchOperator {
         return server == unlucky && hasOldFolder;
     }
 
-    /** A server has ended a batch of inputs. */
-    void onTurn(SimServer server) {
-        if (hasOldFolder(server) && server.isServing()) {
-            hasOldFolder = false;
-        }
+    /** Returns the members that a switch has named. */
+    Membership membersAt(long zxid) {
+        return Objects.requireNonNull(switches.get(zxid)).members().membership();
     }
 
     /** Causes no more faults. */
-    public void endFaults() {
+    void endFaults() {
         hasFaults = false;
     }
 
     /** Takes the next steps. To be called every 100 ms or less often. */
-    public void act() {
+    void act() {
+        if (unlucky != null && unlucky.isServing()) {
+            hasOldFolder = false;
+        }
         if (timeline.now() < busyUntil) {
             return;
         }
@@ -136,7 +134,9 @@ public final class SwitchOperator {
     }
 
     /** Takes the next step towards the end of the migration: the switch to Multi-Paxos, and then the loss of the way back. */
-    public void finish() {
+    void finish() {
+        // The operator of a finished migration has thrown away the old folders.
+        lost = null;
         boolean haveAllSwitched = haveAllSwitched();
         for (SimServer server : servers) {
             if (server.usesZab()) {
@@ -150,7 +150,7 @@ public final class SwitchOperator {
     }
 
     /** Returns true if all servers use Multi-Paxos, and no switch can follow. */
-    public boolean isFinished() {
+    boolean isFinished() {
         return haveAllSwitched()
                 && servers.stream().anyMatch(server -> {
                     Node node = server.node();
@@ -202,7 +202,8 @@ public final class SwitchOperator {
     /** Stops a server with ZAB, and moves its data to a new disk as the change to or from Apache ZooKeeper does. */
     private void replace(SimServer server) {
         Node node = server.node();
-        if (!(node instanceof ZabReplica) || server.mayLoseDisk()) {
+        if (!(node instanceof ZabReplica)
+                || (server.mayLoseDisk() && !world.plan().diskFaults().equals(DiskFaults.NONE))) {
             return;
         }
         // The new folder does not know the last switch, so it cannot refuse an older one.
@@ -268,13 +269,13 @@ public final class SwitchOperator {
         SimDisk old = switches.size() >= switchesAtLoss + 2 ? lost : null;
         log.count(old == null ? "wipe" : "old folder");
         log.trace(unlucky.id, old == null ? "gets an empty disk" : "gets an old disk");
-        lost = unlucky.exchange(old == null ? unlucky.newDisk() : old);
+        lost = world.exchangeDisk(unlucky, old == null ? unlucky.newDisk() : old);
         hasOldFolder = old != null;
         switchesAtLoss = switches.size();
     }
 
     /** A server leaves its protocol. */
-    public void onLeft(SimServer server, ProtocolEnd end) {
+    void onLeft(SimServer server, ProtocolEnd end) {
         ProtocolSwitch change = end.change();
         if (!change.equals(switches.get(change.zxid()))) {
             Map.Entry<Long, ProtocolSwitch> last = switches.lastEntry();
