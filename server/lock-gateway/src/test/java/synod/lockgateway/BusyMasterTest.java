@@ -6,8 +6,10 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,13 +42,27 @@ final class BusyMasterTest {
 
     private final List<Long> arrivalsNanos = new CopyOnWriteArrayList<>();
 
-    @Test
-    void allCallsSucceedWithFewRetries() throws Exception {
+    private static Server start(BusyMaster service) throws IOException {
         InetAddress host = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-        Server master = NettyServerBuilder.forAddress(new InetSocketAddress(host, 0))
-                .addService(new BusyMaster())
+        return NettyServerBuilder.forAddress(new InetSocketAddress(host, 0))
+                .addService(service)
                 .build()
                 .start();
+    }
+
+    @Test
+    void requestWithLimitEndsAlthoughMasterStaysBusy() throws Exception {
+        Server master = start(new BusyMaster(Integer.MAX_VALUE));
+        try (LockClient client = LockClient.connect(LockClientSettings.of("127.0.0.1:" + master.getPort()))) {
+            assertThat(client.tryAcquire("job", Duration.ofMillis(100))).isEmpty();
+        } finally {
+            master.shutdownNow();
+        }
+    }
+
+    @Test
+    void allCallsSucceedWithFewRetries() throws Exception {
+        Server master = start(new BusyMaster(REFUSALS));
         ExecutorService threads = Executors.newCachedThreadPool();
         try (LockClient client = LockClient.connect(LockClientSettings.of("127.0.0.1:" + master.getPort()))) {
             long begin = System.nanoTime();
@@ -69,6 +85,12 @@ final class BusyMasterTest {
 
     /** Refuses the first calls, and gives empty replies to the others. */
     private final class BusyMaster extends LocksGrpc.LocksImplBase {
+        private final int refusals;
+
+        BusyMaster(int refusals) {
+            this.refusals = refusals;
+        }
+
         @Override
         public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> reply) {
             reply.onNext(OpenSessionReply.newBuilder().setLeaseMillis(600_000).build());
@@ -92,7 +114,7 @@ final class BusyMasterTest {
                 public void onNext(StreamCall call) {
                     arrivalsNanos.add(System.nanoTime());
                     StreamResult.Builder result = StreamResult.newBuilder().setNumber(call.getNumber());
-                    if (arrivalsNanos.size() <= REFUSALS) {
+                    if (arrivalsNanos.size() <= refusals) {
                         result.setCode(Status.Code.UNAVAILABLE.value())
                                 .putTrailers("synod-status", LockStatus.BUSY.name());
                     }

@@ -7,16 +7,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.testkit.planted.PlantedBug;
 
-/** Removes rules of the lock service in turn. Simulated clients with a fenced resource must then fail. */
+/** Removes rules of the lock service and of its client in turn. Simulated clients with a fenced resource must then fail. */
 @Tag("full")
 final class LockPlantedBugTest {
     private static final String MASTER = "LockMaster";
 
     private static final String CACHES = "CacheInvalidation";
     private static final String CLIENTS = "LockClients";
+    private static final String SESSION = "ClientSession";
 
     static Stream<PlantedBug> bugs() {
-        return Stream.of(ofState(), ofFences(), ofMaster()).flatMap(bugs -> bugs);
+        return Stream.of(ofState(), ofFences(), ofMaster(), ofClient()).flatMap(bugs -> bugs);
     }
 
     /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
@@ -153,6 +154,39 @@ final class LockPlantedBugTest {
                         CLIENTS,
                         "if (isActive && lease != null && lease.isClosed(acquire.handle())) {",
                         "if (isActive && lease != null && acquire.handle() < 0) {"));
+    }
+
+    private static Stream<PlantedBug> ofClient() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a client counts its lease from the answer",
+                        SESSION,
+                        "lease.extend(sent, ",
+                        "lease.extend(process.now(), "),
+                PlantedBug.of(
+                        "a client keeps an invalidated file", "SessionClient", "nodes.cache.drop(event.path());", "{}"),
+                PlantedBug.of(
+                        "a client keeps its cache in a fail-over",
+                        "SessionClient",
+                        "nodes.cache.clear();\n                    listener.onFailedOver();",
+                        ""),
+                PlantedBug.of(
+                        "a client caches a reply that an invalidation has overtaken",
+                        "NodeCache",
+                        "if (events == eventsBefore) {",
+                        "if (events >= eventsBefore) {"),
+                PlantedBug.of(
+                        "a client reads its cache after the end of its lease",
+                        "NodeReads",
+                        "session.isSafe() ? cache.find(path) : null",
+                        "cache.find(path)"),
+                PlantedBug.of(
+                        "a client does not list its locks for a new master", SESSION, "owner.handles()", "List.of()"),
+                PlantedBug.of(
+                        "a client does not withdraw an interrupted request",
+                        "LockRequests",
+                        "releaseLater(handle);\n        return emptyIfTimeOver(refusal);",
+                        "return emptyIfTimeOver(refusal);"));
     }
 
     @ParameterizedTest

@@ -3,8 +3,8 @@ package synod.client.lock;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.fencing.FencingToken;
-import synod.locks.v1.AcquireReply;
-import synod.locks.v1.Handles;
+import synod.locking.CallPort.Grant;
+import synod.locking.LockHandle;
 
 /**
  * A held lock. Close it to release the lock.
@@ -15,21 +15,19 @@ import synod.locks.v1.Handles;
 public final class HeldLock implements AutoCloseable {
     private final Acquisitions client;
     private final String path;
-    private final Handles.Handle handle;
+    private final LockHandle handle;
     private final long generation;
 
     private final @Nullable LockFence fence;
     private volatile @Nullable String sequencer;
     private boolean isReleased;
 
-    HeldLock(Acquisitions client, String path, Handles.Handle handle, AcquireReply reply) {
+    HeldLock(Acquisitions client, String path, Grant grant) {
         this.client = client;
         this.path = path;
-        this.handle = handle;
-        this.generation = reply.getGeneration();
-        this.fence = reply.hasFence()
-                ? new LockFence(reply.getFence().getPath(), reply.getFence().getVersion())
-                : null;
+        this.handle = grant.handle();
+        this.generation = grant.generation();
+        this.fence = grant.fencePath() == null ? null : new LockFence(grant.fencePath(), grant.fenceVersion());
     }
 
     /** Returns the path of the lock. */
@@ -44,7 +42,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Returns a value that grows with each holder. It is enough for a resource that trusts its clients. */
     public FencingToken token() {
-        return new FencingToken(handle.getNode(), generation);
+        return new FencingToken(handle.node(), generation);
     }
 
     /**

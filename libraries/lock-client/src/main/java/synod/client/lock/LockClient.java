@@ -1,8 +1,8 @@
 package synod.client.lock;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,8 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockServiceException.Reason;
-import synod.locks.v1.Event;
-import synod.locks.v1.Handles;
+import synod.locking.ClientSession;
+import synod.locking.Pending;
+import synod.locking.Refusal;
+import synod.locking.SessionClient;
+import synod.locking.SessionSettings;
+import synod.locking.SessionState;
 import synod.locks.v1.ListKeysRequest;
 import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListLocksRequest;
@@ -36,8 +40,6 @@ public final class LockClient implements AutoCloseable {
     /** Enough for an election, and for the search of the new master. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
-    private static final long LONGEST_LEASE_MILLIS = 60_000;
-
     private static final Pattern CELL_NAME = Pattern.compile("/ls/([^/]+)(/.*)?");
 
     /** State of the session. */
@@ -53,7 +55,7 @@ public final class LockClient implements AutoCloseable {
     }
 
     private final MasterChannels channels;
-    private final KeepAlives session;
+    private final ClientSession session;
     private final MasterCalls calls;
     private final Thread thread;
     private final NodeCalls nodes;
@@ -69,23 +71,54 @@ public final class LockClient implements AutoCloseable {
     private final ClientTasks notifications = new ClientTasks("synod-lock-state");
 
     private LockClient(LockClientSettings settings) throws InterruptedException {
-
         this.channels = new MasterChannels(settings);
-        boolean isOpen = false;
+        GrpcCalls port = new GrpcCalls(channels);
+        SessionClient<FileState> client = null;
         try {
-            this.session = new KeepAlives(channels, settings, new SessionOwner());
-            isOpen = true;
+            client = openSession(settings, port);
         } finally {
-            if (!isOpen) {
+            if (client == null) {
                 channels.close();
             }
         }
-        // A change can wait until the caches of all clients have dropped the old state, at most for a lease.
-        this.calls = new MasterCalls(channels, session, LONGEST_LEASE_MILLIS);
-        this.nodes = new NodeCalls(calls);
-        this.locks = new Acquisitions(calls, releases);
-        this.thread = ClientTasks.daemon(session, "synod-lock-session");
+        this.session = client.session();
+        this.calls = new MasterCalls(client.calls(), port);
+        this.nodes = new NodeCalls(calls, client.nodes());
+        this.locks = new Acquisitions(calls, client);
+        // Only close interrupts this thread, so the result has nothing to add.
+        this.thread = ClientTasks.daemon(session::keep, "synod-lock-session");
         thread.start();
+    }
+
+    private SessionClient<FileState> openSession(LockClientSettings settings, GrpcCalls port)
+            throws InterruptedException {
+        Pending<SessionClient<FileState>> opened = SessionClient.open(
+                new CallerThreads(releases),
+                new ServerLookups(settings.servers()),
+                new SessionCalls(channels, settings),
+                port,
+                new SessionSettings(
+                        (int) Math.min(Integer.MAX_VALUE, settings.lease().toMillis()),
+                        settings.grace().toNanos(),
+                        settings.connectTimeout().toNanos(),
+                        settings.renewsEarly()),
+                new SessionListener());
+        Refusal refusal = opened.refusal();
+        if (refusal != null && refusal.cause() instanceof StatusRuntimeException failure) {
+            String where = settings.servers() + " (" + LockServiceException.text(failure) + ")";
+            Reason reason = LockServiceException.reason(failure);
+            if (reason == Reason.OTHER || reason == Reason.OTHER_VERSION) {
+                throw new LockServiceException("cannot open a session at " + where, failure);
+            }
+            if (ClientSession.mayOpenLater(refusal)) {
+                throw new LockServiceException(
+                        "no master of the lock service answers at " + where
+                                + ". List all servers, and check synod.locks.port in their configuration. If they have a secure"
+                                + " client port, the lock port needs TLS too",
+                        failure);
+            }
+        }
+        return CallerThreads.result(opened);
     }
 
     /**
@@ -99,7 +132,16 @@ public final class LockClient implements AutoCloseable {
 
     /** Returns the state of the session. */
     public State state() {
-        return session.state();
+        return publicState(session.state());
+    }
+
+    private static State publicState(SessionState state) {
+        return switch (state) {
+            case SAFE -> State.SAFE;
+            case JEOPARDY -> State.JEOPARDY;
+            case EXPIRED -> State.EXPIRED;
+            case CLOSED -> State.CLOSED;
+        };
     }
 
     /** Returns the time for which the state stays {@link State#SAFE} if no master answers any more. Zero in other states. */
@@ -130,8 +172,11 @@ public final class LockClient implements AutoCloseable {
     /**
      * Acquires an exclusive lock, or gives up after some time. Like all calls, it also waits while there is no master.
      *
+     * <p>The limit also applies if the master is busy. The client repeats a call that it refuses for at least a second, and waits
+     * for a missing answer for 5 seconds beyond the limit.
+     *
      * @param limit zero to try once
-     * @return empty if another client still holds the lock
+     * @return empty if another client still holds the lock, or if the master was too busy to grant it
      */
     public Optional<HeldLock> tryAcquire(String name, Duration limit) throws InterruptedException {
         return acquire(name, LockOptions.EXCLUSIVE, limit);
@@ -140,24 +185,12 @@ public final class LockClient implements AutoCloseable {
     /**
      * Acquires a lock.
      *
-     * @param limit the time to wait; null for no limit
+     * @param limit the time to wait, as for {@link #tryAcquire}; null for no limit
      * @return empty if the time is over
      */
     public Optional<HeldLock> acquire(String name, LockOptions options, @Nullable Duration limit)
             throws InterruptedException {
-        String path = path(name);
-        Long until = Acquisitions.until(limit);
-        while (true) {
-            try {
-                return locks.acquire(nodes.resolveLock(path), options, until);
-            } catch (LockServiceException e) {
-                if (e.reason() != Reason.NO_NODE) {
-                    throw e;
-                }
-                // The node was deleted meanwhile. A new one has another instance.
-                nodes.lockNodes.drop(path);
-            }
-        }
+        return locks.acquire(path(name), options, limit);
     }
 
     /**
@@ -346,7 +379,7 @@ public final class LockClient implements AutoCloseable {
             if (wasOpen) {
                 // Only one thread may search for the master.
                 TimeUnit.NANOSECONDS.timedJoin(thread, until - System.nanoTime());
-                session.end(until);
+                CallerThreads.result(session.end(until));
             }
         } catch (InterruptedException e) {
             isInterrupted = true;
@@ -362,36 +395,20 @@ public final class LockClient implements AutoCloseable {
     }
 
     /** Passes the events of the session on. */
-    private final class SessionOwner implements KeepAlives.Owner {
+    private final class SessionListener implements SessionClient.Listener {
         @Override
-        public Handles handles() {
-            return locks.handles();
+        public void onChanged(String path) {
+            refresh(path::equals);
         }
 
         @Override
-        public Collection<Long> usedNodes() {
-            return nodes.used();
+        public void onFailedOver() {
+            refresh(path -> true);
         }
 
         @Override
-        public void onEvent(Event event) {
-            switch (event.getKind()) {
-                case INVALIDATED -> nodes.cache.drop(event.getPath());
-                case CHANGED -> refresh(event.getPath()::equals);
-                case FAILED_OVER -> {
-                    nodes.cache.clear();
-                    refresh(path -> true);
-                }
-                case KIND_UNSPECIFIED, UNRECOGNIZED -> nodes.cache.clear();
-            }
-        }
-
-        @Override
-        public void onState(State state) {
-            if (state != State.SAFE) {
-                nodes.cache.clear();
-            }
-            listeners.forEach(listener -> notifications.add(() -> listener.accept(state)));
+        public void onState(SessionState state) {
+            listeners.forEach(listener -> notifications.add(() -> listener.accept(publicState(state))));
         }
     }
 }

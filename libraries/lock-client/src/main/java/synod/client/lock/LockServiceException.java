@@ -70,12 +70,7 @@ public class LockServiceException extends RuntimeException {
         /** The connection broke before the reply. The call may have had an effect. */
         UNKNOWN_OUTCOME,
         /** Another error; the message has the details. */
-        OTHER;
-
-        /** Returns true if the call had no effect and can succeed later. */
-        boolean isTemporary() {
-            return this == NOT_MASTER || this == TAKING_OVER || this == OTHER_LEADERSHIP || this == BUSY;
-        }
+        OTHER
     }
 
     private final Reason reason;

@@ -6,15 +6,15 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.ClientTls;
 import synod.locking.LockServer;
-import synod.locking.MasterSearch;
 
 /**
- * The connections to the master, and the search for it. KeepAlives have a connection of their own, so that large calls do not delay
- * them. Only the thread of the session searches, and after its end the one that closes the session.
+ * The connections to the master. KeepAlives have a connection of their own, so that large calls do not delay
+ * them.
  */
 final class MasterChannels implements AutoCloseable {
     private static final int PING_SECONDS = 10;
@@ -24,19 +24,13 @@ final class MasterChannels implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 128 << 20;
 
     private final LockClientSettings settings;
-    private final MasterSearch search;
-    private LockServer master;
-    private volatile ManagedChannel keepAlives;
-    private volatile CallStream calls;
+    private @Nullable LockServer master;
+    private volatile @Nullable ManagedChannel keepAlives;
+    private volatile @Nullable CallStream calls;
     private boolean isClosed;
 
-    /** @throws LockServiceException if no server has an address */
     MasterChannels(LockClientSettings settings) {
         this.settings = settings;
-        search = new MasterSearch(new ServerLookups(settings.servers()));
-        master = search.target();
-        keepAlives = open(master, settings.tls());
-        calls = new CallStream(open(master, settings.tls()));
     }
 
     /** Uses only the API that all transports of gRPC have, so that the application can choose one. */
@@ -70,48 +64,48 @@ final class MasterChannels implements AutoCloseable {
     }
 
     CallStream forCalls() {
-        return calls;
+        return Objects.requireNonNull(calls);
     }
 
     ManagedChannel forKeepAlives() {
-        return keepAlives;
+        return Objects.requireNonNull(keepAlives);
     }
 
-    /**
-     * Takes the next server for KeepAlives, because this one is not the master or does not answer.
-     *
-     * @param hint the master as this server knows it, or null
-     * @return true if all servers were tried
-     */
-    boolean next(@Nullable String hint) {
-        boolean isRoundOver = search.next(hint);
-        synchronized (this) {
-            if (!isClosed) {
-                keepAlives.shutdownNow();
-                keepAlives = open(search.target(), settings.tls());
-            }
+    synchronized void useForKeepAlives(LockServer server) {
+        ManagedChannel former = keepAlives;
+        if (!isClosed) {
+            keepAlives = open(server, settings.tls());
         }
-        return isRoundOver;
+        if (former != null) {
+            former.shutdownNow();
+        }
     }
 
     /** The search has found the master. Calls that still wait for another server fail. */
-    synchronized void onFound() {
-        search.onFound();
-        LockServer target = search.target();
-        if (!isClosed
-                && (!target.equals(master)
-                        || calls.connection.getState(false) == ConnectivityState.TRANSIENT_FAILURE)) {
-            ManagedChannel former = calls.connection;
-            master = target;
-            calls = new CallStream(open(target, settings.tls()));
-            former.shutdownNow();
+    synchronized void useForCalls(LockServer server) {
+        CallStream former = calls;
+        boolean isUsable = former != null
+                && server.equals(master)
+                && former.connection.getState(false) != ConnectivityState.TRANSIENT_FAILURE;
+        if (!isClosed && !isUsable) {
+            master = server;
+            calls = new CallStream(open(server, settings.tls()));
+            shutDown(former);
+        }
+    }
+
+    private static void shutDown(@Nullable CallStream stream) {
+        if (stream != null) {
+            stream.connection.shutdownNow();
         }
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        calls.connection.shutdownNow();
-        keepAlives.shutdownNow();
+        shutDown(calls);
+        if (keepAlives != null) {
+            keepAlives.shutdownNow();
+        }
     }
 }

@@ -88,13 +88,13 @@ public final class NodeHandle implements AutoCloseable {
     /**
      * Acquires the lock of the node. It stays held until the result is closed.
      *
-     * @param limit the time to wait; null for no limit
+     * @param limit the time to wait, as for {@link LockClient#tryAcquire}; null for no limit
      * @return empty if the time is over
      */
     public Optional<HeldLock> acquire(LockOptions options, @Nullable Duration limit) throws InterruptedException {
         return call(() -> {
             checkSequencer();
-            return locks.acquire(node, options, Acquisitions.until(limit));
+            return locks.acquire(node, options, limit);
         });
     }
 
@@ -141,7 +141,7 @@ public final class NodeHandle implements AutoCloseable {
                     "the handle is closed or poisoned, or a change had an unknown outcome: open " + node.path()
                             + " again");
         }
-        Context own = Context.ROOT.withValue(MasterCalls.HANDLE, context);
+        Context own = Context.ROOT.withValue(CallerThreads.HANDLE, context);
         Context before = own.attach();
         try {
             return action.run();

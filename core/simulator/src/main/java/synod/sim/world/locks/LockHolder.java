@@ -1,26 +1,27 @@
 package synod.sim.world.locks;
 
-import java.util.List;
+import static synod.sim.world.locks.LockProcess.MILLISECOND;
+
+import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.MalformedBytesException;
-import synod.service.locks.master.LockOperation;
-import synod.service.locks.master.LockReply;
-import synod.service.locks.master.LockRequest;
+import synod.locking.CallPort.Grant;
+import synod.locking.CallPort.LockKind;
+import synod.locking.CallPort.NodeKind;
+import synod.locking.Pending;
+import synod.locking.Pending.Done;
+import synod.locking.TimeLimit;
 import synod.service.locks.state.LockCommand;
-import synod.service.locks.state.LockHold.Mode;
-import synod.service.locks.state.LockStatus;
 import synod.service.locks.state.Sequencer;
 import synod.sim.world.World;
 import synod.tree.Paths;
 
-/** A client that acquires one lock again and again, and writes to a {@link FencedResource} while it holds the lock. */
-final class LockHolder implements LockConnection.Owner {
-    static final Bytes LOCK = Paths.of("/lock");
+/** An application that acquires one lock again and again, and writes to a {@link FencedResource} while it holds the lock. */
+final class LockHolder {
+    private static final String PATH = "/lock";
+    static final Bytes LOCK = Paths.of(PATH);
 
-    private static final long MILLISECOND = 1_000_000L;
     private static final int DELAY_MILLIS = 500;
     private static final int MAX_WAIT_MILLIS = 5_000;
     private static final int SHORT_WRITES = 4;
@@ -29,182 +30,110 @@ final class LockHolder implements LockConnection.Owner {
     private final LockLedger locks;
     private final World world;
     private final SplittableRandom random;
-    private final LockConnection connection;
-    private long instance;
-    private long handle = 1;
+    private final LockProcess process;
 
-    /** The handle whose lock must be released; 0 if there is none. */
-    private long released;
+    /** The client with which the application holds the lock; null if it does not. */
+    private @Nullable SimLockClient holding;
 
-    /** The number of this acquisition; 0 if the client does not hold the lock. */
-    private long acquisition;
-
-    private @Nullable Sequencer sequencer;
     private int acquired;
-    private int fence;
-    private boolean deletes;
-
-    /** The number of the last acquisition, also after its end. */
-    private long lastAcquisition;
 
     LockHolder(LockLedger locks, World world, SplittableRandom random) {
         this.locks = locks;
         this.world = world;
         this.random = random;
-        this.connection = new LockConnection(world, random, this);
+        this.process = new LockProcess(world, random, true);
     }
 
-    void connect() {
-        connection.connect();
+    void start() {
+        process.run(client -> client.repeat(
+                250,
+                () -> acquire(client).then(grant -> {
+                    if (grant.isEmpty()) {
+                        world.count("lock not acquired");
+                        return Pending.done();
+                    }
+                    return client.session().isSafe()
+                            ? hold(client, grant.get())
+                            : client.locks().release(grant.get().handle());
+                })));
     }
 
-    /** Returns true if the client believes that it holds the lock, or that its lock delay is not over. */
+    /** Returns true if the application believes that it holds the lock, or that its lock delay is not over. */
     boolean believesToHold() {
-        return acquisition != 0 && connection.wasSafeWithin(DELAY_MILLIS * MILLISECOND);
+        return holding != null && holding.wasSafeWithin(DELAY_MILLIS * MILLISECOND);
     }
 
-    /** Returns how often the client has acquired the lock. */
+    /** Returns how often the application has acquired the lock. */
     int acquired() {
         return acquired;
     }
 
-    @Override
-    public void proceed() {
-        long session = connection.session();
-        if (deletes && released == 0) {
-            // The next node has a new instance, and its generations begin again.
-            deletes = false;
-            submit(new LockCommand.Delete(session, instance), reply -> {
-                world.count(reply.status() == LockStatus.OK ? "lock deleted" : "lock not deleted");
-                connection.proceed();
-            });
-        } else if (released != 0) {
-            submit(new LockCommand.Release(session, released, instance), this::onReleased);
-        } else if (instance == 0) {
-            submit(new LockCommand.Create(session, LOCK, false, false, Bytes.EMPTY, null), this::onCreated);
-        } else if (acquisition == 0 && connection.isSafe()) {
-            acquire(session);
-        }
+    /** Tries once or waits. Most requests name the lock, and the others open its node first. */
+    private Pending<Optional<Grant>> acquire(SimLockClient client) {
+        LockKind kind = new LockKind(false, DELAY_MILLIS, random.nextBoolean());
+        TimeLimit limit = new TimeLimit(
+                process.now(), random.nextInt(3) == 0 ? 0 : random.nextLong(MAX_WAIT_MILLIS * MILLISECOND));
+        return random.nextInt(8) > 0
+                ? client.locks().acquire(PATH, kind, limit)
+                : client.nodes()
+                        .resolve(PATH, new NodeKind(false, false, false))
+                        .then(node -> client.locks().acquire(node.instance(), kind, limit));
     }
 
-    private void submit(LockCommand command, Consumer<LockReply> onReply) {
-        connection.request(LockOperation.COMMAND, LockRequest.command(command), 0, onReply);
-    }
-
-    private void onReleased(LockReply reply) {
-        released = 0;
-        locks.onReleased(lastAcquisition);
-        connection.later(random.nextLong(200 * MILLISECOND), connection::proceed);
-    }
-
-    private void onCreated(LockReply reply) {
-        if (reply.status() == LockStatus.OK) {
-            instance = reply.value();
-            connection.proceed();
-        } else if (reply.status() == LockStatus.READ_ONLY) {
-            connection.later(random.nextLong(600 * MILLISECOND), connection::proceed);
-        } else {
-            connection.request(LockOperation.READ, LockRequest.read(LOCK, 0), 0, found -> {
-                instance = found.value();
-                connection.proceed();
-            });
-        }
-    }
-
-    private void acquire(long session) {
-        // Some clients try once, and some wait.
-        int limit = random.nextInt(3) == 0 ? 0 : random.nextInt(MAX_WAIT_MILLIS);
-        long asked = handle;
-        LockCommand.Acquire command = new LockCommand.Acquire(
-                session, handle, instance, Mode.EXCLUSIVE, true, DELAY_MILLIS, random.nextBoolean());
-        connection.request(LockOperation.ACQUIRE, LockRequest.acquire(command, limit), limit, reply -> {
-            if (reply.status() == LockStatus.OK && asked == handle) {
-                hold(reply);
-            } else if (reply.status() == LockStatus.WAITING) {
-                // A late copy of an earlier request waits now, so this client must ask again.
-                connection.proceed();
-            } else {
-                // Another attempt needs another handle.
-                handle++;
-                instance = reply.status() == LockStatus.NO_NODE ? 0 : instance;
-                world.count("lock not acquired");
-                connection.later(random.nextLong(300 * MILLISECOND), connection::proceed);
-            }
-        });
-    }
-
-    /** The present handle may wait for the lock or hold it. */
-    @Override
-    public List<LockRequest.Handle> handles() {
-        return List.of(new LockRequest.Handle(instance, handle));
-    }
-
-    @Override
-    public void onEvent(LockReply.Event event) {}
-
-    @Override
-    public void onSessionLost() {
-        released = 0;
-        acquisition = 0;
-    }
-
-    private void hold(LockReply reply) {
-        if (!connection.isSafe()) {
-            release();
-            return;
-        }
+    private Pending<Done> hold(SimLockClient client, Grant grant) {
         acquired++;
-        sequencer = new Sequencer(LOCK, instance, reply.value(), Mode.EXCLUSIVE);
-
-        try {
-            reply.readPath();
-            fence = reply.readFence();
-        } catch (MalformedBytesException e) {
-            throw LockConnection.unreadable(e);
-        }
         world.count("lock acquired");
-        acquisition = locks.onHeld(this, sequencer, fence);
-        lastAcquisition = acquisition;
+        Sequencer sequencer = SimLockClient.sequencer(PATH, grant);
+        long acquisition = locks.onHeld(this, sequencer, grant.fenceVersion());
+        holding = client;
         if (random.nextInt(12) == 0) {
-            connection.pause(random.nextLong(8_000 * MILLISECOND));
+            process.stop(random.nextLong(8_000 * MILLISECOND));
         }
         // Half of the holders may keep the lock for longer than a lease, so that the master must extend it.
-        write(1 + random.nextInt(random.nextInt(2) == 0 ? LONG_WRITES : SHORT_WRITES));
+        int writes = 2 + random.nextInt(random.nextBoolean() ? LONG_WRITES : SHORT_WRITES);
+        return write(
+                        client,
+                        writes,
+                        () -> world.count(
+                                locks.write(acquisition, sequencer, grant.fenceVersion())
+                                        ? "fenced write accepted"
+                                        : "fenced write refused"))
+                .then(done -> release(client, grant, acquisition));
     }
 
-    /** Writes a few times and releases the lock. A pause can come between the check of the lease and the write. */
-    private void write(int left) {
-        long holder = acquisition;
-        Sequencer proof = sequencer;
-        int version = fence;
-        if (holder == 0 || proof == null) {
-            return;
+    /** Writes a few times. A pause can come between the check of the lease and the write. */
+    private Pending<Done> write(SimLockClient client, int left, Runnable arrival) {
+        if (left == 0 || !client.isOpen()) {
+            return Pending.done();
         }
-        if (connection.isSafe()) {
-            long pause = random.nextInt(5) == 0 ? random.nextLong(15_000 * MILLISECOND) : connection.delay();
+        if (client.session().isSafe()) {
             world.timeline()
-                    .after(
-                            pause,
-                            () -> world.count(
-                                    locks.write(holder, proof, version)
-                                            ? "fenced write accepted"
-                                            : "fenced write refused"));
+                    .after(random.nextInt(5) == 0 ? random.nextLong(15_000 * MILLISECOND) : process.delay(), arrival);
         }
-        world.timeline().after(random.nextLong(300 * MILLISECOND), () -> {
-            if (acquisition == holder && (left > 0 || connection.isPaused())) {
-                write(left - 1);
-            } else if (acquisition == holder) {
-                release();
+        return process.pauseUpTo(300).then(done -> write(client, left - 1, arrival));
+    }
+
+    private Pending<Done> release(SimLockClient client, Grant grant, long acquisition) {
+        holding = holding == client ? null : holding;
+        if (random.nextInt(16) == 0) {
+            client.close();
+            return Pending.done();
+        }
+        boolean waits = client.session().isSafe();
+        return client.locks().release(grant.handle()).then(done -> {
+            if (waits && client.isOpen()) {
+                locks.onReleased(acquisition);
             }
+            return random.nextBoolean() ? delete(client, grant.handle().node()) : Pending.done();
         });
     }
 
-    private void release() {
-        acquisition = 0;
-        released = handle;
-        deletes = random.nextBoolean();
-        // A late answer to an earlier request must not look like one for the next acquisition.
-        handle++;
-        connection.proceed();
+    /** The next node has a new instance, and its generations begin again. */
+    private Pending<Done> delete(SimLockClient client, long instance) {
+        return client.change(new LockCommand.Delete(client.session().id().id(), instance))
+                .then(reply -> {
+                    world.count("lock deleted");
+                    return Pending.done();
+                });
     }
 }

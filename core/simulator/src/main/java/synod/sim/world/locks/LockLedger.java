@@ -35,7 +35,7 @@ public final class LockLedger {
         for (int i = 0; i < count; i++) {
             LockHolder holder = new LockHolder(this, site, random.split());
             started.add(holder);
-            holder.connect();
+            holder.start();
         }
         holders.addAll(started);
         return started;

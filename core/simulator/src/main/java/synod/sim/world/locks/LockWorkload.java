@@ -93,10 +93,10 @@ public final class LockWorkload implements Workload {
     public void onFormed(World formed) {
         clients.addAll(ledger.start(formed, holders, random));
         for (int i = 0; i < readers; i++) {
-            new CacheClient(this, formed, random.split()).connect();
+            new CacheClient(this, formed, random.split()).start();
         }
         for (int i = 0; i < SOLE_HOLDERS; i++) {
-            new SoleHolder(releases, formed, random.split()).connect();
+            SoleHolder.start(releases, formed, random.split());
         }
     }
 

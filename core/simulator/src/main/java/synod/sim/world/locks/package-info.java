@@ -1,4 +1,4 @@
-/** The workload of the lock service: holders, fenced resources and cached files. */
+/** The workload of the lock service: holders, fenced resources and cached files. Their client is that of {@link synod.locking}. */
 @NullMarked
 package synod.sim.world.locks;
 

@@ -2,6 +2,7 @@ package synod.sim.world.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,15 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.locking.CallPort.Grant;
+import synod.locking.CallPort.LockKind;
+import synod.locking.Pending;
+import synod.locking.TimeLimit;
 import synod.service.locks.master.LockOperation;
-import synod.service.locks.master.LockReply;
 import synod.service.locks.master.LockRequest;
-import synod.service.locks.state.Lifetime;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockHold.Mode;
-import synod.service.locks.state.LockStatus;
 import synod.sim.disk.Chance;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.SimServer;
@@ -29,7 +30,6 @@ import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.zookeeper.WorldRun;
-import synod.tree.Paths;
 
 /** Planned faults of three simulated servers, while one client holds a lock and another waits for it. */
 @Tag("full")
@@ -41,42 +41,48 @@ final class LockScenariosTest {
     /** The instance of the root, whose lock the clients use. */
     private static final long NODE = 1;
 
-    /** Asks for the lock every 100 ms, with the same handle. */
-    private static final class Contender implements LockConnection.Owner {
-        final LockConnection connection;
+    private static LockProcess process(World world) {
+        return new LockProcess(world, new SplittableRandom(world.nextConnection()), false);
+    }
+
+    /** Waits for the lock, and then asks the master again and again for the generation of its handle. */
+    private static final class Contender {
+        final LockProcess process;
+        final List<SimLockClient> sessions = new ArrayList<>();
         long generation;
         int answers;
-        int lostSessions;
 
         Contender(World world) {
-            connection = new LockConnection(world, new SplittableRandom(world.nextConnection()), this);
-            connection.avoidLongDelays();
-            connection.connect();
-        }
-
-        @Override
-        public void proceed() {
-            LockCommand.Acquire acquire =
-                    new LockCommand.Acquire(connection.session(), 1, NODE, Mode.EXCLUSIVE, true, DELAY_MILLIS, false);
-            connection.request(LockOperation.ACQUIRE, LockRequest.acquire(acquire, LockRequest.NO_LIMIT), 0, reply -> {
-                generation = reply.value();
-                answers++;
-                connection.later(100 * MILLISECOND, connection::proceed);
+            process = process(world);
+            process.run(client -> {
+                sessions.add(client);
+                client.locks()
+                        .acquire(NODE, new LockKind(false, DELAY_MILLIS, false), TimeLimit.NONE)
+                        .map(grant -> {
+                            client.repeat(200, () -> askAgain(client, grant.orElseThrow()));
+                            return grant;
+                        });
             });
         }
 
-        @Override
-        public List<LockRequest.Handle> handles() {
-            return List.of(new LockRequest.Handle(NODE, 1));
+        private Pending<Integer> askAgain(SimLockClient client, Grant grant) {
+            LockCommand.Acquire acquire = new LockCommand.Acquire(
+                    client.session().id().id(),
+                    grant.handle().number(),
+                    NODE,
+                    Mode.EXCLUSIVE,
+                    true,
+                    DELAY_MILLIS,
+                    false);
+            return client.ask(LockOperation.ACQUIRE, LockRequest.acquire(acquire, LockRequest.NO_LIMIT))
+                    .map(reply -> {
+                        generation = reply.value();
+                        return ++answers;
+                    });
         }
 
-        @Override
-        public void onEvent(LockReply.Event event) {}
-
-        @Override
-        public void onSessionLost() {
-            lostSessions++;
-            generation = 0;
+        long lostSessions() {
+            return sessions.stream().filter(client -> !client.isOpen()).count();
         }
     }
 
@@ -102,7 +108,7 @@ final class LockScenariosTest {
             await(world, () -> holder.answers > before + 1);
             assertThat(holder.generation).isEqualTo(1);
             assertThat(waiter.generation).isZero();
-            assertThat(holder.lostSessions + waiter.lostSessions).isZero();
+            assertThat(holder.lostSessions() + waiter.lostSessions()).isZero();
         }
     }
 
@@ -136,7 +142,7 @@ final class LockScenariosTest {
         play(cell -> {
             cell.world.nodes().forEach(node -> cell.world.network().isolate(node.id));
             cell.pass(40);
-            assertThat(cell.holder.connection.isSafe()).isFalse();
+            assertThat(cell.holder.process.isSafe()).isFalse();
             cell.world.network().heal();
             cell.assertUnchanged();
         });
@@ -147,73 +153,31 @@ final class LockScenariosTest {
         play(cell -> {
             cell.world.nodes().forEach(node -> cell.world.network().isolate(node.id));
             cell.pass(60);
-            assertThat(List.of(cell.holder, cell.waiter)).allMatch(client -> client.lostSessions == 1);
+            assertThat(List.of(cell.holder, cell.waiter)).allMatch(client -> client.lostSessions() == 1);
+            cell.holder.generation = 0;
             cell.world.network().heal();
             long healed = cell.world.now();
             await(cell.world, () -> cell.holder.generation + cell.waiter.generation > 0);
             assertThat(cell.holder.generation + cell.waiter.generation).isEqualTo(2);
             assertThat(cell.world.now() - healed)
-                    .isGreaterThan((LockConnection.LEASE_MILLIS + DELAY_MILLIS) * MILLISECOND);
+                    .isGreaterThan((LockProcess.LEASE_MILLIS + DELAY_MILLIS) * MILLISECOND);
         });
-    }
-
-    /** Opens a session, creates a node and acquires its lock. */
-    private static final class Newcomer implements LockConnection.Owner {
-        final LockConnection connection;
-        long instance;
-        boolean holds;
-
-        Newcomer(World world) {
-            connection = new LockConnection(world, new SplittableRandom(world.nextConnection()), this);
-            connection.avoidLongDelays();
-            connection.connect();
-        }
-
-        @Override
-        public void proceed() {
-            long session = connection.session();
-            if (instance == 0) {
-                LockCommand create =
-                        new LockCommand.Create(session, Paths.of("/free"), false, Lifetime.FOR_LOCK, Bytes.EMPTY, null);
-                connection.request(LockOperation.COMMAND, LockRequest.command(create), 0, reply -> {
-                    instance = reply.value();
-                    connection.proceed();
-                });
-            } else if (!holds) {
-                LockCommand.Acquire acquire =
-                        new LockCommand.Acquire(session, 1, instance, Mode.EXCLUSIVE, false, 0, true);
-                connection.request(
-                        LockOperation.ACQUIRE,
-                        LockRequest.acquire(acquire, 0),
-                        0,
-                        reply -> holds = reply.status() == LockStatus.OK);
-            }
-        }
-
-        @Override
-        public List<LockRequest.Handle> handles() {
-            return List.of(new LockRequest.Handle(instance, 1));
-        }
-
-        @Override
-        public void onEvent(LockReply.Event event) {}
-
-        @Override
-        public void onSessionLost() {
-            holds = false;
-        }
     }
 
     @Test
     void freeLockDoesNotWaitForDeadClientsAfterFailOver() {
         play(cell -> {
-            cell.holder.connection.pause(100 * SECOND);
-            cell.waiter.connection.pause(100 * SECOND);
+            cell.holder.process.stop(100 * SECOND);
+            cell.waiter.process.stop(100 * SECOND);
             cell.master().crashHere();
             cell.master();
             long elected = cell.world.now();
-            Newcomer newcomer = new Newcomer(cell.world);
-            await(cell.world, () -> newcomer.holds);
+            AtomicBoolean holds = new AtomicBoolean();
+            process(cell.world)
+                    .run(newcomer -> newcomer.locks()
+                            .acquire("/free", new LockKind(false, 0, true), new TimeLimit(0, 0))
+                            .map(grant -> holds.getAndSet(grant.isPresent())));
+            await(cell.world, holds::get);
             assertThat(cell.world.now() - elected).as("simulated time").isLessThan(SECOND);
         });
     }
@@ -258,7 +222,7 @@ final class LockScenariosTest {
                 SimDisk old = victim.disk().copy(Chance.of(new SplittableRandom(file)));
                 cell.world.network().isolate(NodeId.of(6 - master.id.value() - victim.id.value()));
                 Contender late = new Contender(cell.world);
-                await(cell.world, () -> late.connection.session() != 0);
+                await(cell.world, () -> late.process.isSafe());
                 cell.pass(1);
                 victim.crashHere();
                 master.crashHere();
@@ -268,7 +232,7 @@ final class LockScenariosTest {
                 cell.world.network().heal();
                 cell.pass(10);
                 cell.assertUnchanged();
-                assertThat(late.lostSessions).isZero();
+                assertThat(late.lostSessions()).isZero();
             });
         }
         assertThat(files).hasValueGreaterThan(2);

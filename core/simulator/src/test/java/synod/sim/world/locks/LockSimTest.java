@@ -28,6 +28,13 @@ final class LockSimTest {
             "lock deleted",
             "release checked",
             "file read from a cache",
+            "lock connection broken",
+            "lock call refused as busy",
+            "lock call failed with INTERRUPTED",
+            "unlisted master followed",
+            "lock session failed over",
+            "lock session safe again",
+            "lock session closed",
             "lock session lost");
 
     @Test

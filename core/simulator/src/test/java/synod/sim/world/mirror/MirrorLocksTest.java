@@ -15,7 +15,7 @@ import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.mirror.tasks.MirrorTasks;
-import synod.sim.world.locks.LockConnection;
+import synod.sim.world.locks.LockProcess;
 import synod.sim.world.mirror.ScriptedLockClient.Grant;
 
 /** Each way in which a site stops or starts to grant named locks. */
@@ -54,10 +54,10 @@ final class MirrorLocksTest {
         pair.sites.run(SECOND);
         pair.promote();
 
-        assertThat(delayAt(pair.mirror)).isEqualTo(LockConnection.LEASE_MILLIS + DELAY_MILLIS);
-        assertOrder(old, grantedAfter(pair.mirror, LockConnection.LEASE_MILLIS + DELAY_MILLIS));
-        assertThat(holder.hasLostSession).isTrue();
-        assertThat(waiter.hasLostSession).isTrue();
+        assertThat(delayAt(pair.mirror)).isEqualTo(LockProcess.LEASE_MILLIS + DELAY_MILLIS);
+        assertOrder(old, grantedAfter(pair.mirror, LockProcess.LEASE_MILLIS + DELAY_MILLIS));
+        assertThat(holder.hasLostSession()).isTrue();
+        assertThat(waiter.hasLostSession()).isTrue();
         assertThat(waiter.reply).isNull();
     }
 
@@ -81,13 +81,13 @@ final class MirrorLocksTest {
     void cachedFileIsNotOlderThanWriteAtSuccessor() {
         pair.follow(WHOLE);
         ScriptedLockClient reader = new ScriptedLockClient(pair.source);
-        reader.connection.pause(10 * SECOND);
+        reader.process.stop(10 * SECOND);
         pair.promote();
 
         ScriptedLockClient writer = new ScriptedLockClient(pair.mirror);
         writer.create("/leader", "west");
         assertThat(writer.awaitReply().status()).isEqualTo(LockStatus.OK);
-        assertThat(reader.connection.isSafe()).isFalse();
+        assertThat(reader.process.isSafe()).isFalse();
         assertThat(new ScriptedLockClient(pair.source).read("/leader").status()).isEqualTo(LockStatus.READ_ONLY);
     }
 
@@ -115,8 +115,8 @@ final class MirrorLocksTest {
         pair.heal();
         pair.awaitPhase(MirrorPhase.FINISHED);
 
-        grantedAfter(pair.mirror, LockConnection.LEASE_MILLIS + DELAY_MILLIS);
-        assertThat(holder.hasLostSession).isTrue();
+        grantedAfter(pair.mirror, LockProcess.LEASE_MILLIS + DELAY_MILLIS);
+        assertThat(holder.hasLostSession()).isTrue();
     }
 
     @Test
@@ -127,8 +127,8 @@ final class MirrorLocksTest {
         pair.sites.run(5 * SECOND);
         pair.mirror.leader().node.crashHere();
 
-        assertThat(delayAt(pair.mirror)).isEqualTo(LockConnection.LEASE_MILLIS + DELAY_MILLIS);
-        grantedAfter(pair.mirror, LockConnection.LEASE_MILLIS + DELAY_MILLIS);
+        assertThat(delayAt(pair.mirror)).isEqualTo(LockProcess.LEASE_MILLIS + DELAY_MILLIS);
+        grantedAfter(pair.mirror, LockProcess.LEASE_MILLIS + DELAY_MILLIS);
     }
 
     @Test
@@ -136,7 +136,7 @@ final class MirrorLocksTest {
         ScriptedLockClient holder = new ScriptedLockClient(pair.source);
         Grant old = holder.acquire(LOCK, 0);
         assertThat(pair.source.operate(MirrorTasks::fence)).isEmpty();
-        pair.sites.await("the holder is told", () -> holder.hasLostSession);
+        pair.sites.await("the holder is told", () -> holder.hasLostSession());
         pair.source.submit(new ShippingCommand.Unfence());
 
         assertOrder(old, grantedAfter(pair.source, CellDelay.MAX_MILLIS));
@@ -147,7 +147,7 @@ final class MirrorLocksTest {
         ScriptedLockClient holder = new ScriptedLockClient(pair.mirror);
         holder.acquire(LOCK, 0);
         pair.follow(WHOLE);
-        pair.sites.await("the holder is told", () -> holder.hasLostSession);
+        pair.sites.await("the holder is told", () -> holder.hasLostSession());
         pair.mirror.submit(new ShippingCommand.Remove(pair.source.name));
 
         assertThat(delayAt(pair.mirror)).isEqualTo(CellDelay.MAX_MILLIS);
@@ -162,7 +162,7 @@ final class MirrorLocksTest {
                 "the pause ends",
                 () -> !Objects.requireNonNull(pair.source.newest()).state().isReadOnly());
 
-        assertThat(holder.hasLostSession).isFalse();
+        assertThat(holder.hasLostSession()).isFalse();
         assertThat(delayAt(pair.source)).isZero();
     }
 
@@ -175,8 +175,8 @@ final class MirrorLocksTest {
         pair.promote();
         pair.sites.run(SECOND);
 
-        assertThat(east.hasLostSession).isFalse();
-        assertThat(west.hasLostSession).isFalse();
+        assertThat(east.hasLostSession()).isFalse();
+        assertThat(west.hasLostSession()).isFalse();
         assertThat(delayAt(pair.mirror)).isZero();
     }
 }

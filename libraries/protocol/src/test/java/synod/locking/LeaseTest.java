@@ -1,9 +1,8 @@
-package synod.client.lock;
+package synod.locking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import synod.client.lock.LockClient.State;
 
 /** All transitions between the states of a session. */
 class LeaseTest {
@@ -14,45 +13,45 @@ class LeaseTest {
 
     private final Lease lease = new Lease(start, 10_000, 45 * SECOND);
 
-    private State after(double seconds) {
+    private SessionState after(double seconds) {
         return lease.at(start + (long) (seconds * SECOND));
     }
 
     @Test
     void leaseEndsBeforeThatOfTheMaster() {
-        assertThat(after(9.7)).isEqualTo(State.SAFE);
-        assertThat(after(9.9)).isEqualTo(State.JEOPARDY);
+        assertThat(after(9.7)).isEqualTo(SessionState.SAFE);
+        assertThat(after(9.9)).isEqualTo(SessionState.JEOPARDY);
     }
 
     @Test
     void keepAliveWithinGracePeriodSavesSession() {
-        assertThat(after(50)).isEqualTo(State.JEOPARDY);
+        assertThat(after(50)).isEqualTo(SessionState.JEOPARDY);
         lease.extend(start + 50 * SECOND, 10_000, start + 51 * SECOND);
-        assertThat(after(52)).isEqualTo(State.SAFE);
-        assertThat(after(60)).isEqualTo(State.JEOPARDY);
+        assertThat(after(52)).isEqualTo(SessionState.SAFE);
+        assertThat(after(60)).isEqualTo(SessionState.JEOPARDY);
     }
 
     @Test
     void lateAnswerDoesNotMakeSessionSafe() {
-        assertThat(after(20)).isEqualTo(State.JEOPARDY);
+        assertThat(after(20)).isEqualTo(SessionState.JEOPARDY);
         lease.extend(start + SECOND, 10_000, start + 21 * SECOND);
-        assertThat(after(21)).isEqualTo(State.JEOPARDY);
+        assertThat(after(21)).isEqualTo(SessionState.JEOPARDY);
     }
 
     @Test
     void sessionExpiresAfterGracePeriod() {
-        assertThat(after(54)).isEqualTo(State.JEOPARDY);
-        assertThat(after(55)).isEqualTo(State.EXPIRED);
+        assertThat(after(54)).isEqualTo(SessionState.JEOPARDY);
+        assertThat(after(55)).isEqualTo(SessionState.EXPIRED);
         lease.extend(start + 55 * SECOND, 10_000, start + 56 * SECOND);
-        assertThat(after(56)).as("after a late answer").isEqualTo(State.EXPIRED);
+        assertThat(after(56)).as("after a late answer").isEqualTo(SessionState.EXPIRED);
         lease.close();
-        assertThat(after(56)).isEqualTo(State.EXPIRED);
+        assertThat(after(56)).isEqualTo(SessionState.EXPIRED);
     }
 
     @Test
     void masterCanEndSession() {
         lease.expire();
-        assertThat(after(0)).isEqualTo(State.EXPIRED);
+        assertThat(after(0)).isEqualTo(SessionState.EXPIRED);
     }
 
     @Test
@@ -60,14 +59,14 @@ class LeaseTest {
         lease.close();
         lease.extend(start, 60_000, start + SECOND);
         lease.expire();
-        assertThat(after(1)).isEqualTo(State.CLOSED);
+        assertThat(after(1)).isEqualTo(SessionState.CLOSED);
     }
 
     @Test
     void extensionNeverShortensLease() {
         lease.extend(start, 60_000, start + SECOND);
         lease.extend(start + SECOND, 1_000, start + 2 * SECOND);
-        assertThat(after(50)).isEqualTo(State.SAFE);
+        assertThat(after(50)).isEqualTo(SessionState.SAFE);
         assertThat(lease.untilChange(start + 50 * SECOND)).isBetween(8 * SECOND, 9 * SECOND);
     }
 }

@@ -1,34 +1,29 @@
-package synod.client.lock;
+package synod.locking;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes that the client has read, with those that do not exist. The master tells the client which ones to drop. */
-final class NodeCache {
+final class NodeCache<N> {
     private static final int MAX_NODES = 5_000;
 
     /**
      * The result of a read.
      *
-     * @param state null if there is no such node
+     * @param node empty if there is no such node
      */
-    record Result(@Nullable FileState state) {}
+    record Result<N>(Optional<N> node) {}
 
-    private final Map<String, Result> nodes = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Result> eldest) {
-            return size() > MAX_NODES;
-        }
-    };
+    /** The node that was used last is at the end. */
+    private final Map<String, Result<N>> nodes = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Counts the events that can make the reply to an earlier read stale. */
     private long events;
 
     /** Returns the result of the last read of a node, or null if it is not in the cache. */
-    synchronized @Nullable Result find(String path) {
+    synchronized @Nullable Result<N> find(String path) {
         return nodes.get(path);
     }
 
@@ -41,9 +36,12 @@ final class NodeCache {
      *
      * @param eventsBefore the result of {@link #events} before the client sent the request
      */
-    synchronized void add(String path, Result result, long eventsBefore) {
+    synchronized void add(String path, Optional<N> node, long eventsBefore) {
         if (events == eventsBefore) {
-            nodes.put(path, result);
+            nodes.put(path, new Result<>(node));
+        }
+        if (nodes.size() > MAX_NODES) {
+            nodes.remove(nodes.keySet().iterator().next());
         }
     }
 

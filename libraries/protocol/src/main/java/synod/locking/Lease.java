@@ -1,6 +1,4 @@
-package synod.client.lock;
-
-import synod.client.lock.LockClient.State;
+package synod.locking;
 
 /**
  * The lease of a session, as the client knows it. All times are monotonic nanoseconds of this process.
@@ -14,7 +12,7 @@ final class Lease {
 
     private final long graceNanos;
     private long end;
-    private State state = State.SAFE;
+    private SessionState state = SessionState.SAFE;
 
     /** @param graceNanos the time after the end of the lease in which the client looks for a master */
     Lease(long sentNanos, long leaseMillis, long graceNanos) {
@@ -27,12 +25,12 @@ final class Lease {
     }
 
     /** Returns the state at this time. */
-    synchronized State at(long now) {
-        if (state == State.SAFE && now - end >= 0) {
-            state = State.JEOPARDY;
+    synchronized SessionState at(long now) {
+        if (state == SessionState.SAFE && now - end >= 0) {
+            state = SessionState.JEOPARDY;
         }
-        if (state == State.JEOPARDY && now - end >= graceNanos) {
-            state = State.EXPIRED;
+        if (state == SessionState.JEOPARDY && now - end >= graceNanos) {
+            state = SessionState.EXPIRED;
         }
         return state;
     }
@@ -40,28 +38,33 @@ final class Lease {
     /** The master has extended the lease. */
     synchronized void extend(long sentNanos, long leaseMillis, long now) {
         long next = end(sentNanos, leaseMillis);
-        if (at(now) != State.EXPIRED && state != State.CLOSED && next - end > 0) {
+        if (at(now) != SessionState.EXPIRED && state != SessionState.CLOSED && next - end > 0) {
             end = next;
-            state = now - end < 0 ? State.SAFE : state;
+            state = now - end < 0 ? SessionState.SAFE : state;
         }
     }
 
     /** The master does not know the session any more. */
     synchronized void expire() {
-        state = state == State.CLOSED ? state : State.EXPIRED;
+        state = state == SessionState.CLOSED ? state : SessionState.EXPIRED;
     }
 
     synchronized void close() {
-        state = state == State.EXPIRED ? state : State.CLOSED;
+        state = state == SessionState.EXPIRED ? state : SessionState.CLOSED;
     }
 
     /** Returns the time for which the session is still safe without a KeepAlive. */
     synchronized long left(long now) {
-        return at(now) == State.SAFE ? end - now : 0;
+        return at(now) == SessionState.SAFE ? end - now : 0;
+    }
+
+    /** Returns the time at which the lease ends, or has ended. */
+    synchronized long endNanos() {
+        return end;
     }
 
     /** Returns the time until the state changes without a KeepAlive. */
     synchronized long untilChange(long now) {
-        return Math.max(0, state == State.SAFE ? end - now : end + graceNanos - now);
+        return Math.max(0, state == SessionState.SAFE ? end - now : end + graceNanos - now);
     }
 }
