@@ -51,7 +51,7 @@ final class SwitchPlantedBugTest {
                 PlantedBug.of(
                         "SW9: the log waits for every voter",
                         "NextProtocol",
-                        "log.append(JournalEntries.of(new Record.Identified(identity(self, change))));",
+                        "log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));",
                         ""),
                 PlantedBug.of("SW10: a late server ignores the switch", "ZabSwitcher", "leave(change, null);", ""),
                 PlantedBug.of(
