@@ -27,7 +27,8 @@ public final class FeatureLevel {
 
     /**
      * No result depends on the text that a configuration file gives to {@code /zookeeper/config}. Every session can own ephemeral
-     * znodes, also one whose id looks like a time to live. A snapshot names its ensemble.
+     * znodes, also one whose id looks like a time to live. A snapshot names its ensemble. A promoted part of a mirror cannot be
+     * replaced during the pause of a switch.
      */
     public static final int THIRD = 3;
 

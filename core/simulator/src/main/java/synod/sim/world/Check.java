@@ -21,6 +21,9 @@ public enum Check {
     RECOVERY("a recovery keeps the writes that a remaining disk has"),
     NEW_ENSEMBLE("a seeded ensemble has the saved writes, and takes new ones"),
     REQUEST_MEMORY("requests stay within their memory, and give it back"),
+    MIRRORED_STATE("each state of a mirror was a state of its source"),
+    SEMI_SYNC("a semi-synchronous answer waits for the mirror"),
+    SYNC_AT_MIRROR("a sync at a mirror has all answered writes"),
     PROGRESS("a quorum makes progress after the faults"),
     PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay");
 

@@ -43,6 +43,11 @@ final class MirrorPlantedBugTest {
                         "? confirmed : Long.MAX_VALUE",
                         "? confirmed + 1 : Long.MAX_VALUE"),
                 PlantedBug.of(
+                        "a late add replaces a promoted site",
+                        "MirrorMachine",
+                        "refusal == null && command.replacesData()",
+                        "false"),
+                PlantedBug.of(
                         "a sync at a mirror uses an old heartbeat",
                         "RunningMirror",
                         " && heartbeat.token() >= sync.token",
@@ -92,6 +97,11 @@ final class MirrorPlantedBugTest {
                                 "mirror.applied().zxid() >= answer.zxid()",
                                 "true")
                         .and("PromotionTask", "advance(next, answer.zxid(),", "advance(next, 0,"),
+                PlantedBug.of(
+                        "a late add replaces a promoted part during the pause of a switch",
+                        "ShippingState",
+                        "obstacleToReplace(config, this::isHandedOver)",
+                        "obstacleToReplace(config, this::isClosed)"),
                 PlantedBug.of(
                         "a source accepts a mirror with a branch",
                         "DumpTask",

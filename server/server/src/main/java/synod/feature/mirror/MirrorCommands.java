@@ -178,7 +178,7 @@ final class MirrorCommands {
                 configure(config, arguments.flag("replace", false)));
     }
 
-    /** Below feature level 2, the log does not protect a promoted ensemble. */
+    /** Below feature level 3, the log does not always protect a promoted ensemble. */
     private static Action configure(MirrorConfig config, boolean replacesData) {
         return (replica, then) -> {
             String obstacle = replacesData ? replica.mirrors().state().obstacleToReplace(config) : null;

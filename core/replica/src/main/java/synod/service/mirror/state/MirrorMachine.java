@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Paths;
@@ -26,8 +25,8 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
         MirrorState known = state.mirrors.get(config.name());
         MirrorState mirror = known == null || known.phase.isWritable() ? null : known;
         String refusal = mirror == null ? null : checkChange(mirror, config);
-        if (refusal == null && command.replacesData() && turn.featureLevel() >= FeatureLevel.SECOND) {
-            refusal = state.obstacleToReplace(config);
+        if (refusal == null && command.replacesData()) {
+            refusal = state.obstacleToReplace(config, turn.featureLevel());
         }
         for (Bytes root : config.roots()) {
             if (refusal == null && (mirror == null || !isWithin(mirror.config, root))) {

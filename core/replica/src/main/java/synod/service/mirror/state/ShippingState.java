@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.WriteMode;
 import synod.tree.Hash64;
@@ -133,10 +134,36 @@ public final class ShippingState {
      * copy of their writes until it is fenced. The request can be a late or repeated one from before the promotion.
      */
     public @Nullable String obstacleToReplace(MirrorConfig config) {
+        return obstacleToReplace(config, this::isHandedOver);
+    }
+
+    /** Returns the obstacle that the log of a feature level sees. Level 2 takes the pause of a switch for a fence. */
+    @Nullable
+    String obstacleToReplace(MirrorConfig config, int featureLevel) {
+        if (featureLevel >= FeatureLevel.THIRD) {
+            return obstacleToReplace(config);
+        }
+        return featureLevel == FeatureLevel.SECOND ? obstacleToReplace(config, this::isClosed) : null;
+    }
+
+    private static boolean includes(PathFilter filter, Bytes path) {
+        return filter.covers(path) && filter.selects(path);
+    }
+
+    /** A pause is not enough: the successor may still lack writes, and the switch can be cancelled. */
+    private boolean isHandedOver(Bytes path) {
+        return isFrozen()
+                || isInPart(path)
+                || closed.stream()
+                        .filter(fence -> fence.state() == SourceFence.State.FENCED)
+                        .anyMatch(fence -> includes(fence.filter(), path));
+    }
+
+    private @Nullable String obstacleToReplace(MirrorConfig config, Predicate<Bytes> hasOtherCopy) {
         for (MirrorState old : mirrors.values()) {
             for (Bytes root : config.roots()) {
                 if (old.phase.isWritable()
-                        && !isClosed(root)
+                        && !hasOtherCopy.test(root)
                         && old.config.roots().stream()
                                 .anyMatch(path -> Paths.contains(path, root) || Paths.contains(root, path))) {
                     return "the mirror " + old.config.name()
@@ -196,11 +223,7 @@ public final class ShippingState {
 
     /** Returns true if this ensemble must not change the znode at a path. */
     public boolean isClosed(Bytes path) {
-        return isReadOnly()
-                || isInPart(path)
-                || closed.stream()
-                        .map(SourceFence::filter)
-                        .anyMatch(filter -> filter.covers(path) && filter.selects(path));
+        return isReadOnly() || isInPart(path) || closed.stream().anyMatch(fence -> includes(fence.filter(), path));
     }
 
     /** Returns 64 bits that depend on the state; 0 if it is empty. */

@@ -14,9 +14,11 @@ import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingState;
+import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.sim.host.ViolationException;
+import synod.sim.world.Check;
 import synod.tree.Paths;
 
 /**
@@ -25,7 +27,7 @@ import synod.tree.Paths;
  */
 final class MirrorChecker {
     /** The end of a source, which a mirror has replaced. */
-    private record Succession(Position end, PathFilter filter, long leapZxid, boolean isPlanned) {}
+    private record Succession(String successor, Position end, PathFilter filter, long leapZxid, boolean isPlanned) {}
 
     /** The last check of a server or of one of its mirrors, in the present incarnation. */
     private record Seen(Position position, boolean isCopying) {}
@@ -39,6 +41,9 @@ final class MirrorChecker {
     private final TreeMap<String, Bytes> shipped = new TreeMap<>();
     private final TreeMap<String, Long> reached = new TreeMap<>();
     private final TreeSet<String> lossy = new TreeSet<>();
+
+    /** For each promoted mirror whose ensemble has the only copy of its writes, a slot at which it was promoted. */
+    private final TreeMap<String, Long> soleCopies = new TreeMap<>();
 
     private int longestCommandBytes;
 
@@ -98,14 +103,38 @@ final class MirrorChecker {
             TreeMap<Long, TreeView> history = states.computeIfAbsent(position.formation(), key -> new TreeMap<>());
             if (!history.containsKey(position.zxid())) {
                 history.put(position.zxid(), TreeView.of(server.replica()));
-                successions.values().forEach(succession -> check(succession, position));
+                // An old source of a part keeps its formation when it follows its successor, and so changes again.
+                successions.values().stream()
+                        .filter(succession ->
+                                succession.filter.isWhole() || !state.mirrors().containsKey(succession.successor))
+                        .forEach(succession -> check(succession, position));
             }
         }
+        checkSoleCopies(server, state);
         for (MirrorState mirror : state.mirrors().values()) {
             if (mirror.phase().isWritable()) {
                 onPromoted(server, mirror);
             } else {
                 onFollowing(server, mirror);
+            }
+        }
+    }
+
+    /** A promoted mirror must not begin a new copy, until its ensemble is fenced or the operator has removed it. */
+    private void checkSoleCopies(SiteServer server, ShippingState state) {
+        for (Site source : server.site.sites.all) {
+            String key = server.site.name + "/" + source.name;
+            Long slot = soleCopies.get(key);
+            if (slot == null || server.replica().appliedSlot() < slot) {
+                continue;
+            }
+            MirrorState mirror = state.mirrors().get(source.name);
+            if (mirror == null
+                    || state.activeFences().stream().anyMatch(fence -> fence.state() == SourceFence.State.FENCED)) {
+                soleCopies.remove(key);
+            } else if (!mirror.phase().isWritable()) {
+                throw new ViolationException(
+                        server + " was promoted, and follows " + source + " again without a fence");
             }
         }
     }
@@ -137,7 +166,7 @@ final class MirrorChecker {
         if (source == null || (now.isCopying && !mirror.config().filter().isWhole())) {
             server.site.world.count("state of a mirror not compared");
         } else if (comparesStates) {
-            server.site.world.count("state of a mirror compared");
+            server.site.world.judge(Check.MIRRORED_STATE);
             compare(server, mirror, source);
         }
     }
@@ -166,11 +195,15 @@ final class MirrorChecker {
         String key = server.site.name + "/" + mirror.generation();
         if (!successions.containsKey(key)) {
             Succession succession = new Succession(
+                    server.site.name,
                     mirror.applied(),
                     mirror.config().filter(),
                     server.replica().tree().lastZxid(),
                     !lossy.contains(server.site.name));
             successions.put(key, succession);
+            soleCopies.put(
+                    server.site.name + "/" + mirror.config().name(),
+                    server.replica().appliedSlot());
             server.site.world.count(succession.isPlanned ? "planned promotion" : "promotion with loss");
             Position end = succession.end;
             for (long zxid : states.getOrDefault(end.formation(), new TreeMap<>())

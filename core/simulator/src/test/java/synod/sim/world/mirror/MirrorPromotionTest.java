@@ -457,4 +457,33 @@ final class MirrorPromotionTest {
         pair.sites.run(3 * SECOND);
         assertThat(view(pair.mirror).znodes()).containsKey("/a/new");
     }
+
+    /** The paused site still has writes that the old source lacks, and the switch back can be cancelled. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateAddDoesNotReplaceThePromotedSiteDuringTheSwitchBack(boolean isWhole) {
+        PathFilter filter = isWhole ? WHOLE : SitePair.part("/a");
+        SitePair pair = new SitePair(1, 1).follow(filter);
+        ShippingCommand late = new ShippingCommand.Configure(pair.state().config(), true);
+        pair.create("/a");
+        pair.promote();
+        pair.follow(pair.source, pair.mirror, pair.mirror.config(filter, "/", 0, false));
+        pair.sites.line.delayNanos = 300 * MILLISECOND;
+        assertThat(pair.source.operate((tasks, then) -> tasks.promote(pair.mirror.name, then)))
+                .isEmpty();
+        pair.sites.await("the switch back pauses", () -> pair.source.isIn(MirrorPhase.PAUSING, pair.mirror));
+        pair.source.leader().stall(Folder.RELAY, 3 * SECOND);
+        assertThat(pair.clientOf(pair.mirror).write(persistent("/a/new")).error())
+                .isZero();
+        SiteServer promoted = pair.mirror.leader();
+        pair.sites.await("the promoted site is paused", () -> promoted.state().isClosed(Paths.of("/a")));
+
+        String refusal = pair.mirror.operate((tasks, then) -> tasks.submit(late, then));
+        pair.sites.run(30 * SECOND);
+
+        assertThat(view(pair.mirror).znodes()).containsKey("/a/new");
+        assertThat(view(pair.source).znodes()).containsKey("/a/new");
+        assertThat(refusal).contains("was promoted");
+        assertThat(pair.source.isIn(MirrorPhase.FINISHED, pair.mirror)).isTrue();
+    }
 }

@@ -15,7 +15,8 @@ public final class MirrorScripts {
             () -> new MirrorPromotionTest().m48_oldSourceIsFencedAndCanReturn(),
             () -> new MirrorPromotionTest().m47_sourceServesAgainIfTheLineFails(2),
             () -> new MirrorPromotionTest().m45_newSequencersAreAboveAllOfTheOldSource(true),
-            () -> new MirrorLocksTest().promotionWaitsForLongestLeaseAndRaisesTokenAndFence());
+            () -> new MirrorLocksTest().promotionWaitsForLongestLeaseAndRaisesTokenAndFence(),
+            () -> new MirrorPromotionTest().lateAddDoesNotReplaceThePromotedSiteDuringTheSwitchBack(false));
 
     private MirrorScripts() {}
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.sim.world.Check;
 import synod.sim.world.WorldResult;
 
 /** Sources and mirrors under random faults. {@code -Dsynod.worlds=N} runs N / 25 worlds. */
@@ -29,7 +30,7 @@ final class MirrorSimTest {
         assertThat(totals)
                 .containsKeys(
                         "crash", "line cut", "whole mirror", "part mirror", "planned promotion", "copy completed");
-        assertThat(totals.get("state of a mirror compared"))
+        assertThat(totals.get(Check.MIRRORED_STATE.rule()))
                 .isGreaterThan(5 * totals.getOrDefault("state of a mirror not compared", 0));
     }
 
