@@ -38,6 +38,7 @@ final class SiteLine {
     private final SplittableRandom random;
     private final List<End> ends = new ArrayList<>();
     private Predicate<SiteServer> isCut = server -> false;
+    private @Nullable Site lost;
 
     SiteLine(Sites sites, SplittableRandom random) {
         this.sites = sites;
@@ -54,7 +55,7 @@ final class SiteLine {
 
             @Override
             public boolean isCut() {
-                return isCut.test(mirror) || isCut.test(source);
+                return isCut.test(mirror) || isCut.test(source) || source.site == lost;
             }
         };
         SimSocket socket = SimSocket.pair(sites.timeline, path, path);
@@ -76,6 +77,11 @@ final class SiteLine {
     /** Loses all messages from and to some servers, without notice. Their connections never work again. */
     void cut(Predicate<SiteServer> servers) {
         isCut = servers;
+    }
+
+    /** Keeps all mirrors from a source for the rest of the run. The source still serves its own clients. */
+    void lose(Site source) {
+        lost = source;
     }
 
     void heal() {

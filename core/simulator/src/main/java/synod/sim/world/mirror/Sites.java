@@ -29,11 +29,13 @@ final class Sites {
     final SiteLine line;
     final MirrorChecker checker = new MirrorChecker();
 
+    private final long seed;
     private final @Nullable Consumer<String> trace;
 
     Sites(long seed, @Nullable Consumer<String> trace) {
         this.random = new SplittableRandom(seed ^ 0x317707L);
         this.line = new SiteLine(this, random.split());
+        this.seed = seed;
         this.trace = trace;
     }
 
@@ -51,13 +53,20 @@ final class Sites {
     }
 
     /** Creates an ensemble, but does not start it. */
-    Site create(WorldSettings settings, MirrorSettings limits, List<Workload> workloads) {
+    private Site create(WorldSettings settings, MirrorSettings limits, List<Workload> workloads) {
         String name = String.valueOf((char) ('a' + all.size()));
         Consumer<String> out = trace;
         Site site =
                 new Site(this, name, settings, limits, workloads, out == null ? null : text -> out.accept(name + text));
         all.add(site);
         return site;
+    }
+
+    /** Runs all phases of the first ensemble, whose workloads add the others. */
+    WorldResult run(WorldSettings settings, List<Workload> workloads) {
+        return result(
+                seed,
+                create(settings, MirrorSettings.TINY, workloads).world.run().failure());
     }
 
     long now() {
@@ -70,10 +79,14 @@ final class Sites {
 
     /** Runs until a condition is true, for at most two minutes. */
     void await(String what, BooleanSupplier condition) {
-        long end = now() + PATIENCE_NANOS;
+        await(what, PATIENCE_NANOS, condition);
+    }
+
+    void await(String what, long limitNanos, BooleanSupplier condition) {
+        long end = now() + limitNanos;
         for (long step = MILLISECOND / 4; !condition.getAsBoolean(); step = Math.min(2 * step, 10 * MILLISECOND)) {
             if (now() >= end) {
-                throw new ViolationException("two minutes were not enough: " + what
+                throw new ViolationException(limitNanos / SECOND + " s were not enough: " + what
                         + all.stream().map(Site::describe).collect(Collectors.joining()));
             }
             run(step);

@@ -24,7 +24,7 @@ final class CombinedSimTest {
 
     private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 20;
     private static final int MAX_SEED = 2_000;
-    private static final String SITE_SWITCH = "planned promotion";
+    private static final String SITE_SWITCH = "way back";
 
     /** Returns an event that shows that a workload has done its work. */
     private static String evidence(WorkloadKind kind) {

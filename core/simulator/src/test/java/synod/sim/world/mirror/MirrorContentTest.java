@@ -178,7 +178,7 @@ final class MirrorContentTest {
         Set<String> all = view(pair.source).znodes().keySet();
         SplittableRandom random = new SplittableRandom(23);
         for (int i = 0; i < 200; i++) {
-            PathFilter filter = MirrorWorld.drawPart(random);
+            PathFilter filter = MirrorPlan.drawPart(random);
             List<String> expected = all.stream()
                     .filter(path -> TreeView.isMirrored(filter, path))
                     .toList();

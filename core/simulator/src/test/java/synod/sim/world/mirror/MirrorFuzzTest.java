@@ -35,7 +35,7 @@ final class MirrorFuzzTest {
         SplittableRandom random = new SplittableRandom(seed);
         SitePair pair = new SitePair(seed, 1, 1, MirrorSettings.TINY);
         pair.follow(pair.source.config(
-                seed % 2 == 0 ? WHOLE : MirrorWorld.drawPart(random), seed % 4 == 1 ? "/far" : "/", 0, seed % 3 == 0));
+                seed % 2 == 0 ? WHOLE : MirrorPlan.drawPart(random), seed % 4 == 1 ? "/far" : "/", 0, seed % 3 == 0));
         pair.sites.checker.comparesStates = false;
         SiteWriter writer = pair.load(50);
         pair.sites.line.tap =
