@@ -64,6 +64,9 @@ final class Heartbeats {
      */
     private long confirmedSentAt;
 
+    /** The time at which the last answer arrived that completed a round. */
+    private long confirmedAt;
+
     /** True if an accept quorum has answered, and none of its answers was discarded later. */
     private boolean hasLease;
 
@@ -263,6 +266,7 @@ final class Heartbeats {
         if (members.quorums().isAcceptQuorum(self)) {
             confirmedRound = round;
             confirmedSentAt = now;
+            confirmedAt = now;
             hasLease = true;
         }
         for (int i = 0; i < ackedRound.length; i++) {
@@ -270,6 +274,7 @@ final class Heartbeats {
                     && members.quorums().isAcceptQuorum(self | answeredSince(ackedRound[i]))) {
                 confirmedRound = ackedRound[i];
                 confirmedSentAt = Math.max(confirmedSentAt, ackedSentAt[i]);
+                confirmedAt = now;
                 hasLease = true;
             }
         }
@@ -292,6 +297,14 @@ final class Heartbeats {
      */
     boolean isLeaseValid(long now) {
         return !isReleased && hasLease && now - confirmedSentAt < settings.usableLeaseNanos();
+    }
+
+    /**
+     * Returns true if answers of an accept quorum keep arriving. Unlike a lease, this does not exclude another leader, and it also holds
+     * on a link whose round trip is longer than a lease.
+     */
+    boolean isFollowed(long now) {
+        return !isReleased && hasLease && now - confirmedAt < settings.usableLeaseNanos();
     }
 
     /** Gives up the lease for good. Afterwards other nodes need not wait for it. */

@@ -105,6 +105,10 @@ final class Leader {
         return isEstablished && heartbeats.isLeaseValid(now);
     }
 
+    boolean isFollowed(long now) {
+        return isEstablished && heartbeats.isFollowed(now);
+    }
+
     boolean hasRoom() {
         return isEstablished
                 && transfer == null

@@ -102,6 +102,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.isLeaseValid(now);
     }
 
+    /** Returns true if this node leads, and answers of a quorum keep arriving. Another leader may exist all the same. */
+    public boolean isFollowed(long now) {
+        return leader != null && leader.isFollowed(now);
+    }
+
     /** Returns for how long the leader has not heard this node although this node hears it; 0 without such a leader. */
     public long unheardNanos() {
         return leader != null || detector.leader() == null ? 0 : follower.unheardNanos();

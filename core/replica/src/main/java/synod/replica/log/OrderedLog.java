@@ -141,8 +141,8 @@ public interface OrderedLog {
     /** Returns true if this server leads and has applied everything that was chosen before. */
     boolean isLeading();
 
-    /** Returns true if this server leads and no other server can have been elected. */
-    boolean isLeaseValid(long now);
+    /** Returns true if this server leads, and answers of a quorum keep arriving. */
+    boolean isFollowed(long now);
 
     /** Returns how long the leader has not heard this server, in nanoseconds; 0 if it has, or if there is no leader. */
     long unheardNanos();

@@ -25,9 +25,10 @@ public interface ServerTask {
     /**
      * Time has passed. Due at {@link #deadline}, harmless at any other time.
      *
-     * @param isLeaseValid true if this server leads and no other server can have been elected
+     * @param isFollowed true if this server leads, and answers of a quorum keep arriving. Another leader may exist, so a duty must take
+     *     effect by a command that the state machine checks
      */
-    void onTick(boolean isLeaseValid);
+    void onTick(boolean isFollowed);
 
     /** Ends a batch of inputs: the gathered answers leave. */
     default void endOfBatch() {}

@@ -49,9 +49,9 @@ public final class ClientSides {
     }
 
     /** Time has passed. */
-    public void onTick(boolean isLeaseValid) {
+    public void onTick(boolean isFollowed) {
         for (int i = 0; i < all.size(); i++) {
-            all.get(i).onTick(isLeaseValid);
+            all.get(i).onTick(isFollowed);
         }
     }
 

@@ -358,8 +358,8 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public boolean isLeaseValid(long now) {
-        return core.isLeaseValid(now);
+    public boolean isFollowed(long now) {
+        return core.isFollowed(now);
     }
 
     @Override

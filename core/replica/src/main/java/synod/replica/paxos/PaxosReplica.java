@@ -128,7 +128,7 @@ public final class PaxosReplica implements Node {
         if (serving.check(log, members.isRemoved(), now)) {
             contact.onLeaderReachable(now);
         }
-        sides.onTick(log.isLeaseValid(now));
+        sides.onTick(log.isFollowed(now));
         batches.onTick(now);
     }
 

@@ -49,7 +49,7 @@ public final class CapacityAnnouncer implements ClientSide {
     }
 
     @Override
-    public void onTick(boolean isLeaseValid) {
+    public void onTick(boolean isFollowed) {
         announce();
     }
 

@@ -190,8 +190,8 @@ public final class Admission implements ClientSide {
     }
 
     @Override
-    public void onTick(boolean isLeaseValid) {
-        clients.onTick(isLeaseValid);
+    public void onTick(boolean isFollowed) {
+        clients.onTick(isFollowed);
         if (settings.isOn() && now - scannedNanos >= settings.scanNanos()) {
             boolean isChanged = overload.measure(now, isServing);
             if (overload.step() != OverloadStep.NORMAL) {

@@ -96,7 +96,7 @@ final class RegistryClients implements ClientSide {
     public void onLeading(boolean isLeading) {}
 
     @Override
-    public void onTick(boolean isLeaseValid) {}
+    public void onTick(boolean isFollowed) {}
 
     @Override
     public long deadline() {

@@ -116,9 +116,14 @@ public record FaultPlan(
 
     /** Returns a plan without faults and with usual delays. */
     static FaultPlan none() {
+        return steady(MILLISECOND / 2, 1);
+    }
+
+    /** Returns a plan without faults, whose messages have this mean delay and variation. */
+    static FaultPlan steady(long delayNanos, int delaySpread) {
         return new FaultPlan(
-                MILLISECOND / 2,
-                1,
+                delayNanos,
+                delaySpread,
                 0,
                 0,
                 false,

@@ -105,7 +105,7 @@ final class ReplicaPlantedBugTest {
                                 "SessionClosing",
                                 "        if (in.readLong() == turn.leadership()) {",
                                 "        if (in.readLong() >= 0) {")
-                        .and("SessionExpiry", "        if (leaseValid) {", "        if (leading) {"),
+                        .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {"),
                 PlantedBug.of(
                         "a read is answered on an expired lease",
                         "Heartbeats",

@@ -171,7 +171,7 @@ public final class CounterService implements Service<CounterService.Counter> {
         public void onLeading(boolean isLeading) {}
 
         @Override
-        public void onTick(boolean isLeaseValid) {}
+        public void onTick(boolean isFollowed) {}
 
         @Override
         public void endOfBatch() {}

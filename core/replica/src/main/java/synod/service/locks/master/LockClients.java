@@ -578,10 +578,10 @@ final class LockClients implements ClientSide, LockObserver {
     public void onServing(ServingMode mode) {}
 
     @Override
-    public void onTick(boolean isLeaseValid) {
+    public void onTick(boolean isFollowed) {
         if (master != null) {
             succession.onTick(now, duties);
-            master.onTick(now, isLeaseValid);
+            master.onTick(now, isFollowed);
         } else if (lacksMaster()) {
             takeOver();
         }

@@ -226,14 +226,14 @@ final class LockMaster {
     }
 
     /** Ends sessions and lock delays whose time is over. Sessions do not expire while the master cannot answer them. */
-    void onTick(long now, boolean isLeaseValid) {
+    void onTick(long now, boolean isFollowed) {
         informed.forEach(lease -> answerIfDue(lease, now));
         informed.clear();
         if (now < scanAt) {
             return;
         }
         scanAt = now + SCAN_NANOS;
-        if (!isLeaseValid) {
+        if (!isFollowed) {
             isStalled = true;
             return;
         }

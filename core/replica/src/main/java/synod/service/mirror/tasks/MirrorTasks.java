@@ -237,7 +237,7 @@ public final class MirrorTasks implements ServerTask {
     }
 
     @Override
-    public void onTick(boolean isLeaseValid) {
+    public void onTick(boolean isFollowed) {
         if (context.now < context.due) {
             return;
         }

@@ -57,11 +57,11 @@ final class SessionLifetimes {
     }
 
     /** Ends the sessions that are silent for too long. The time of local ones stands still while no clients are served. */
-    void expire(boolean isLeaseValid) {
+    void expire(boolean isFollowed) {
         duties.onTick(
                 server.now,
                 server.wallMillis,
-                isLeaseValid && !server.state.shipping().isReadOnly());
+                isFollowed && !server.state.shipping().isReadOnly());
         server.locals.run(server.isServing() || server.isReadOnly(), server.now);
         server.locals.expire(server.now, (session, timeoutMillis, silentMillis) -> {
             server.held.note(new ClientNote.SessionSilent(session, timeoutMillis, silentMillis));

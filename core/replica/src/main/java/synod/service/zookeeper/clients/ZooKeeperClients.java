@@ -288,8 +288,8 @@ public final class ZooKeeperClients implements ClientSide {
     }
 
     @Override
-    public void onTick(boolean isLeaseValid) {
-        lifetimes.expire(isLeaseValid);
+    public void onTick(boolean isFollowed) {
+        lifetimes.expire(isFollowed);
         budget.check(server.now, connection -> control.keepAlive(connection.id));
         budget.serve(router::onRoom);
         blocked.release();

@@ -13,7 +13,7 @@ public final class LeaderDuties {
     private final ClientPort port;
     private final SessionExpiry sessions;
     private final ZnodeExpiry znodes;
-    private boolean hadLease;
+    private boolean wasFollowed;
 
     public LeaderDuties(ZooKeeperSettings settings, ZooKeeperState state, CommandLog log, ClientPort port) {
         this.state = state;
@@ -37,14 +37,14 @@ public final class LeaderDuties {
         znodes.onSteppedDown();
     }
 
-    public void onTick(long now, long wallMillis, boolean isLeaseValid) {
-        sessions.onTick(now, isLeaseValid, (session, attachment, silentMillis) -> {
+    public void onTick(long now, long wallMillis, boolean isFollowed) {
+        sessions.onTick(now, isFollowed, (session, attachment, silentMillis) -> {
             int timeoutMillis = state.sessions().timeoutMillis(session);
             port.note(new ClientNote.SessionSilent(session, timeoutMillis, silentMillis));
             expire(session, attachment);
         });
-        hadLease = isLeaseValid;
-        if (isLeaseValid) {
+        wasFollowed = isFollowed;
+        if (isFollowed) {
             znodes.onTick(now, wallMillis, (path, mzxid, pzxid) -> {
                 if (!state.shipping().isClosed(path)) {
                     RequestWriter.removeLapsed(log.begin(), path, mzxid, pzxid);
@@ -61,8 +61,8 @@ public final class LeaderDuties {
     }
 
     public long deadline(long now) {
-        // Without a lease a tick removes no znode. The tick for the next heartbeat notices that the lease is back.
-        long znodesDue = hadLease ? znodes.deadline(now) : Long.MAX_VALUE;
+        // Without a quorum a tick removes no znode. The tick for the next heartbeat notices that it is back.
+        long znodesDue = wasFollowed ? znodes.deadline(now) : Long.MAX_VALUE;
         return state.shipping().isReadOnly() ? Long.MAX_VALUE : Math.min(sessions.deadline(), znodesDue);
     }
 }

@@ -1,7 +1,7 @@
 package synod.service.zookeeper.session;
 
 /**
- * Ends silent sessions, on the leader. Time counts only while the leader has a valid lease. Only then can every client
+ * Ends silent sessions, on the leader. Time counts only while a quorum answers the leader. Only then can every client
  * that reaches a majority also be heard by the leader.
  */
 public final class SessionExpiry {
@@ -74,11 +74,11 @@ public final class SessionExpiry {
         }
     }
 
-    public void onTick(long now, boolean leaseValid, Expiry expiry) {
+    public void onTick(long now, boolean isFollowed, Expiry expiry) {
         if (!leading) {
             return;
         }
-        if (leaseValid) {
+        if (isFollowed) {
             timers.resume(time(now));
             timers.expire(time(now), (session, silent) -> expiry.expire(session, sessions.attachment(session), silent));
         } else {

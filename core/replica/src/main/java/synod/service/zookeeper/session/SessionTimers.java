@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * Timers that expire sessions. Only the leader has them, and they are not stored.
  *
- * <p>The timers have their own clock. It stops while the leader has no lease, and it never jumps far. A deadline is
+ * <p>The timers have their own clock. It stops while no quorum answers the leader, and it never jumps far. A deadline is
  * rounded up to the next multiple of an interval. A session therefore expires between its timeout and one interval
  * later, never earlier.
  *

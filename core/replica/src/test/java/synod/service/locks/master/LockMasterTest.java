@@ -101,9 +101,9 @@ class LockMasterTest {
     void lk8SessionsDoNotExpireWhileMasterCannotAnswer() {
         server.lead();
         long session = server.open();
-        server.isLeaseValid = false;
+        server.isFollowed = false;
         server.tick(40 * SECOND);
-        server.isLeaseValid = true;
+        server.isFollowed = true;
         server.tick(11 * SECOND);
         assertThat(server.table.session(session)).isNotNull();
     }

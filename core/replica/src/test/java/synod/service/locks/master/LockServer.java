@@ -47,7 +47,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
     private long waiter;
     private long lastCall;
     private int fence = -1;
-    boolean isLeaseValid = true;
+    boolean isFollowed = true;
     boolean isLogStalled;
     int level = FeatureLevel.FIRST;
 
@@ -76,7 +76,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
         do {
             now = Math.min(end, now + SECOND / 10);
             clients.advance(now, 0);
-            clients.onTick(isLeaseValid);
+            clients.onTick(isFollowed);
             settle();
         } while (now < end);
     }
@@ -106,7 +106,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
         clients.onRequest(1, new LockRequest(operation, session, key, leadership, fields).encode(++lastCall));
         settle();
         if (clients.deadline() == 0) {
-            clients.onTick(isLeaseValid);
+            clients.onTick(isFollowed);
             settle();
         }
     }
