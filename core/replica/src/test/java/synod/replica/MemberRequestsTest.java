@@ -112,6 +112,24 @@ final class MemberRequestsTest {
         assertThat(atJoiner.create("/a", "", 0).error()).isZero();
     }
 
+    /** The leader would accept the question, and refuse its copy because a change is in progress. */
+    @Test
+    void repeatedQuestionDoesNotTurnAChangeIntoARefusal() {
+        ensemble.runUntilServing();
+        Ensemble.Node asked = ensemble.follower();
+        Ensemble.Node leader = leader();
+        TestClient root = root(asked);
+        ensemble.lost = message -> {
+            if (message instanceof PeerMessage.ChangeMembers) {
+                leader.receive(asked.id, message);
+            }
+            return false;
+        };
+        TestClient.Answer answer = root.reconfig(line(3).replace("2181", "2182"), null, null, -1);
+        assertThat(ErrorCode.of(answer.error())).isEqualTo(ErrorCode.OK);
+        assertThat(TestClient.data(answer)).contains("2182");
+    }
+
     @Test
     void refusesInZooKeepersOrder() {
         ensemble.runUntilServing();

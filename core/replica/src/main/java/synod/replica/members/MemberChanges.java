@@ -91,11 +91,11 @@ public final class MemberChanges {
     private final long pauseNanos;
     private final ListedServers listed = new ListedServers();
     private final TreeMap<NodeId, Report> reports = new TreeMap<>();
+    private final QuestionTokens tokens = new QuestionTokens();
     private final FileNotes fileNotes;
     private final long versionAtStart;
     private @Nullable MemberRequest request;
     private long askAt;
-    private long token;
     private long completeSlot;
     private long changedAt;
     private boolean isRemoved;
@@ -324,7 +324,7 @@ public final class MemberChanges {
 
     private void ask(long now, NodeId leader, MemberRequest open) {
         PeerMessage.ChangeMembers question =
-                open.question(now, ++token, log.membershipSlot(), log.deliveredMembership(), this::isHere);
+                open.question(now, tokens.next(), log.membershipSlot(), log.deliveredMembership(), this::isHere);
         if (self.equals(leader)) {
             open.onAnswer(now, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
         } else {
@@ -345,12 +345,14 @@ public final class MemberChanges {
 
     /** Answers the question of another server's request. */
     public void onQuestion(long now, NodeId from, PeerMessage.ChangeMembers question) {
-        peers.send(from, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
+        if (tokens.take(from, question.token())) {
+            peers.send(from, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
+        }
     }
 
     /** Takes the leader's answer to a question of this server. */
     public void onAnswer(long now, PeerMessage.MembersAnswer answer) {
-        if (request != null && answer.token() <= token) {
+        if (request != null && tokens.isOwn(answer.token())) {
             request.onAnswer(now, answer);
             run(now);
         }
@@ -426,6 +428,7 @@ public final class MemberChanges {
 
     /** A server is connected. It learns what this server's configuration file lists. */
     public void onLinkUp(NodeId peer) {
+        tokens.forget(peer);
         if (settings.listed().length() > 0) {
             peers.send(peer, new PeerMessage.ListedServers(settings.listed()));
         }
@@ -433,6 +436,7 @@ public final class MemberChanges {
 
     /** The connection to a server was lost. */
     public void onLinkDown(NodeId peer) {
+        tokens.forget(peer);
         listed.remove(peer);
     }
 
