@@ -46,6 +46,7 @@ public final class StoppedServer implements DiskReader {
     private static final int EPOCH_BITS = 32;
     private static final long LOST_EPOCHS = 1_000;
 
+    private final NodeId self;
     private final Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
     private final StateLoader state = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
     private final TreeMap<Long, Entry> accepted = new TreeMap<>();
@@ -55,7 +56,9 @@ public final class StoppedServer implements DiskReader {
     private boolean isDamaged;
     private @Nullable LogApplier applier;
 
-    private StoppedServer() {}
+    private StoppedServer(NodeId self) {
+        this.self = self;
+    }
 
     /**
      * Reads the disks of a stopped server.
@@ -65,8 +68,9 @@ public final class StoppedServer implements DiskReader {
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws UnusableStateException if another version wrote the data
      */
-    public static StoppedServer read(Disk journal, Disk snapshots, JournalSettings settings, Bytes serverLines) {
-        StoppedServer server = new StoppedServer();
+    public static StoppedServer read(
+            NodeId self, Disk journal, Disk snapshots, JournalSettings settings, Bytes serverLines) {
+        StoppedServer server = new StoppedServer(self);
         NodeStorage storage = NodeStorage.open(journal, snapshots, settings, server);
         server.isDamaged = !storage.opened().damage().isEmpty();
         storage.journal().close();
@@ -159,7 +163,8 @@ public final class StoppedServer implements DiskReader {
     /** Returns the slot up to which everything is known to be chosen. */
     public long chosenUpTo() {
         VoterList voters = voters();
-        boolean isAlone = voters != null && voters.voters().size() == 1;
+        // An observer of a single voter can have gaps, and values from its time as a voter.
+        boolean isAlone = voters != null && voters.voters().equals(List.of(self));
         return isAlone && !accepted.isEmpty() ? accepted.lastKey() : Math.max(hint, state.slot());
     }
 

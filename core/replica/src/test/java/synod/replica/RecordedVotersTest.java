@@ -93,7 +93,7 @@ class RecordedVotersTest {
         int znodes = node.status().znodes();
         Bytes withStat = writer.get("/n49", false).body();
         node.crash();
-        StoppedServer before = StoppedServer.read(node.disk, node.disk, JournalSettings.tiny(), Bytes.EMPTY);
+        StoppedServer before = StoppedServer.read(SELF, node.disk, node.disk, JournalSettings.tiny(), Bytes.EMPTY);
         try (Detachment detachment = Detachment.open(node.disk, JournalSettings.tiny(), SELF)) {
             assertThat(detachment.voters()).hasToString("1, 2, 3");
             assertThat(detachment.lastAccepted()).isPositive();

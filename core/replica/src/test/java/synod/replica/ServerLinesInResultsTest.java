@@ -130,7 +130,7 @@ final class ServerLinesInResultsTest {
         long digest = odd.replica().stateDigest();
         odd.crash();
         Bytes lines = level == FeatureLevel.SECOND ? USUAL.addresses() : Bytes.EMPTY;
-        StoppedServer stopped = StoppedServer.read(odd.disk, odd.disk, JournalSettings.tiny(), lines);
+        StoppedServer stopped = StoppedServer.read(odd.id, odd.disk, odd.disk, JournalSettings.tiny(), lines);
         assertThat(stopped.apply(stopped.undecidedWithoutGap()).digest()).isEqualTo(digest);
     }
 

@@ -16,6 +16,7 @@ import synod.journal.DiskFailureException;
 import synod.journal.JournalSettings;
 import synod.journal.UnusableFormatException;
 import synod.kernel.Bytes;
+import synod.kernel.NodeId;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.RecoveryPlan;
@@ -73,6 +74,7 @@ public record StoppedFolder(int server, StoppedServer content) {
             }
             String lines = Objects.requireNonNullElse(MemberFiles.recordedIn(root), "");
             StoppedServer content = StoppedServer.read(
+                    NodeId.of(server),
                     new UnchangedDisk(paths.journal()),
                     new UnchangedDisk(root.resolve("snapshots")),
                     settings,

@@ -58,12 +58,14 @@ final class MembersZnode extends TreeTransaction {
 
     /** Shows the members of the configuration file until the log has others. */
     void restore(Membership membership, boolean isFirst) {
-        boolean hasVersion = tree.find(Paths.CONFIG, found) && found.mzxid() != 0;
+        boolean isFound = tree.find(Paths.CONFIG, found);
+        boolean hasVersion = isFound && found.mzxid() != 0;
         Bytes lines = ServerList.of(membership).addresses();
         events.clear();
         if (lines.length() > 0 && (isFirst || !hasVersion)) {
             show(lines, 0, 0, events);
-        } else if (isFirst && hasVersion) {
+        } else if (isFirst && (hasVersion || (isFound && found.dataLength() > 0))) {
+            // A server without lines must not send its clients to the ensemble that has written its seed.
             tree.showMembership(Bytes.EMPTY, 0, 0, events);
         }
     }

@@ -1,0 +1,82 @@
+package synod.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
+import synod.kernel.Bytes;
+import synod.multipaxos.Message;
+import synod.replica.members.list.ServerList;
+import synod.replica.paxos.RecoveryPlan;
+import synod.replica.snapshot.SnapshotNote;
+import synod.replica.wire.peer.PeerMessage;
+import synod.service.zookeeper.tree.Znode;
+import synod.snapshot.SnapshotFile;
+import synod.tree.Paths;
+
+/** States that leave one ensemble for another one. */
+final class CarriedStateTest {
+    private static final String CONFIG = "/zookeeper/config";
+
+    private static StoppedServer read(Ensemble.Node node) {
+        node.crash();
+        return StoppedServer.read(node.id, node.disk, node.disk, JournalSettings.tiny(), Bytes.EMPTY);
+    }
+
+    /** Clients such as Curator connect to the servers that they read there. */
+    @Test
+    void standaloneServerDoesNotShowTheServersOfItsSeed() {
+        Ensemble old = new Ensemble(
+                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n")
+                        .membership(),
+                settings -> settings);
+        old.runUntilServing();
+        Ensemble.Node source = old.node(1);
+        source.replica().onSnapshotWanted();
+        old.runUntil("saved", () -> source.notes.stream().anyMatch(SnapshotNote.SnapshotSaved.class::isInstance));
+        String backup = source.disk.list().stream()
+                .filter(name -> SnapshotFile.slotOf(name) > 0)
+                .findFirst()
+                .orElseThrow();
+
+        Ensemble alone = Ensemble.of(1);
+        Ensemble.Node seeded = alone.node(1);
+        seeded.crash();
+        seeded.disk = new MemoryDisk();
+        EnsembleSeed.plant(source.disk.open(backup), backup, seeded.disk);
+        seeded.start();
+        alone.runUntilServing();
+
+        assertThat(TestClient.data(TestClient.connect(alone, seeded, 4_000).get(CONFIG, false)))
+                .doesNotContain("server.");
+    }
+
+    /** Only the single voter itself has every slot up to its last one. */
+    @Test
+    void observerOfASingleVoterIsRecoveredDespiteAGap() throws Exception {
+        Ensemble ensemble = new Ensemble(
+                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer\n").membership(), settings -> settings);
+        ensemble.runUntilServing();
+        TestClient writer = TestClient.connect(ensemble, ensemble.node(1), 4_000);
+        writer.create("/kept", "", 0);
+        ensemble.run(500);
+        ensemble.lost = message -> true;
+        writer.create("/missed", "", 0);
+        ensemble.run(10);
+        ensemble.lost = message ->
+                message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.LearnRequest;
+        writer.create("/later", "", 0);
+        ensemble.run(100);
+
+        StoppedServer observer = read(ensemble.node(2));
+        RecoveryPlan plan = RecoveryPlan.of(List.of(Objects.requireNonNull(RecoveryPlan.Disk.of(2, observer))));
+        observer.recover(plan.decided());
+
+        assertThat(plan.holes()).isNotEmpty();
+        assertThat(observer.zookeeper().tree().find(Paths.of("/kept"), new Znode()))
+                .isTrue();
+    }
+}
