@@ -24,6 +24,9 @@ public enum Check {
     MIRRORED_STATE("each state of a mirror was a state of its source"),
     SEMI_SYNC("a semi-synchronous answer waits for the mirror"),
     SYNC_AT_MIRROR("a sync at a mirror has all answered writes"),
+    HISTORY("the history shows each acknowledged write once"),
+    LISTINGS("all reads of children and watches agree"),
+    RATE_LIMIT("a client keeps the rate limit of a subtree"),
     PROGRESS("a quorum makes progress after the faults"),
     PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay");
 

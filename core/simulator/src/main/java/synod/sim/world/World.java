@@ -203,6 +203,11 @@ public final class World {
         return nodes;
     }
 
+    /** Returns the server of this world that has just answered a client. */
+    public Optional<SimServer> serverOf(SimClient client) {
+        return nodes.stream().filter(client::isServedBy).findFirst();
+    }
+
     public long nextConnection() {
         return timeline.nextConnection();
     }

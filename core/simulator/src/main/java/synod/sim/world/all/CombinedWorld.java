@@ -13,8 +13,12 @@ import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
+import synod.sim.world.backup.BackupWorkload;
+import synod.sim.world.backup.HistoryWorkload;
+import synod.sim.world.backup.RecoveryWorkload;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.members.MemberWorkload;
+import synod.sim.world.members.ReconfigWorkload;
 import synod.sim.world.migration.FirstElectionWorkload;
 import synod.sim.world.migration.SwitchWorkload;
 import synod.sim.world.migration.ZabFaultWorkload;
@@ -30,6 +34,7 @@ import synod.sim.world.zookeeper.MultiWorkload;
 import synod.sim.world.zookeeper.OneShotWorkload;
 import synod.sim.world.zookeeper.SessionWorkload;
 import synod.sim.world.zookeeper.SubtreeWorkload;
+import synod.sim.world.zookeeper.SuperUser;
 import synod.sim.world.zookeeper.WatchWorkload;
 
 /** Runs any set of workloads in one world, for {@code bin/synod sim all}. */
@@ -77,6 +82,9 @@ public final class CombinedWorld {
     private static List<Workload> workloads(WorldShape shape, @Nullable Workload mirror) {
         Set<WorkloadKind> kinds = shape.workloads();
         List<Workload> workloads = new ArrayList<>(List.of(new SessionWorkload(), new FewerFaults(shape.spared())));
+        if (kinds.contains(WorkloadKind.RECONFIG)) {
+            workloads.add(new SuperUser());
+        }
         kinds.stream()
                 .sorted()
                 .map(kind -> create(kind, kinds, shape.seed(), mirror))
@@ -100,8 +108,12 @@ public final class CombinedWorld {
             case LOCKS -> new LockWorkload(seed, 2, 2);
             case SUBTREES -> new SubtreeWorkload();
             case ONE_SHOT_WATCHES -> new OneShotWorkload();
-            case ACCESS -> new AccessWorkload(seed);
+            case ACCESS -> new AccessWorkload(seed, kinds.contains(WorkloadKind.RECONFIG));
             case MULTI -> new MultiWorkload();
+            case RECONFIG -> new ReconfigWorkload(seed);
+            case BACKUP -> new BackupWorkload(seed);
+            case RECOVERY -> new RecoveryWorkload(seed);
+            case HISTORY -> new HistoryWorkload(seed);
             case UNEQUAL_SETTINGS -> new UnequalSettings(seed);
             case SMALL_HOSTS -> new SmallHostWorkload(seed);
             case LASTING_FAULTS -> new LastingFaults(seed);

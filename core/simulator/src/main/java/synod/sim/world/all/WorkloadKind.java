@@ -19,6 +19,8 @@ public enum WorkloadKind {
     WATCHES(2),
     /** Changes of the voters and observers. */
     MEMBERS(3),
+    /** Clients that change the members with reconfig, and watch them. */
+    RECONFIG(4),
     /** A rolling upgrade from feature level 1. */
     UPGRADE(3),
     /** Little memory, and greedy clients. */
@@ -39,6 +41,12 @@ public enum WorkloadKind {
     ACCESS(3),
     /** Writes with several parts, of which some fail. */
     MULTI(3),
+    /** Backups, of which one seeds a new ensemble. */
+    BACKUP(4),
+    /** Recoveries from a minority of the disks, of which one seeds a new ensemble. */
+    RECOVERY(4),
+    /** The changes of znodes, from a replay of the journal. */
+    HISTORY(4),
     /** Limits that differ between the servers, and between their starts. */
     UNEQUAL_SETTINGS(3),
     /** Little memory for requests, a throttle, and a journal that waits for snapshots. */

@@ -53,7 +53,7 @@ public final class MemberWorkload implements Workload {
     private void changeLater(World world) {
         world.timeline().after(SECOND / 2 + random.nextLong(SECOND), () -> {
             if (!isReturning) {
-                Membership wanted = draw(world);
+                Membership wanted = draw(world, random);
                 if (random.nextBoolean()) {
                     propose(world, wanted);
                 } else {
@@ -65,7 +65,7 @@ public final class MemberWorkload implements Workload {
     }
 
     /** Draws voters. Each voter with a bad disk needs two others. All other nodes are observers. */
-    private Membership draw(World world) {
+    static Membership draw(World world, SplittableRandom random) {
         List<Member> voters = new ArrayList<>();
         List<NodeId> observers = new ArrayList<>();
         int bad = 1;
@@ -157,6 +157,11 @@ public final class MemberWorkload implements Workload {
 
     @Override
     public void onHealed(World world) {
+        returnToFirst(world);
+    }
+
+    /** Runs the world until all servers have the first members again. */
+    static void returnToFirst(World world) {
         Membership first = world.membership();
         for (SimServer node : world.nodes()) {
             node.disk().capacity(Long.MAX_VALUE);
@@ -186,7 +191,9 @@ public final class MemberWorkload implements Workload {
 
     private static boolean hasMembers(SimServer node, Membership members) {
         PaxosReplica replica = node.replica();
+        // A request of a client can wait at a paused server.
         return replica != null
+                && !node.isPaused()
                 && replica.membership().equals(members)
                 && !replica.members().isBusy();
     }

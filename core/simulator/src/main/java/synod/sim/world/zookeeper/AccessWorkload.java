@@ -31,7 +31,7 @@ import synod.wire.zookeeper.ClientRequest;
 public final class AccessWorkload implements Workload {
     private static final String PATH = "/protected";
     private static final List<String> USERS = List.of("first", "second");
-    private static final String PASSWORD = ":password";
+    static final String PASSWORD = ":password";
 
     /** An entry of an ACL, and the clients for which it is meant. */
     private record Grantee(String scheme, String id, IntPredicate covers) {}
@@ -47,8 +47,11 @@ public final class AccessWorkload implements Workload {
             new Grantee("sasl", USERS.get(0), client -> false));
 
     private final long seed;
+    private final boolean hasSuperUser;
 
-    public AccessWorkload(long seed) {
+    /** @param hasSuperUser true if the world has the workload {@link SuperUser} */
+    public AccessWorkload(long seed, boolean hasSuperUser) {
+        this.hasSuperUser = hasSuperUser;
         this.seed = seed;
     }
 
@@ -57,7 +60,7 @@ public final class AccessWorkload implements Workload {
                 .get(client % 4);
     }
 
-    private static String digest(String user) {
+    static String digest(String user) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1").digest((user + PASSWORD).getBytes(StandardCharsets.UTF_8));
             return user + ":" + Base64.getEncoder().encodeToString(hash);
@@ -143,9 +146,10 @@ public final class AccessWorkload implements Workload {
     }
 
     private void judge(World world, SimClient client, int permission, int version, boolean isAllowed) {
-        boolean isGranted = GRANTEES.stream()
-                .anyMatch(grantee -> grantee.covers.test(client.script().number())
-                        && (permissions(grantee, version) & permission) != 0);
+        boolean isGranted = (hasSuperUser && SuperUser.includes(client))
+                || GRANTEES.stream()
+                        .anyMatch(grantee -> grantee.covers.test(client.script().number())
+                                && (permissions(grantee, version) & permission) != 0);
         world.judge(Check.ACCESS);
         world.count(isAllowed ? "access granted" : "access denied");
         if (isAllowed != isGranted) {

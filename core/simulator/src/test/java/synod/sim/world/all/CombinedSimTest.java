@@ -46,6 +46,10 @@ final class CombinedSimTest {
             case ONE_SHOT_WATCHES -> "one-shot event";
             case ACCESS -> Check.ACCESS.rule();
             case MULTI -> "multi rolled back";
+            case RECONFIG -> "reconfig answered: OK";
+            case BACKUP -> Check.BACKUP.rule();
+            case RECOVERY -> Check.RECOVERY.rule();
+            case HISTORY -> Check.HISTORY.rule();
             case UNEQUAL_SETTINGS -> "start with other limits";
             case SMALL_HOSTS -> Check.REQUEST_MEMORY.rule();
             case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
