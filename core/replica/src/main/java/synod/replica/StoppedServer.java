@@ -21,6 +21,7 @@ import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
 import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
+import synod.paxos.Ballot;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OutgoingBatches;
 import synod.replica.log.UnusableStateException;
@@ -222,12 +223,18 @@ public final class StoppedServer implements DiskReader {
         LogApplier log = java.util.Objects.requireNonNull(applier);
         OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
         long last = decided.isEmpty() ? chosenUpTo() : decided.lastKey();
+        boolean hasHole = false;
         for (long slot = log.appliedSlot() + 1; slot <= last; slot++) {
             Entry entry = slot <= chosenUpTo() ? accepted.get(slot) : decided.get(slot);
             if (entry == null || entry.value().kind() == Value.Kind.DAMAGED) {
                 throw new UnusableStateException(
                         "slot " + slot + " is lost on this disk: use the disk of another server");
             }
+            if (hasHole && log.featureLevel() == FeatureLevel.NONE && timeOf(entry.value()) > 0) {
+                throw new UnusableStateException("these disks have no snapshot, and lack the beginning of the log:"
+                        + " inspect the disk of another server, or restore a backup");
+            }
+            hasHole |= entry.ballot().equals(Ballot.ZERO);
             apply(log, slot, entry.value(), nobody);
         }
         return log;

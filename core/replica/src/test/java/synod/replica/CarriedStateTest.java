@@ -1,6 +1,7 @@
 package synod.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Objects;
@@ -52,6 +53,26 @@ final class CarriedStateTest {
 
         assertThat(TestClient.data(TestClient.connect(alone, seeded, 4_000).get(CONFIG, false)))
                 .doesNotContain("server.");
+    }
+
+    /** The advice for a log without a feature level would be to delete the data. */
+    @Test
+    void recoveryNamesTheLostBeginningOfTheLog() throws Exception {
+        Ensemble ensemble = new Ensemble(
+                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer\n").membership(), settings -> settings);
+        ensemble.lost = message -> message instanceof PeerMessage.Paxos paxos
+                && (paxos.message() instanceof Message.Accept || paxos.message() instanceof Message.LearnRequest);
+        ensemble.run(2_000);
+        ensemble.lost = message ->
+                message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.LearnRequest;
+        TestClient.connect(ensemble, ensemble.node(1), 4_000).create("/late", "", 0);
+        ensemble.run(100);
+
+        StoppedServer observer = read(ensemble.node(2));
+        RecoveryPlan plan = RecoveryPlan.of(List.of(Objects.requireNonNull(RecoveryPlan.Disk.of(2, observer))));
+
+        assertThatThrownBy(() -> observer.recover(plan.decided()))
+                .hasMessageContaining("lack the beginning of the log");
     }
 
     /** Only the single voter itself has every slot up to its last one. */

@@ -22,6 +22,7 @@ final class CampaignReport {
             "connection closed for memory",
             "connection of another release refused",
             "connection waits for memory",
+            "damaged backup noticed",
             "disk full during a journal write",
             "disk full during a snapshot",
             "fsync on the event loop",
@@ -40,7 +41,10 @@ final class CampaignReport {
             "planned promotion",
             "promotion with loss",
             "proposal without room",
+            "reconfig answered: BAD_VERSION",
             "recovered from a lost disk",
+            "recovery plan with undecided values",
+            "seed made writable",
             "slot repaired",
             "snapshot fetched",
             "switch to ZAB");

@@ -162,6 +162,34 @@ public final class Hunt {
         return foundBy("MultiWorkload", seed, WorkloadKind.MULTI);
     }
 
+    public static @Nullable String reconfig(long seed) {
+        return foundBy("ReconfigCall", seed, WorkloadKind.RECONFIG);
+    }
+
+    public static @Nullable String configZnode(long seed) {
+        return foundBy("ConfigReader", seed, WorkloadKind.RECONFIG);
+    }
+
+    public static @Nullable String backup(long seed) {
+        return foundBy("BackupWorkload", seed, WorkloadKind.BACKUP);
+    }
+
+    public static @Nullable String seededEnsemble(long seed) {
+        return foundBy("SeededEnsemble", seed, WorkloadKind.BACKUP, WorkloadKind.RECONFIG);
+    }
+
+    public static @Nullable String recoveryPlan(long seed) {
+        return foundBy("RecoveryWorkload", seed, WorkloadKind.RECOVERY);
+    }
+
+    public static @Nullable String recoveredWrites(long seed) {
+        return foundBy("WriteLedger", seed, WorkloadKind.RECOVERY);
+    }
+
+    public static @Nullable String history(long seed) {
+        return foundBy("HistoryWorkload", seed, WorkloadKind.HISTORY);
+    }
+
     public static @Nullable String majority(long seed) {
         return foundBy("MajorityChecker", seed, WorkloadKind.MEMBERS);
     }

@@ -37,7 +37,8 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("siteLocks", MirrorPlantedBugTest.bugsOfLocks().toList()),
                 new BugList("xa", XaPlantedBugTest.bugs().toList()),
                 new BugList("registry", XaPlantedBugTest.bugsOfServers().toList()));
-        return Stream.concat(ofProtocols, WorkloadPlantedBugTest.lists());
+        return Stream.of(ofProtocols, WorkloadPlantedBugTest.lists(), OperationsPlantedBugTest.lists())
+                .flatMap(lists -> lists);
     }
 
     /** This simulation tries all states, so no seed can become stale and excuse a miss. */

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import synod.journal.DiskFile;
 import synod.journal.MemoryDisk;
+import synod.kernel.Bytes;
 import synod.sim.world.backup.WriteLedger.Saved;
 
 /**
@@ -13,10 +14,10 @@ import synod.sim.world.backup.WriteLedger.Saved;
  * @param passedZxid a new ensemble must give higher zxids
  * @param rule throws for a state that the clients of the old ensemble do not expect
  */
-record BackupFile(String name, byte[] bytes, long passedZxid, Consumer<Map<String, Saved>> rule) {
+record BackupFile(String name, Bytes bytes, long passedZxid, Consumer<Map<String, Saved>> rule) {
     DiskFile open() {
         MemoryDisk disk = new MemoryDisk();
-        disk.put("backup", bytes);
+        disk.put("backup", bytes.toArray());
         return disk.open("backup");
     }
 }

@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.LoadedSnapshot;
@@ -164,7 +165,8 @@ public final class BackupWorkload implements Workload {
 
     private void verify(World world, SimServer node, byte[] bytes, long zxid) {
         String name = "the backup of " + node + " at zxid " + Long.toHexString(zxid);
-        BackupFile file = new BackupFile(name, bytes, zxid, state -> ledger.requireExactly(name, state, zxid));
+        BackupFile file =
+                new BackupFile(name, Bytes.wrap(bytes), zxid, state -> ledger.requireExactly(name, state, zxid));
         ZooKeeperState state;
         try {
             state = LoadedSnapshot.read(file.open(), name).zookeeper();

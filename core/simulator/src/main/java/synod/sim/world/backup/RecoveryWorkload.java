@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import synod.journal.DiskFailureException;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
+import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
 import synod.replica.LoadedSnapshot;
@@ -163,21 +164,26 @@ public final class RecoveryWorkload implements Workload {
     }
 
     private void save(World world, Remaining base, SortedMap<Long, Entry> decided, List<Remaining> disks) {
-        MemoryDisk target = new MemoryDisk();
-        try {
-            NewState.write(base.content.recover(decided), SnapshotStore.open(target));
-        } catch (UnusableStateException e) {
-            onUnusable(world, base.node, e);
-            return;
-        }
         long floor = disks.stream()
                 .mapToLong(disk -> replies(disk.node).zxid())
                 .max()
                 .orElseThrow();
+        MemoryDisk target = new MemoryDisk();
+        try {
+            NewState.write(base.content.recover(decided), SnapshotStore.open(target));
+        } catch (UnusableStateException e) {
+            // A server that has never caught up has nothing to save.
+            if (floor == 0 && String.valueOf(e.getMessage()).contains("lack the beginning of the log")) {
+                world.count("recovery without the beginning of the log");
+            } else {
+                onUnusable(world, base.node, e);
+            }
+            return;
+        }
         String name = "the recovery from " + disks.stream().map(Remaining::node).toList();
         BackupFile file = new BackupFile(
                 name,
-                target.bytes(target.list().get(0)),
+                Bytes.wrap(target.bytes(target.list().get(0))),
                 ledger.lastZxid(),
                 state -> ledger.requireAtLeast(name, state, floor));
         ZooKeeperState state = LoadedSnapshot.read(file.open(), name).zookeeper();

@@ -1,0 +1,100 @@
+package synod.sim.planted;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.BugListsTestCase.BugList;
+import synod.testkit.planted.PlantedBug;
+
+/** Bugs in reconfig, backup, seed, recover and history. The checker of the workload must find each one. */
+@Tag("full")
+final class OperationsPlantedBugTest {
+    static Stream<BugList> lists() {
+        return Stream.concat(ofMembers(), ofSavedStates());
+    }
+
+    private static Stream<BugList> ofMembers() {
+        return Stream.of(
+                new BugList(
+                        "reconfig",
+                        List.of(
+                                PlantedBug.of(
+                                        "a reconfig ignores its version",
+                                        "Reconfigurations",
+                                        "isCurrent ? ErrorCode.OK : ErrorCode.BAD_VERSION",
+                                        "ErrorCode.OK"),
+                                PlantedBug.of(
+                                        "a reconfig undoes a faster one",
+                                        "MemberRequest",
+                                        "outcome = Outcome.CONFLICT;",
+                                        "start(membership);"),
+                                PlantedBug.of(
+                                        "the copy of a question is refused",
+                                        "QuestionTokens",
+                                        "recent.contains(token)",
+                                        "token < 0"))),
+                new BugList(
+                        "configZnode",
+                        List.of(PlantedBug.of(
+                                "new members fire no watch",
+                                "Tree",
+                                "changes.add(EventType.DATA_CHANGED, Paths.CONFIG, zxid, acl(walk.record()), null);",
+                                ""))));
+    }
+
+    private static Stream<BugList> ofSavedStates() {
+        return Stream.of(
+                new BugList(
+                        "backup",
+                        List.of(
+                                PlantedBug.of(
+                                        "any saved snapshot is a backup",
+                                        "Backups",
+                                        "slot == savedSlot",
+                                        "savedSlot > 0"),
+                                PlantedBug.of(
+                                                "the file of a backup is not kept",
+                                                "SnapshotWork",
+                                                "return transfers.hold(slot);",
+                                                "return transfers.read(slot, 0, 1).total();")
+                                        .and("SnapshotWork", "transfers.release(slot);", ""))),
+                new BugList(
+                        "seededEnsemble",
+                        List.of(PlantedBug.of(
+                                "a seeded server shows the old members",
+                                "MembersZnode",
+                                "(isFound && found.dataLength() > 0)",
+                                "false"))),
+                new BugList(
+                        "recoveryPlan",
+                        List.of(PlantedBug.of(
+                                "a recovery stays in its epoch", "StoppedServer", "        beginLaterEpoch();\n", ""))),
+                new BugList(
+                        "recoveredWrites",
+                        List.of(PlantedBug.of(
+                                "a recovery drops the undecided values",
+                                "RecoveryPlan",
+                                "decided(disks, base.chosen)",
+                                "new TreeMap<>()"))),
+                new BugList(
+                        "history",
+                        List.of(PlantedBug.of(
+                                "the history compares with the first state",
+                                "ChangeTracer",
+                                "paths.forEach(this::remember);",
+                                ""))));
+    }
+
+    static Stream<Arguments> bugs() {
+        return lists().flatMap(list -> list.bugs().stream().map(bug -> Arguments.of(list.simulation(), bug)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(String simulation, PlantedBug bug) throws Exception {
+        Hunt.SEARCH.assertFound(simulation, bug);
+    }
+}
