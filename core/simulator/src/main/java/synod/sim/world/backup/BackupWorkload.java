@@ -1,6 +1,6 @@
 package synod.sim.world.backup;
 
-import java.nio.ByteBuffer;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +129,7 @@ public final class BackupWorkload implements Workload {
                 throw new ViolationException(node + " gives a backup at zxid " + Long.toHexString(snapshot.zxid())
                         + " after the acknowledgement of " + Long.toHexString(floor));
             } else {
-                download(world, node, snapshot, ByteBuffer.allocate((int) snapshot.length()));
+                download(world, node, snapshot, new ByteArrayOutputStream());
             }
         });
     }
@@ -138,10 +138,11 @@ public final class BackupWorkload implements Workload {
         open.computeIfPresent(node.id, (id, count) -> count == 1 ? null : count - 1);
     }
 
-    private void download(World world, SimServer node, Backups.Snapshot snapshot, ByteBuffer file) {
-        snapshot.read(file.position(), file.capacity() / PARTS + 1, part -> {
-            file.put(part.toArray());
-            if (part.length() > 0 && file.hasRemaining()) {
+    private void download(World world, SimServer node, Backups.Snapshot snapshot, ByteArrayOutputStream file) {
+        snapshot.read(file.size(), (int) snapshot.length() / PARTS + 1, part -> {
+            file.writeBytes(part.toArray());
+            boolean isShort = file.size() < snapshot.length();
+            if (part.length() > 0 && isShort) {
                 PaxosReplica sender = node.replica();
                 world.timeline().after(random.nextLong(SECOND / 2), () -> {
                     if (node.replica() == sender) {
@@ -152,21 +153,18 @@ public final class BackupWorkload implements Workload {
             }
             snapshot.close();
             close(node);
-            if (file.hasRemaining()) {
+            if (isShort) {
                 onDamaged(
-                        world,
-                        node,
-                        "the download ends after " + file.position() + " of " + file.capacity() + " bytes");
+                        world, node, "the download ends after " + file.size() + " of " + snapshot.length() + " bytes");
             } else {
-                verify(world, node, file.array(), snapshot.zxid());
+                verify(world, node, Bytes.wrap(file.toByteArray()), snapshot.zxid());
             }
         });
     }
 
-    private void verify(World world, SimServer node, byte[] bytes, long zxid) {
+    private void verify(World world, SimServer node, Bytes bytes, long zxid) {
         String name = "the backup of " + node + " at zxid " + Long.toHexString(zxid);
-        BackupFile file =
-                new BackupFile(name, Bytes.wrap(bytes), zxid, state -> ledger.requireExactly(name, state, zxid));
+        BackupFile file = new BackupFile(name, bytes, zxid, state -> ledger.requireExactly(name, state, zxid));
         ZooKeeperState state;
         try {
             state = LoadedSnapshot.read(file.open(), name).zookeeper();
