@@ -3,6 +3,7 @@ package synod.sim.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,14 +45,18 @@ final class LongLinkTest {
 
         // The last ping may be a third of the timeout old.
         run(world, SESSION_MILLIS * MILLISECOND * 2 / 3, random, live);
-        assertThat(world.nodes()).allMatch(node -> node.node().sessions().contains(deadSession));
+        assertThat(world.nodes()).allMatch(node -> knows(node, deadSession));
 
         // The rest of the timeout, the rounding to a tick of two seconds, and the write of the log.
         run(world, SESSION_MILLIS * MILLISECOND / 3 + 3 * SECOND, random, live);
-        assertThat(world.nodes()).noneMatch(node -> node.node().sessions().contains(deadSession));
+        assertThat(world.nodes()).noneMatch(node -> knows(node, deadSession));
 
         run(world, 30 * SECOND, random, live);
-        assertThat(world.nodes()).allMatch(node -> node.node().sessions().contains(liveSession));
+        assertThat(world.nodes()).allMatch(node -> knows(node, liveSession));
+    }
+
+    private static boolean knows(SimServer server, long session) {
+        return Objects.requireNonNull(server.node()).sessions().contains(session);
     }
 
     private static ClientConnection client(World world) {
