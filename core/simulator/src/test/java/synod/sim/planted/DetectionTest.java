@@ -30,7 +30,12 @@ final class DetectionTest {
             Map.entry("registry", WorkloadKind.XA),
             Map.entry("siteLocks", WorkloadKind.MIRROR),
             Map.entry("switches", WorkloadKind.SWITCH),
-            Map.entry("upgrade", WorkloadKind.UPGRADE));
+            Map.entry("upgrade", WorkloadKind.UPGRADE),
+            Map.entry("firstElection", WorkloadKind.FIRST_ELECTION),
+            Map.entry("zabEphemerals", WorkloadKind.SWITCH),
+            Map.entry("zabMajority", WorkloadKind.SWITCH),
+            Map.entry("zabServers", WorkloadKind.SWITCH),
+            Map.entry("zabState", WorkloadKind.SWITCH));
 
     /** {@code -Dsynod.lists=REGEX} selects lists, so that several processes can share the work. */
     @Test

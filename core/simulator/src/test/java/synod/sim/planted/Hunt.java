@@ -138,6 +138,29 @@ public final class Hunt {
         return ZabWorld.run(seed, ZabWorld.Plan.FAULTS, null).failure();
     }
 
+    /** Runs whole servers with ZAB, and returns only a failure that one method of their checker has found. */
+    private static @Nullable String zabCheck(String method, long seed) {
+        String failure = zabServers(seed);
+        return failure != null && failure.contains("ZabLogChecker." + method) ? failure : null;
+    }
+
+    public static @Nullable String zabMajority(long seed) {
+        return zabCheck("onReply", seed);
+    }
+
+    public static @Nullable String zabState(long seed) {
+        return zabCheck("checkState", seed);
+    }
+
+    public static @Nullable String zabEphemerals(long seed) {
+        return zabCheck("checkEphemerals", seed);
+    }
+
+    /** Runs a new ensemble with ZAB whose servers crash in their first election. */
+    public static @Nullable String firstElection(long seed) {
+        return ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, null).failure();
+    }
+
     /** Runs a world of {@code sim all}. */
     public static @Nullable String all(long seed) {
         return CombinedWorld.run(seed, 0, null).failure();

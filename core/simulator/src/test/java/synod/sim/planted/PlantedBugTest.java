@@ -23,7 +23,6 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("decree", CorePlantedBugTest.bugsOfTheDecree().toList()),
                 new BugList("log", CorePlantedBugTest.bugsOfTheLog().toList()),
                 new BugList("zab", ZabPlantedBugTest.bugs().toList()),
-                new BugList("zabServers", ZabPlantedBugTest.bugsOfServers().toList()),
                 new BugList("switches", SwitchPlantedBugTest.bugs().toList()),
                 new BugList("world", ReplicaPlantedBugTest.bugs().toList()),
                 new BugList("loop", LoopPlantedBugTest.bugs().toList()),
@@ -37,7 +36,11 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("siteLocks", MirrorPlantedBugTest.bugsOfLocks().toList()),
                 new BugList("xa", XaPlantedBugTest.bugs().toList()),
                 new BugList("registry", XaPlantedBugTest.bugsOfServers().toList()));
-        return Stream.of(ofProtocols, WorkloadPlantedBugTest.lists(), OperationsPlantedBugTest.lists())
+        return Stream.of(
+                        ofProtocols,
+                        ZabPlantedBugTest.listsOfServers(),
+                        WorkloadPlantedBugTest.lists(),
+                        OperationsPlantedBugTest.lists())
                 .flatMap(lists -> lists);
     }
 

@@ -1,10 +1,13 @@
 package synod.sim.planted;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.BugListsTestCase.BugList;
 import synod.testkit.planted.PlantedBug;
 
 /** Puts known defects of Apache ZooKeeper, and removed rules, into the sources of ZAB. The simulation must find each. */
@@ -95,25 +98,56 @@ final class ZabPlantedBugTest {
                         "true"));
     }
 
-    static Stream<PlantedBug> bugsOfServers() {
+    /** Returns the bugs of whole servers, by the simulation or the check that must find them. */
+    static Stream<BugList> listsOfServers() {
         return Stream.of(
-                PlantedBug.of(
-                        "I19: followers end sessions",
-                        "ZabReplica",
-                        "front.clients().onTick(core.isEstablished());",
-                        "if (front.clients().figures().leadingSinceNanos() == 0) { front.clients().onLeading(true); }"
-                                + " front.clients().onTick(true);"),
-                PlantedBug.of(
-                        "ephemeral znodes outlive their session (as in ZOOKEEPER-2355)",
-                        "OrderedTransactions",
-                        "next.zxid());\n            replay.apply(change, changes);",
-                        "next.zxid());"));
+                new BugList(
+                        "zabServers",
+                        List.of(PlantedBug.of(
+                                "I19: followers end sessions",
+                                "ZabReplica",
+                                "front.clients().onTick(core.isEstablished());",
+                                "if (front.clients().figures().leadingSinceNanos() == 0) { front.clients().onLeading(true); }"
+                                        + " front.clients().onTick(true);"))),
+                new BugList(
+                        "zabEphemerals",
+                        List.of(PlantedBug.of(
+                                "ephemeral znodes outlive their session (as in ZOOKEEPER-2355)",
+                                "OrderedTransactions",
+                                "next.zxid());\n            replay.apply(change, changes);",
+                                "next.zxid());"))),
+                new BugList(
+                        "zabMajority",
+                        List.of(PlantedBug.of(
+                                "a server acknowledges a proposal before it is durable",
+                                "ZabReplica",
+                                "storage.send(() -> sendAhead(to, message));",
+                                "if (message.kind() == Message.Kind.ACK && core.isServing()) { sendAhead(to, message); }"
+                                        + " else { storage.send(() -> sendAhead(to, message)); }"))),
+                new BugList(
+                        "zabState",
+                        List.of(PlantedBug.of(
+                                "a leader sends its state without the times of creation",
+                                "SnapshotStreamWriter",
+                                "out.writeLong(stat.ctime());",
+                                "out.writeLong(0);"))),
+                new BugList(
+                        "firstElection",
+                        List.of(PlantedBug.of(
+                                "the epoch of a first leader counts as data",
+                                "NewEnsemble",
+                                "(zxid == 0 || (zxid < 0 && vote.vote().peerEpoch() <= 0))",
+                                "zxid <= 0 && vote.vote().peerEpoch() <= 0"))));
+    }
+
+    static Stream<Arguments> bugsOfServers() {
+        return listsOfServers().flatMap(list -> list.bugs().stream().map(bug -> Arguments.of(list.simulation(), bug)));
     }
 
     @ParameterizedTest
     @MethodSource("bugsOfServers")
-    void isFoundInWholeServers(PlantedBug bug) throws Exception {
-        Hunt.SEARCH.assertFound("zabServers", bug);
+    void isFoundInWholeServers(String simulation, PlantedBug bug) throws Exception {
+        Hunt.SEARCH.assertFound(simulation, bug);
     }
 
     @ParameterizedTest
