@@ -60,7 +60,7 @@ public final class ZabWorld {
     private static List<Workload> workloads(long seed, Plan plan) {
         AcknowledgedWrites writes = new AcknowledgedWrites();
         return switch (plan) {
-            case NO_FAULTS -> List.of(new ZabEnsemble(seed), new KeptSessions(), writes);
+            case NO_FAULTS -> List.of(new ZabEnsemble(seed), new KeptSessions(seed), writes);
             case FAULTS -> List.of(new ZabEnsemble(seed), new Rough(1), new ZabFaultWorkload(seed), writes);
             case FIRST_ELECTION ->
                 List.of(new ZabEnsemble(seed), new Rough(0), new FirstElectionWorkload(seed), writes);
@@ -68,7 +68,7 @@ public final class ZabWorld {
                 List.of(
                         SwitchWorkload.endless(seed, writes),
                         new Rough(new SplittableRandom(seed).nextInt(2)),
-                        new KeptSessions(),
+                        new KeptSessions(seed),
                         writes);
         };
     }
