@@ -1,5 +1,6 @@
 package synod.service.mirror.tasks;
 
+import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.state.Subscriber;
 import synod.service.zookeeper.HeldReplies;
 
@@ -34,7 +35,7 @@ final class SemiSync {
         // The slowest mirror counts, because a faster one need not include the written path.
         long confirmed = -1;
         for (Subscriber subscriber : context.state.subscribers().values()) {
-            if (subscriber.isSemiSync() && (confirmed < 0 || subscriber.neededZxid() < confirmed)) {
+            if (isAwaited(subscriber) && (confirmed < 0 || subscriber.neededZxid() < confirmed)) {
                 confirmed = subscriber.neededZxid();
             }
         }
@@ -60,5 +61,14 @@ final class SemiSync {
                     "semi-sync is off: a mirror has not confirmed a write for a second. Until it catches up, answered writes can be lost with this ensemble");
         }
         replies.release(state == ShippingStatus.Acknowledgement.SEMI_SYNC ? confirmed : Long.MAX_VALUE);
+    }
+
+    /** A promoted mirror confirms nothing more. Its last report can reach the log after the fence, and still ask for waits. */
+    private boolean isAwaited(Subscriber subscriber) {
+        if (!subscriber.isSemiSync()) {
+            return false;
+        }
+        SourceFence fence = context.state.fences().get(subscriber.id());
+        return fence == null || fence.state() != SourceFence.State.FENCED;
     }
 }

@@ -117,6 +117,23 @@ final class MirrorChainTest {
                         .allMatch(server -> server.tasks().acknowledgement() == Acknowledgement.SEMI_SYNC));
     }
 
+    /** The source still takes writes outside the part, which its successor will never confirm. */
+    @Test
+    void lateReportOfAPromotedPartDoesNotMakeTheSourceWait() {
+        SitePair pair = new SitePair(1, 1);
+        pair.follow(pair.source.config(part("/a"), "/", 0, true));
+        pair.create("/a");
+        awaitSemiSync(pair);
+        pair.promote();
+        SiteServer source = pair.source.leader();
+        Subscriber last = source.state().subscribers().values().iterator().next();
+
+        pair.source.submit(new ShippingCommand.Subscribe(new Subscriber(last.id(), last.neededZxid(), true)));
+        pair.create("/outside");
+
+        assertThat(source.status().acknowledgement()).isEqualTo(Acknowledgement.ASYNC);
+    }
+
     /** 200 sources. */
     @Test
     void m53_answeredWritesSurviveTheSource() {
