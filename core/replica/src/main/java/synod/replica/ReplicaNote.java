@@ -12,6 +12,7 @@ public sealed interface ReplicaNote extends Note {
         SERVING,
         NOT_SERVING,
         NOT_HEARD,
+        SILENT_LINK,
         READ_ONLY,
         REMOVED,
         LEADER_HAS_BAD_DISK
@@ -111,6 +112,23 @@ public sealed interface ReplicaNote extends Note {
         public LogLine logLine() {
             // The host logs outages, because their text depends on earlier notes.
             return LogLine.NONE;
+        }
+    }
+
+    /** This server has no leader, and renews a link that is open but has carried nothing for {@code nanos}. */
+    record SilentLink(NodeId peer, long nanos) implements ReplicaNote {
+        @Override
+        public Kind kind() {
+            return Kind.SILENT_LINK;
+        }
+
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "the connection to server {} is open, but has carried nothing for {} s: connecting again."
+                            + " Check that server, and any proxy or firewall between the servers",
+                    peer.value(),
+                    nanos / 1_000_000_000L);
         }
     }
 

@@ -74,7 +74,7 @@ public final class PaxosReplica implements Node {
         this.reports = parts.reports();
         this.divergence = parts.divergence();
         this.admission = front.admission();
-        this.peers = new PeerRouter(parts);
+        this.peers = new PeerRouter(parts, start.now());
         this.now = start.now();
         this.wallMillis = start.wallMillis();
         log.start(new LogDelivery(parts, () -> now));
@@ -104,7 +104,7 @@ public final class PaxosReplica implements Node {
 
     /** A part of a long message of a peer has arrived. */
     public void onPeerBytes(NodeId from) {
-        log.onReceiving(now, from);
+        peers.onBytes(now, from);
     }
 
     /** There is a link to a peer, whose release supports these feature levels. {@link #accepts} is true for them. */
@@ -125,6 +125,7 @@ public final class PaxosReplica implements Node {
         fetch.onTick(now);
         members.onTick(now);
         divergence.onTick(now);
+        peers.onTick(now);
         if (serving.check(log, members.isRemoved(), now)) {
             contact.onLeaderReachable(now);
         }

@@ -3,6 +3,7 @@ package synod.replica.paxos;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
+import synod.replica.ReplicaNote;
 import synod.replica.ServerReports;
 import synod.replica.ZooKeeperFront;
 import synod.replica.log.OrderedLog;
@@ -28,8 +29,10 @@ final class PeerRouter {
     private final Divergence divergence;
     private final LevelSchedule levels;
     private final LogSwitcher switcher;
+    private final SilentLinks silentLinks;
 
-    PeerRouter(ReplicaParts parts) {
+    PeerRouter(ReplicaParts parts, long now) {
+        this.silentLinks = new SilentLinks(now);
         this.ports = parts.ports();
         this.log = parts.log();
         this.batches = parts.batches();
@@ -46,6 +49,7 @@ final class PeerRouter {
     }
 
     void onMessage(long now, NodeId from, PeerMessage message) {
+        silentLinks.onHeard(now, from);
         switch (message.kind()) {
             case PAXOS -> {
                 log.onMessage(now, from, (PeerMessage.Paxos) message);
@@ -89,7 +93,24 @@ final class PeerRouter {
         }
     }
 
+    /** A part of a long message has arrived. */
+    void onBytes(long now, NodeId from) {
+        silentLinks.onHeard(now, from);
+        log.onReceiving(now, from);
+    }
+
+    void onTick(long now) {
+        for (NodeId peer : silentLinks.onTick(now, log.leader() != null)) {
+            // A server that is no member has no reason to send anything.
+            if (log.membership().contains(peer) && !members.isRemoved()) {
+                ports.note(new ReplicaNote.SilentLink(peer, SilentLinks.SILENT_NANOS));
+                ports.relink(peer);
+            }
+        }
+    }
+
     void onLinkUp(long now, NodeId peer, LevelRange supported) {
+        silentLinks.onLinkUp(now, peer);
         levels.onLinkUp(peer, supported);
         members.onLinkUp(peer);
         log.onLink(now, peer, true);
@@ -100,6 +121,7 @@ final class PeerRouter {
     }
 
     void onLinkDown(long now, NodeId peer) {
+        silentLinks.onLinkDown(peer);
         levels.onLinkDown(peer);
         members.onLinkDown(peer);
         switcher.onLinkDown(peer);

@@ -1,0 +1,57 @@
+package synod.replica.paxos;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import synod.kernel.NodeId;
+
+/**
+ * Finds links that are open but carry nothing, as behind a proxy or a firewall that has lost its state. A new connection may work, but
+ * TCP would keep the old one for many minutes.
+ *
+ * <p>Silence is weak evidence, and a new link repeats what was in transit. So it counts only while this server has no leader.
+ */
+final class SilentLinks {
+    /** Servers report to each other every second, and one without a leader asks for votes as often. */
+    static final long SILENT_NANOS = 5_000_000_000L;
+
+    /** The peers with a link, and the time since which their silence counts. */
+    private final TreeMap<NodeId, long[]> silentSince = new TreeMap<>();
+
+    private long ledAt;
+
+    SilentLinks(long now) {
+        this.ledAt = now;
+    }
+
+    void onLinkUp(long now, NodeId peer) {
+        silentSince.put(peer, new long[] {now});
+    }
+
+    void onLinkDown(NodeId peer) {
+        silentSince.remove(peer);
+    }
+
+    void onHeard(long now, NodeId peer) {
+        long[] since = silentSince.get(peer);
+        if (since != null) {
+            since[0] = now;
+        }
+    }
+
+    /** Returns the peers whose links should be renewed now. */
+    List<NodeId> onTick(long now, boolean hasLeader) {
+        ledAt = hasLeader ? now : ledAt;
+        if (now - ledAt < SILENT_NANOS) {
+            return List.of();
+        }
+        List<NodeId> silent = new ArrayList<>();
+        silentSince.forEach((peer, since) -> {
+            if (now - since[0] >= SILENT_NANOS) {
+                since[0] = now;
+                silent.add(peer);
+            }
+        });
+        return silent;
+    }
+}
