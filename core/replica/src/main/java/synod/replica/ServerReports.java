@@ -39,6 +39,9 @@ public final class ServerReports {
     /** The disk must be slow in this many reports, one after the other. */
     private static final int SLOW_REPORTS = 3;
 
+    /** The clocks of two servers may differ by this much. */
+    private static final long CLOCK_ERROR_MILLIS = 300_000;
+
     private record Received(PeerMessage.ServerReport report, long atNanos) {}
 
     private final NodeId self;
@@ -62,7 +65,6 @@ public final class ServerReports {
     /** A peer has sent its report. */
     public void onReceived(long now, NodeId from, PeerMessage.ServerReport report) {
         received.put(from, new Received(report, now));
-        lastBackupMillis = Math.max(lastBackupMillis, report.backupMillis());
     }
 
     /**
@@ -72,9 +74,13 @@ public final class ServerReports {
      * @param isShort true if the disk of this server is almost full
      * @param fsyncMicros the present duration of an fsync
      * @param backupMillis the time of the last backup that this server made, in milliseconds since 1970; 0 for none
+     * @param wallMillis the present time, in milliseconds since 1970
      */
-    public void onOwn(long now, boolean isShort, long fsyncMicros, long backupMillis) {
-        lastBackupMillis = Math.max(lastBackupMillis, backupMillis);
+    public void onOwn(long now, boolean isShort, long fsyncMicros, long backupMillis, long wallMillis) {
+        lastBackupMillis = Math.max(believed(lastBackupMillis, wallMillis), believed(backupMillis, wallMillis));
+        for (Received other : received.values()) {
+            lastBackupMillis = Math.max(lastBackupMillis, believed(other.report.backupMillis(), wallMillis));
+        }
         boolean isSick = now - movedAtNanos < SICK_NANOS;
         PeerMessage.ServerReport own = new PeerMessage.ServerReport(isShort, isSick, fsyncMicros, lastBackupMillis);
         Membership members = log.membership();
@@ -84,6 +90,11 @@ public final class ServerReports {
         members.observers().forEach(observer -> send(observer, own));
         clients.refuseGrowth(!hasQuorumWithSpace(members, now, isShort));
         moveLeadership(members, now, own);
+    }
+
+    /** Returns the time of a backup, or 0 if it is in the future. Such a time comes from a wrong clock, and would stop the schedule. */
+    public static long believed(long backupMillis, long wallMillis) {
+        return backupMillis - wallMillis > CLOCK_ERROR_MILLIS ? 0 : backupMillis;
     }
 
     private void send(NodeId to, PeerMessage.ServerReport own) {

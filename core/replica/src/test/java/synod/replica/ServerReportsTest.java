@@ -14,7 +14,7 @@ final class ServerReportsTest {
     private final Ensemble ensemble = Ensemble.of(1, 2, 3);
 
     private void report(Ensemble.Node node, boolean isShort, long fsyncMicros) {
-        Objects.requireNonNull(node.replica().reports()).onOwn(ensemble.now(), isShort, fsyncMicros, 0);
+        Objects.requireNonNull(node.replica().reports()).onOwn(ensemble.now(), isShort, fsyncMicros, 0, 0);
     }
 
     /** Sends the reports of a few seconds. The first server in {@code bad} is bad. */

@@ -36,17 +36,21 @@ public final class BackupFolder {
     }
 
     /**
-     * Deletes old backups of an ensemble, but never the newest one.
+     * Deletes old backups of an ensemble. Those with a time after the new backup come from a wrong clock, and count as the oldest.
      *
+     * @param newest the backup that was just taken, which is never deleted
      * @param count the number of backups to keep
      * @param oldestMillis backups before this time are deleted, in milliseconds since 1970
      * @return the deleted files
      */
-    public static List<Path> prune(Path folder, long ensemble, int count, long oldestMillis) throws TransferException {
+    public static List<Path> prune(Path folder, BackupName newest, int count, long oldestMillis)
+            throws TransferException {
         List<Path> deleted = new ArrayList<>();
         int kept = 0;
-        for (Entry entry : list(folder)) {
-            if (entry.name.ensemble() != ensemble) {
+        List<Entry> entries = list(folder);
+        entries.sort(Comparator.comparing(entry -> entry.name.timeMillis() > newest.timeMillis()));
+        for (Entry entry : entries) {
+            if (entry.name.ensemble() != newest.ensemble()) {
                 continue;
             }
             boolean isKept = kept == 0 || (kept < count && entry.name.timeMillis() >= oldestMillis);

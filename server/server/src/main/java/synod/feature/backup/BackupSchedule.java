@@ -3,13 +3,13 @@ package synod.feature.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.replica.Capability;
+import synod.replica.ServerReports;
 import synod.replica.Status;
 import synod.replica.disk.Backups;
 import synod.server.data.DiskSpace;
@@ -28,7 +28,7 @@ final class BackupSchedule implements Upkeep.Schedule {
     private static final Logger log = LoggerFactory.getLogger("backup");
     private static final int PIECE_BYTES = 1 << 20;
     private static final long RETRY_MILLIS = 600_000;
-    private static final long STALLED_MILLIS = 60_000;
+    private static final long STALLED_NANOS = 60_000_000_000L;
 
     /** A backup in progress. Only the thread of the files uses the writer. */
     private record Copy(Backups.Snapshot snapshot, BackupWriter writer, BackupName name) {}
@@ -42,8 +42,8 @@ final class BackupSchedule implements Upkeep.Schedule {
     private boolean isScanned;
     private boolean isRunning;
     private long lastMillis;
-    private long notBeforeMillis;
-    private long progressMillis;
+    private long notBeforeNanos = System.nanoTime();
+    private long progressNanos;
 
     BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
         this.disks = disks;
@@ -57,8 +57,10 @@ final class BackupSchedule implements Upkeep.Schedule {
         long newest = 0;
         try {
             Files.createDirectories(settings.folder());
-            List<BackupFolder.Entry> found = BackupFolder.list(settings.folder());
-            newest = found.isEmpty() ? 0 : found.get(0).name().timeMillis();
+            for (BackupFolder.Entry entry : BackupFolder.list(settings.folder())) {
+                newest =
+                        Math.max(newest, ServerReports.believed(entry.name().timeMillis(), System.currentTimeMillis()));
+            }
         } catch (IOException | TransferException e) {
             log.error("cannot use the folder of synod.backup.dir: {}", e.getMessage());
         }
@@ -81,22 +83,29 @@ final class BackupSchedule implements Upkeep.Schedule {
 
     @Override
     public void tick(long wallMillis, long knownMillis) {
-        if (isRunning && wallMillis - progressMillis > STALLED_MILLIS) {
+        if (ServerReports.believed(lastMillis, wallMillis) != lastMillis) {
+            log.warn(
+                    "the last backup has a time in the future, so the clock is wrong or has been: not counting that backup");
+            lastMillis = 0;
+            isScanned = false;
+            files.execute(this::scan);
+        }
+        if (isRunning && System.nanoTime() - progressNanos > STALLED_NANOS) {
             isRunning = false;
-            fail(wallMillis, "this server has reloaded its data");
+            fail("this server has reloaded its data");
         }
         Status status = node.status();
         boolean leads = status != null
                 && status.serving()
                 && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);
         boolean isDue = wallMillis - Math.max(lastMillis, knownMillis) >= settings.everyMillis();
-        if (status != null && leads && isScanned && !isRunning && isDue && wallMillis >= notBeforeMillis) {
+        if (status != null && leads && isScanned && !isRunning && isDue && System.nanoTime() - notBeforeNanos >= 0) {
             if (!node.can(Capability.SNAPSHOT_DOWNLOAD)) {
-                fail(wallMillis, "there are no backups with ZAB: run synod migrate switch");
+                fail("there are no backups with ZAB: run synod migrate switch");
                 return;
             }
             isRunning = true;
-            progressMillis = wallMillis;
+            progressNanos = System.nanoTime();
             long ensemble = status.ensembleId();
             node.backups().request(snapshot -> begin(snapshot, ensemble, wallMillis));
         }
@@ -105,7 +114,7 @@ final class BackupSchedule implements Upkeep.Schedule {
     private void begin(Backups.@Nullable Snapshot snapshot, long ensemble, long wallMillis) {
         if (snapshot == null) {
             isRunning = false;
-            fail(wallMillis, "the disk is full, or this server reloads its data");
+            fail("the disk is full, or this server reloads its data");
             return;
         }
         BackupName name = new BackupName(ensemble, snapshot.zxid(), wallMillis);
@@ -139,7 +148,7 @@ final class BackupSchedule implements Upkeep.Schedule {
     }
 
     private void read(Copy copy, long offset) {
-        progressMillis = node.clientEvents().wallMillis();
+        progressNanos = System.nanoTime();
         copy.snapshot.read(
                 offset,
                 PIECE_BYTES,
@@ -170,7 +179,7 @@ final class BackupSchedule implements Upkeep.Schedule {
         long oldest = settings.keepDays() == 0
                 ? Long.MIN_VALUE
                 : newest.timeMillis() - TimeUnit.DAYS.toMillis(settings.keepDays());
-        for (Path old : BackupFolder.prune(settings.folder(), newest.ensemble(), settings.keep(), oldest)) {
+        for (Path old : BackupFolder.prune(settings.folder(), newest, settings.keep(), oldest)) {
             log.info("deleted the old backup {}", old.getFileName());
         }
     }
@@ -182,14 +191,15 @@ final class BackupSchedule implements Upkeep.Schedule {
             lastMillis = name.timeMillis();
             log.info("saved the backup {}", settings.folder().resolve(name.toString()));
         } else {
-            fail(name.timeMillis(), problem);
+            fail(problem);
         }
     }
 
-    private void fail(long wallMillis, @Nullable String problem) {
+    private void fail(@Nullable String problem) {
         failures.incrementAndGet();
-        notBeforeMillis = wallMillis + Math.min(RETRY_MILLIS, settings.everyMillis());
-        log.error("no backup: {}. The next try is in {} s", problem, (notBeforeMillis - wallMillis) / 1000);
+        long waitMillis = Math.min(RETRY_MILLIS, settings.everyMillis());
+        notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        log.error("no backup: {}. The next try is in {} s", problem, waitMillis / 1000);
     }
 
     @Override

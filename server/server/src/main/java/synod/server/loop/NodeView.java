@@ -177,11 +177,11 @@ public final class NodeView {
         JournalThread writer = journal();
         long running = writer == null ? 0 : writer.runningFsyncNanos(now);
         long fsyncMicros = Math.max(running, journalTimes.takeAverageNanos()) / 1_000;
-        long[] last = {backupMillis};
+        long[] last = {ServerReports.believed(backupMillis, System.currentTimeMillis())};
         loop().take("report", fsyncMicros, node -> {
             if (node.supports(Capability.DISK_REPORTS)) {
                 ServerReports reports = node.reports();
-                reports.onOwn(loop().now(), isShort, fsyncMicros, backupMillis);
+                reports.onOwn(loop().now(), isShort, fsyncMicros, backupMillis, loop().wallMillis());
                 last[0] = reports.lastBackupMillis();
             }
         });

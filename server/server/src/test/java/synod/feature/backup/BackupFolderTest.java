@@ -47,10 +47,19 @@ final class BackupFolderTest {
         String first = add(1, 1);
         String second = add(1, 2);
         String third = add(1, 3);
-        assertThat(BackupFolder.prune(folder, 1, 2, 0)).containsExactly(folder.resolve(first));
+        assertThat(BackupFolder.prune(folder, new BackupName(1, 3, 3 * DAY), 2, 0))
+                .containsExactly(folder.resolve(first));
         assertThat(names()).containsExactly(third, second, other);
-        BackupFolder.prune(folder, 1, 9, 100 * DAY);
+        BackupFolder.prune(folder, new BackupName(1, 3, 3 * DAY), 9, 100 * DAY);
         assertThat(names()).containsExactly(third, other);
+    }
+
+    @Test
+    void aBackupFromTheFutureDoesNotDisplaceTheNewOne() throws Exception {
+        add(1, 365);
+        String taken = add(1, 2);
+        BackupFolder.prune(folder, new BackupName(1, 2, 2 * DAY), 1, 0);
+        assertThat(names()).containsExactly(taken);
     }
 
     @Test

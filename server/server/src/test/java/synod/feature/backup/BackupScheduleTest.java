@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,5 +49,22 @@ final class BackupScheduleTest extends ServersTestCase {
         Pattern threeChecks = Pattern.compile("\nleader_uptime ([3-9]\\d{3}|\\d{5,})\n");
         await(() -> threeChecks.matcher(scrape(third)).find());
         assertThat(BackupFolder.list(shared)).isEqualTo(backups);
+    }
+
+    @Test
+    void aBackupFromTheFutureNeitherStopsTheScheduleNorCountsAsTheLastOne() throws Exception {
+        Path shared = Files.createDirectory(folder.resolve("backups"));
+        long nextYear = System.currentTimeMillis() + Duration.ofDays(365).toMillis();
+        Files.createFile(shared.resolve(new BackupName(7, 1, nextYear).toString()));
+        ensemble("synod.backup.dir=" + shared + "\n");
+
+        for (Server server : servers) {
+            awaitLine(server, "\nsynod_backup_last_success_seconds ");
+            Matcher last = Pattern.compile("\nsynod_backup_last_success_seconds (\\S+)")
+                    .matcher(scrape(server));
+            assertThat(last.find()).isTrue();
+            assertThat(Double.parseDouble(last.group(1))).isLessThan(nextYear / 1000.0 - 86_400);
+        }
+        assertThat(BackupFolder.list(shared)).hasSize(2);
     }
 }
