@@ -63,6 +63,8 @@ $all->fillset;
 sigprocmask(SIG_BLOCK, $all, $first_mask);
 
 pipe(my $from_holder, my $to_job) && pipe(my $from_launcher, my $to_holder) or fail($NOT_STARTED, "cannot create a pipe: $!");
+# Only the holder can tell where the command begins. The job passes the number of its words on.
+pipe(my $from_job, my $to_launcher) or fail($NOT_STARTED, "cannot create a pipe: $!");
 
 # Both sides create the group, because either can run first.
 sub start_group {
@@ -82,6 +84,7 @@ sub become_command {
     }
     close $from_holder;
     my ($count, @variables) = split /\0/, $grant;
+    syswrite $to_launcher, $count;
     change_environment(@repairs, @variables);
     my @command = @words[-$count .. -1];
     exec { $command[0] } @command or fail($NOT_STARTED, "cannot start $command[0]: $!");
@@ -140,10 +143,16 @@ sub on_job_stopped {
 
 my ($job_status, $holder_status);
 
+# Returns true if the command has started, and the option stands before it.
+sub keeps_running {
+    vec(my $ready = '', fileno $from_job, 1) = 1;
+    select($ready, undef, undef, 0) > 0 && sysread($from_job, my $count, 16) or return 0;
+    return grep { $_ eq '--keep-running' } @words[0 .. $#words - $count];
+}
+
 sub on_holder_ended {
-    my $options = join("\0", @words, '') =~ s/\0--\0.*/\0/sr;
     my $is_killed = WIFSIGNALED($holder_status);
-    if ($is_killed && $options =~ /\0--keep-running\0/) {
+    if ($is_killed && keeps_running()) {
         print STDERR "synod: the process that holds the lock was killed; the command continues\n";
         $holder_status = 0;
         close $to_job;

@@ -44,19 +44,44 @@ final class MainTest {
     @Test
     void lockPassesArgumentsWithAtSignUnchanged(@TempDir Path folder) throws IOException {
         String argument = "@" + Files.writeString(folder.resolve("body.json"), "secret");
-        assertThat(Main.line(Verbs.ALL)
-                        .parseArgs("lock", "a", "--", "curl", argument)
-                        .subcommand()
-                        .<List<String>>matchedPositionalValue(1, List.of()))
-                .containsExactly("curl", argument);
+        assertThat(commandOf(lock("lock", "a", "--", "curl", argument))).containsExactly("curl", argument);
+    }
+
+    private static CommandLine.ParseResult lock(String... words) {
+        return Main.line(Verbs.ALL).parseArgs(words).subcommand();
+    }
+
+    private static List<String> commandOf(CommandLine.ParseResult lock) {
+        return lock.commandSpec().positionalParameters().get(1).getValue();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a backup --shared", "a backup --wait 0 files", "a git checkout -- file"})
-    void lockTakesNoOptionsFromItsCommand(String words) {
-        assertThat(run(("lock --locks 127.0.0.1:1 --connect-timeout 0 " + words).split(" ", -1)))
-                .isEqualTo(2);
-        assertThat(err.toString()).contains("put -- before the command");
+    @ValueSource(
+            strings = {
+                "pg_dump -h db1",
+                "backup --help",
+                "backup -V",
+                "backup --version",
+                "backup --shared",
+                "backup --wait 7 files",
+                "backup --unknown",
+                "git checkout -- file",
+                "backup --"
+            })
+    void lockTakesNoOptionsFromItsCommand(String command) {
+        for (String before : List.of("--lease 5 a", "a --lease 5", "a --lease 5 --", "--lease 5 -- a")) {
+            CommandLine.ParseResult lock = lock(("lock " + before + " " + command).split(" ", -1));
+            assertThat(commandOf(lock)).containsExactly(command.split(" ", -1));
+            assertThat(lock.matchedOptions())
+                    .map(option -> option.longestName())
+                    .containsExactly("--lease");
+        }
+    }
+
+    @Test
+    void lockNeedsACommand() {
+        assertThat(run("lock", "a")).isEqualTo(2);
+        assertThat(err.toString()).contains("COMMAND");
     }
 
     @CommandLine.Command(name = "greet", description = "Greets.")

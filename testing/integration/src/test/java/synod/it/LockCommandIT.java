@@ -252,6 +252,29 @@ class LockCommandIT {
         await().until(() -> !runs(worker));
     }
 
+    @Test
+    void optionsAfterTheFirstWordOfTheCommandAreItsOwn() throws Exception {
+        Process job = start("synod", "lock", "dump", "--wait", "60", "echo", "-h", "db1", "--help", "--", "--shared");
+        assertThat(rest(job)).containsExactly("-h db1 --help -- --shared");
+        assertThat(job.waitFor()).isZero();
+    }
+
+    @Test
+    void onlyOurOwnOptionKeepsTheCommandRunning() throws Exception {
+        Process stopped = start("synod", "lock", "theirs", "sh", "-c", WORKER, "--keep-running");
+        worker(stopped);
+        holder(stopped).destroyForcibly();
+        assertThat(line(stopped)).endsWith("stopping the command");
+        assertThat(stopped.waitFor()).isEqualTo(LOST);
+
+        Process kept = start("synod", "lock", "ours", "--keep-running", "sh", "-c", WORKER);
+        worker(kept);
+        holder(kept).destroyForcibly();
+        assertThat(line(kept)).endsWith("the command continues");
+        type(kept, "\n");
+        assertThat(kept.waitFor()).isZero();
+    }
+
     /** The same program runs without and with the lock. It prints all that it has got, as bytes. */
     @Test
     void argumentsEnvironmentDescriptorsAndIgnoredSignalsArriveUnchanged() throws Exception {

@@ -3,14 +3,18 @@ package synod.cli.locks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,6 +56,7 @@ import synod.client.tls.TlsConfigurationException;
             "",
             "Examples:",
             "  synod lock backup -- ./backup.sh",
+            "  synod lock backup pg_dump -h db1 shop",
             "  synod lock --wait 0 jobs/report -- python3 report.py",
             "  synod lock --shared config -- ./read-config.sh",
             "  synod lock --server db1,db2,db3 jobs/report -- make report"
@@ -114,8 +119,27 @@ public final class LockVerb implements Callable<Integer> {
             description = "Name of the lock: jobs/report, or /ls/CELL/jobs/report to find the cell in DNS.")
     private String name = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "Command with its arguments.")
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            parameterConsumer = AllRemaining.class,
+            description = "Command with its arguments. From its first word on, all arguments are the command's.")
     private List<String> command = List.of();
+
+    /** Takes all remaining arguments. Picocli's {@code stopAtPositional} would end the options at the name of the lock already. */
+    static final class AllRemaining implements IParameterConsumer {
+        // Picocli's interface has this type.
+        @SuppressWarnings("JdkObsolete")
+        @Override
+        public void consumeParameters(Stack<String> arguments, ArgSpec parameter, CommandSpec verb) {
+            List<String> words = new ArrayList<>();
+            while (!arguments.isEmpty()) {
+                words.add(arguments.pop());
+            }
+            parameter.setValue(words);
+        }
+    }
 
     // Picocli sets it before call().
     @Spec
@@ -131,11 +155,6 @@ public final class LockVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<String> words = spec.root().commandLine().getParseResult().originalArgs();
-        if (!words.subList(words.size() - command.size(), words.size()).equals(command)) {
-            // In "lock a backup --shared", the option is probably meant for the command.
-            return fail(USAGE, "put -- before the command, and the options of the lock before the --");
-        }
         if (leaseSeconds < 1 || leaseSeconds > 60) {
             return fail(USAGE, "--lease must be 1 to 60 seconds");
         }
