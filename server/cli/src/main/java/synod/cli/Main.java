@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -49,6 +50,8 @@ import synod.server.state.Release;
             "SYNOD_OPTS contains options for Java. JAVA_HOME selects the Java installation."
         })
 public final class Main implements Runnable {
+    private static final List<String> VERSION = List.of("-V", "--version");
+
     // Picocli sets it before run() is called.
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -96,10 +99,11 @@ public final class Main implements Runnable {
         List<Verb> needed = named == null || named.kind() == Verb.Kind.ABOUT_OTHERS ? Verbs.ALL : List.of(named);
         try (ClientCommands commands = new ClientCommands(Verbs.ofShell(Verbs.ALL))) {
             // In the encoding of the locale, a name could lose characters.
-            return line(needed, commands)
-                    .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
-                    .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
-                    .execute(args);
+            return execute(
+                    line(needed, commands)
+                            .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+                            .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8)),
+                    args);
         } catch (UncheckedIOException e) {
             // The reader has closed the pipe, for example "| head".
             System.err.println("synod: " + e.getMessage());
@@ -107,6 +111,25 @@ public final class Main implements Runnable {
         } catch (OutOfMemoryError e) {
             return OutOfMemory.report();
         }
+    }
+
+    /**
+     * Runs a command. Each one prints the release if {@code --version} is its only argument. It is no option of the commands for
+     * znodes, where it means the version of a znode: {@code create /a --version 3} must not report success.
+     */
+    static int execute(CommandLine line, String... args) {
+        CommandLine command = line;
+        for (int i = 0; i < args.length - 1 && command != null; i++) {
+            command = command.getSubcommands().get(args[i]);
+        }
+        boolean asksForRelease = command != null && args.length > 0 && VERSION.contains(args[args.length - 1]);
+        return asksForRelease ? line.execute("--version") : line.execute(args);
+    }
+
+    /** Gives the release to the commands that have the option for it. Picocli does not pass it down. */
+    private static void shareVersion(CommandLine command) {
+        command.getCommandSpec().versionProvider(new Version());
+        command.getSubcommands().values().forEach(Main::shareVersion);
     }
 
     /** Returns the verb that {@code synod NAME} runs, or null. */
@@ -154,6 +177,16 @@ public final class Main implements Runnable {
         // An argument such as @body.json is data, or it belongs to the command of "synod lock".
         line.setExpandAtFiles(false);
         add(line, verbs, commands, true);
+        CommandLine status = line.getSubcommands().get("status");
+        if (status != null) {
+            // Scripts for the first release can have the option among others.
+            status.getCommandSpec()
+                    .addOption(OptionSpec.builder(VERSION.toArray(String[]::new))
+                            .versionHelp(true)
+                            .hidden(true)
+                            .build());
+        }
+        shareVersion(line);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(verbs));
         return line;

@@ -1,0 +1,42 @@
+package synod.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+final class VersionOptionTest {
+    private final StringWriter out = new StringWriter();
+    private final CommandLine line =
+            Main.line(Verbs.ALL).setOut(new PrintWriter(out, true)).setErr(new PrintWriter(new StringWriter()));
+
+    private void assertPrintsRelease(String words) {
+        out.getBuffer().setLength(0);
+        assertThat(Main.execute(line, words.strip().split(" ", -1))).as(words).isZero();
+        assertThat(out.toString()).as(words).startsWith("synod ").contains("client protocol of ZooKeeper");
+    }
+
+    private void assertAllPrintRelease(String path, CommandLine command) {
+        List.of("--version", "-V").forEach(option -> assertPrintsRelease(path + " " + option));
+        command.getSubcommands().forEach((name, below) -> assertAllPrintRelease(path + " " + name, below));
+    }
+
+    @Test
+    void everyCommandPrintsTheRelease() {
+        assertAllPrintRelease("", line);
+        assertPrintsRelease("status --json --version");
+        assertPrintsRelease("lock --shared --version");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"set /a x --version", "delete /a --version", "create /a --version 3"})
+    void mistakeWithTheVersionOfAZnodeIsNoSuccess(String words) {
+        assertThat(Main.execute(line, words.split(" ", -1))).isEqualTo(2);
+        assertThat(out.toString()).isEmpty();
+    }
+}
