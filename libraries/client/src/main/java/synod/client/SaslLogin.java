@@ -1,8 +1,10 @@
 package synod.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.login.LoginException;
 import javax.security.sasl.SaslException;
+import org.jspecify.annotations.Nullable;
 
 /** One login with SASL on one connection. */
 final class SaslLogin {
@@ -22,9 +24,19 @@ final class SaslLogin {
         try {
             SaslMechanism mechanism =
                     new SaslMechanism(auth, connection.server().host());
-            return new SaslLogin(connection, mechanism).sendToken(mechanism.firstToken());
+            return new SaslLogin(connection, mechanism)
+                    .sendToken(mechanism.firstToken())
+                    .whenComplete((reply, failure) -> explainRefusal(failure, mechanism.ticket()));
         } catch (SaslException | LoginException e) {
             return failed(e);
+        }
+    }
+
+    /** The reply of a server has only a code, so the cause of the exception names the ticket. */
+    private static void explainRefusal(@Nullable Throwable failure, @Nullable String ticket) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (ticket != null && cause instanceof ServerErrorException refused && refused.getCause() == null) {
+            refused.initCause(new SaslException("the server refused " + ticket + ". Its log has the reason"));
         }
     }
 

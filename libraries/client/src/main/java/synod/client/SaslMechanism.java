@@ -2,13 +2,14 @@ package synod.client;
 
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
 import javax.security.auth.callback.UnsupportedCallbackException;
-import javax.security.auth.login.LoginContext;
 import javax.security.auth.login.LoginException;
 import javax.security.sasl.RealmCallback;
 import javax.security.sasl.Sasl;
@@ -26,32 +27,72 @@ public final class SaslMechanism {
 
     private static final String PROTOCOL = "zookeeper";
     private static final String DIGEST_SERVER = "zk-sasl-md5";
-    private static final String SECTION = "zookeeper.sasl.clientconfig";
-    private static final String SERVICE = "zookeeper.sasl.client.username";
 
-    private final @Nullable Subject subject;
-    private final SaslClient client;
+    private final @Nullable KerberosUser user;
+
+    /** The principals that the server can have; empty for DIGEST-MD5. */
+    private final List<KerberosUser.Service> services;
+
+    /** The index of the principal in use. */
+    private int service;
+
+    private SaslClient client;
 
     /**
      * Begins a login.
      *
      * @param auth {@code USER:PASSWORD}, or an empty secret for Kerberos
-     * @param host the host in the Kerberos principal of the server
+     * @param host the host of the server. Its Kerberos principal has the name that the DNS gives for it, or this name
      */
     public SaslMechanism(Auth auth, String host) throws SaslException, LoginException {
-        subject = auth.secret().isEmpty() ? kerberosSubject() : null;
-        client = subject == null ? digest(auth.secret()) : kerberos(subject, host);
+        user = auth.secret().isEmpty() ? KerberosUser.logIn() : null;
+        services = user == null ? List.of() : KerberosUser.servicesAt(host);
+        client = user == null ? digest(auth.secret()) : kerberos();
     }
 
     /** Returns the first token, which can be empty. */
     public byte[] firstToken() throws SaslException {
-        byte[] first = client.hasInitialResponse() ? answer(new byte[0]) : null;
-        return first == null ? new byte[0] : first;
+        List<String> failures = new ArrayList<>();
+        while (true) {
+            try {
+                byte[] first = client.hasInitialResponse() ? run(() -> client.evaluateChallenge(new byte[0])) : null;
+                return first == null ? new byte[0] : first;
+            } catch (SaslException e) {
+                if (user == null) {
+                    throw e;
+                }
+                failures.add(services.get(service) + " (" + KerberosUser.reason(e) + ")");
+                if (service + 1 == services.size()) {
+                    throw new SaslException(
+                            "Kerberos gave " + user.name() + " no ticket for " + String.join(" or ", failures)
+                                    + ". If the server has another principal, name it with -D"
+                                    + KerberosUser.SERVER_PRINCIPAL + "=SERVICE/HOST",
+                            e);
+                }
+            }
+            client.dispose();
+            service++;
+            client = kerberos();
+        }
     }
 
     /** Returns the answer to a token of the server; null if it needs none. */
     public byte @Nullable [] answer(byte[] challenge) throws SaslException {
-        return runAs(subject, () -> client.evaluateChallenge(challenge));
+        try {
+            return run(() -> client.evaluateChallenge(challenge));
+        } catch (SaslException e) {
+            throw user == null ? e : failure(e);
+        }
+    }
+
+    private SaslException failure(SaslException cause) {
+        return new SaslException(ticket() + " does not work: " + KerberosUser.reason(cause), cause);
+    }
+
+    /** Describes the ticket of this login; null for DIGEST-MD5. */
+    @Nullable
+    String ticket() {
+        return user == null ? null : "the Kerberos ticket of " + user.name() + " for " + services.get(service);
     }
 
     /** Returns true if the client expects no further token. */
@@ -78,17 +119,14 @@ public final class SaslMechanism {
                 callbacks -> answerCallbacks(callbacks, secret.substring(0, colon), secret.substring(colon + 1))));
     }
 
-    private static Subject kerberosSubject() throws LoginException {
-        LoginContext login = new LoginContext(System.getProperty(SECTION, "Client"));
-        login.login();
-        return login.getSubject();
-    }
-
-    private static SaslClient kerberos(Subject subject, String host) throws SaslException {
-        String service = System.getProperty(SERVICE, PROTOCOL);
-        return runAs(
-                subject,
-                () -> supported(Sasl.createSaslClient(new String[] {"GSSAPI"}, null, service, host, Map.of(), null)));
+    private SaslClient kerberos() throws SaslException {
+        KerberosUser.Service server = services.get(service);
+        try {
+            return run(() -> supported(Sasl.createSaslClient(
+                    new String[] {"GSSAPI"}, null, server.name(), server.host(), Map.of(), null)));
+        } catch (SaslException e) {
+            throw failure(e);
+        }
     }
 
     private static SaslClient supported(@Nullable SaslClient client) throws SaslException {
@@ -113,9 +151,9 @@ public final class SaslMechanism {
         }
     }
 
-    private static <T> T runAs(@Nullable Subject subject, PrivilegedExceptionAction<T> action) throws SaslException {
+    private <T> T run(PrivilegedExceptionAction<T> action) throws SaslException {
         try {
-            return Subject.doAs(subject, action);
+            return Subject.doAs(user == null ? null : user.subject(), action);
         } catch (PrivilegedActionException e) {
             if (e.getCause() instanceof SaslException failure) {
                 throw failure;

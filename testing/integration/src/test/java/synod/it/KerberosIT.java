@@ -38,6 +38,7 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.ClientIdentity;
 import synod.client.Event;
+import synod.client.SaslMechanism;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.client.lock.CellUsage;
@@ -58,6 +59,9 @@ class KerberosIT {
     private static final String REALM = "SYNOD.TEST";
     private static final String SERVICE = "zookeeper/localhost";
     private static final String CONFIGURED = "java.security.krb5.conf";
+    private static final String SECTION = "zookeeper.sasl.clientconfig";
+    private static final String SERVICE_NAME = "zookeeper.sasl.client.username";
+    private static final String SERVER_PRINCIPAL = "zookeeper.server.principal";
 
     @TempDir
     Path folder;
@@ -118,7 +122,7 @@ class KerberosIT {
             client.close();
         }
         Configuration.setConfiguration(null);
-        System.clearProperty(CONFIGURED);
+        List.of(CONFIGURED, SECTION, SERVICE_NAME, SERVER_PRINCIPAL).forEach(System::clearProperty);
         center.stop();
     }
 
@@ -213,39 +217,75 @@ class KerberosIT {
         assertThat(ownerOf(connectAs(SERVICE, server), "/own")).isEqualTo(new Id("sasl", SERVICE));
     }
 
-    @Test
-    void ourClientsLogInWithKerberos() throws Exception {
-        ServerProcess server = start(Product.SYNOD, "sessionRequireClientSASLAuth=true")
-                .servers()
-                .get(0);
-        System.setProperty("zookeeper.sasl.clientconfig", "bob");
-        try (Client client = Client.connect(
-                Servers.parse("localhost:" + server.clientPort()),
+    private static Client connectOurs(ServerProcess server) throws InterruptedException {
+        return Client.connect(
+                Servers.parse("127.0.0.1:" + server.clientPort()),
                 Transport.PLAIN,
                 Clients.TIMEOUT_MILLIS,
                 List.of(Auth.parse("sasl:")),
                 new Client.Listener() {
                     @Override
                     public void onEvent(Event event) {
-                        // This test sets no watches.
+                        // These tests set no watches.
                     }
 
                     @Override
                     public void onState(Client.State state, String detail) {
-                        // This test checks the permissions of the client, not its connection state.
+                        // These tests check the permissions of the client, not its connection state.
                     }
-                })) {
+                });
+    }
+
+    @Test
+    void ourClientsLogInWithKerberosAtAnAddress() throws Exception {
+        ServerProcess server = start(Product.SYNOD, "sessionRequireClientSASLAuth=true")
+                .servers()
+                .get(0);
+        System.setProperty(SECTION, "bob");
+        try (Client client = connectOurs(server)) {
             assertThat(client.call(Call.whoAmI())).contains(new ClientIdentity("sasl", "bob@" + REALM));
-            LockClientSettings settings =
-                    LockClientSettings.of(server.addressOf("locks").replace("127.0.0.1", "localhost"));
+            LockClientSettings settings = LockClientSettings.of(server.addressOf("locks"));
             try (LockClient locks = LockClient.connect(
                     settings.withConnectTimeout(Cluster.MAX_WAIT).withAuth(Auth.parse("sasl:")))) {
                 assertThat(locks.usage().principals())
                         .extracting(CellUsage.Principal::name)
                         .contains("sasl:bob@" + REALM);
             }
-        } finally {
-            System.clearProperty("zookeeper.sasl.clientconfig");
         }
+    }
+
+    @Test
+    void failureNamesWhatWasLookedFor() throws Exception {
+        ServerProcess server = start(Product.SYNOD).servers().get(0);
+        assertThatThrownBy(() -> connectOurs(server)).hasMessageContainingAll("section Client", "login.config");
+
+        System.setProperty(SECTION, "eve");
+        assertThatThrownBy(() -> connectOurs(server))
+                .hasMessageContainingAll("section eve", "principal=eve@" + REALM, "keyTab=" + keytab("eve"));
+
+        System.setProperty(SECTION, "bob");
+        System.setProperty(SERVER_PRINCIPAL, "zookeeper/other");
+        assertThatThrownBy(() -> connectOurs(server))
+                .hasMessageContainingAll("bob@" + REALM, "no ticket for zookeeper/other", "not found");
+
+        System.setProperty(SERVER_PRINCIPAL, "svc/host@" + REALM);
+        assertThatThrownBy(() -> connectOurs(server))
+                .cause()
+                .hasMessageContaining("refused the Kerberos ticket of bob@" + REALM + " for svc/host");
+        assertThat(server.countInLog("does not work with the keys of " + SERVICE))
+                .isPositive();
+    }
+
+    @Test
+    void principalCanHaveTheHostAsTyped() throws Exception {
+        center.createPrincipal("other/127.0.0.1@" + REALM);
+        System.setProperty(SECTION, "bob");
+        System.setProperty(SERVICE_NAME, "other");
+        assertThat(new SaslMechanism(Auth.parse("sasl:"), "127.0.0.1").firstToken())
+                .isNotEmpty();
+
+        System.setProperty(SERVICE_NAME, "none");
+        assertThatThrownBy(() -> new SaslMechanism(Auth.parse("sasl:"), "127.0.0.1").firstToken())
+                .hasMessageContainingAll("none/localhost", "none/127.0.0.1");
     }
 }

@@ -3,6 +3,7 @@ package synod.cli.client;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 import synod.cli.output.HumanText;
 import synod.client.AccessRule;
@@ -30,8 +31,11 @@ public final class Explanation {
     }
 
     /** Returns the description of an error that concerns credentials, or null for other errors. */
-    public static @Nullable String ofCredentials(ServerError code) {
-        return switch (code) {
+    public static @Nullable String ofCredentials(ServerErrorException refused) {
+        if (refused.getCause() instanceof SaslException kerberos) {
+            return kerberos.getMessage();
+        }
+        return switch (refused.code()) {
             case AUTH_FAILED -> "the server refused these credentials: check the scheme and the password";
             case SESSION_CLOSED_REQUIRE_AUTH ->
                 "the server requires a login with one of its enforce.auth.schemes: use --auth sasl:USER:PASSWORD with the"

@@ -73,7 +73,7 @@ public final class FailureHandler implements IExecutionExceptionHandler {
     }
 
     private String explain(ServerErrorException refused, String verb) {
-        String ofCredentials = Explanation.ofCredentials(refused.code());
+        String ofCredentials = Explanation.ofCredentials(refused);
         if (ofCredentials != null) {
             return ofCredentials;
         }

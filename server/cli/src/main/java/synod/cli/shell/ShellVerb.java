@@ -87,7 +87,7 @@ final class ShellVerb implements Callable<Integer> {
             return report(err, FailureHandler.NOT_CONNECTED, String.valueOf(e.getMessage()));
         } catch (ServerErrorException e) {
             // Before the first command, the server can only refuse credentials.
-            String reason = Explanation.ofCredentials(e.code());
+            String reason = Explanation.ofCredentials(e);
             return report(err, FailureHandler.REFUSED, reason == null ? String.valueOf(e.getMessage()) : reason);
         } catch (LoginFailedException e) {
             return report(err, FailureHandler.REFUSED, String.valueOf(e.getMessage()));

@@ -6,8 +6,10 @@ import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -52,10 +54,23 @@ final class KerberosLogin {
         try {
             this.subject = logIn();
         } catch (LoginException e) {
-            throw new SaslConfigurationException(place + ": cannot log in to Kerberos: " + e.getMessage());
+            throw new SaslConfigurationException(place + ": cannot log in to Kerberos: " + reason(e));
         }
         this.due = dueTime(subject, clock.instant());
         this.earliest = clock.instant();
+    }
+
+    /** Adds the principal and the place of its keys, which Java's messages lack. */
+    private String reason(LoginException failure) {
+        List<String> wanted = new ArrayList<>();
+        for (AppConfigurationEntry entry : entries) {
+            Stream.of("principal", "keyTab", "useTicketCache", "ticketCache")
+                    .filter(entry.getOptions()::containsKey)
+                    .forEach(option ->
+                            wanted.add(option + "=" + entry.getOptions().get(option)));
+        }
+        return String.valueOf(failure.getMessage()).strip()
+                + (wanted.isEmpty() ? "" : " (" + String.join(", ", wanted) + ")");
     }
 
     static boolean isUsedBy(AppConfigurationEntry entry) {
@@ -106,7 +121,7 @@ final class KerberosLogin {
             subject = logIn();
             due = dueTime(subject, clock.instant());
         } catch (LoginException e) {
-            log.warn("{}: cannot log in to Kerberos again: {}. Using the old tickets", place, e.getMessage());
+            log.warn("{}: cannot log in to Kerberos again: {}. Using the old tickets", place, reason(e));
         }
         earliest = clock.instant().plus(PAUSE);
     }
@@ -144,6 +159,11 @@ final class KerberosLogin {
         } catch (PrivilegedActionException e) {
             throw e.getCause() instanceof SaslException cause ? cause : new SaslException("Kerberos failed", e);
         }
+    }
+
+    /** Describes why this server did not accept a ticket. Java's own message is only "GSS initiate failed". */
+    String refusal(Exception failure) {
+        return "the Kerberos ticket does not work with the keys of " + name() + ": " + Tls.reason(failure);
     }
 
     /** Returns a mechanism that Java has created. */

@@ -151,6 +151,9 @@ public final class PeerLogins {
         private final String host;
         private @Nullable SaslClient client;
 
+        /** The Kerberos principal of the other server. */
+        private String principal = "";
+
         Dialling(String host) {
             this.host = host;
         }
@@ -164,9 +167,16 @@ public final class PeerLogins {
                 return Bytes.EMPTY;
             }
             byte[] challenge = token.toArray();
-            return learner == null
-                    ? token(mine.evaluateChallenge(challenge))
-                    : learner.run(() -> token(mine.evaluateChallenge(challenge)));
+            if (learner == null) {
+                return token(mine.evaluateChallenge(challenge));
+            }
+            try {
+                return learner.run(() -> token(mine.evaluateChallenge(challenge)));
+            } catch (SaslException e) {
+                // Without the cause: the log shows only the deepest reason.
+                throw new SaslException(
+                        "Kerberos did not log " + learner.name() + " in at " + principal + ": " + Tls.reason(e));
+            }
         }
 
         private SaslClient create() throws SaslException {
@@ -183,6 +193,7 @@ public final class PeerLogins {
             // Java finds the realm of a service in the Kerberos configuration.
             String[] other = settings.service().split("[/@]", -1);
             String otherHost = other[1].equals(ANY_HOST) ? inPrincipal(host) : other[1];
+            principal = other[0] + "/" + otherHost;
             String own = learner.name().toString();
             Map<String, String> mutual = Map.of(Sasl.SERVER_AUTH, "true");
             return learner.run(() -> KerberosLogin.supported(
@@ -239,11 +250,11 @@ public final class PeerLogins {
             try {
                 return token(mine.evaluateResponse(token.toArray()));
             } catch (SaslException e) {
-                if (stranger == null) {
+                if (service == null) {
                     throw e;
                 }
                 // Without the cause: the log shows only the deepest reason.
-                throw new SaslException(refusalOf(stranger));
+                throw new SaslException(stranger == null ? service.refusal(e) : refusalOf(stranger));
             }
         }
 

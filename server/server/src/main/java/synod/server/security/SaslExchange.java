@@ -38,7 +38,7 @@ public final class SaslExchange {
                     : SaslStep.goesOn(answer);
         } catch (SaslException | RuntimeException e) {
             // The token can contain anything, and Java's mechanisms throw many exceptions for invalid input.
-            failure = String.valueOf(e.getMessage());
+            failure = logins.reason(e);
             return SaslStep.FAILED;
         }
     }

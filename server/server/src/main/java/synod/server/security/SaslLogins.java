@@ -123,6 +123,11 @@ public final class SaslLogins {
                 : service.accept(callbacks);
     }
 
+    /** Describes the failure of a step for the log. */
+    String reason(Exception failure) {
+        return service == null ? String.valueOf(failure.getMessage()) : service.refusal(failure);
+    }
+
     /** Returns the password of a user; null for an unknown user. */
     char @Nullable [] password(String user) {
         char[] password = users.get(user);

@@ -1,0 +1,110 @@
+package synod.client;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.security.auth.Subject;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+import javax.security.auth.login.LoginContext;
+import javax.security.auth.login.LoginException;
+
+/** The user who has logged in to Kerberos, and the principals of servers. The system properties are those of ZooKeeper's client. */
+record KerberosUser(Subject subject) {
+    private static final String FILE = "java.security.auth.login.config";
+    private static final String SECTION = "zookeeper.sasl.clientconfig";
+    private static final String SERVICE = "zookeeper.sasl.client.username";
+    private static final String CANONICALIZE = "zookeeper.sasl.client.canonicalize.hostname";
+    static final String SERVER_PRINCIPAL = "zookeeper.server.principal";
+
+    /** The options of a login module that a message may show. Others can contain a password. */
+    private static final List<String> PUBLIC_OPTIONS = List.of("principal", "keyTab", "useTicketCache", "ticketCache");
+
+    /** The principal of a server. Java finds its realm in the configuration of Kerberos. */
+    record Service(String name, String host) {
+        @Override
+        public String toString() {
+            return name + "/" + host;
+        }
+    }
+
+    /** Logs in with the JAAS configuration of this process. */
+    static KerberosUser logIn() throws LoginException {
+        String section = System.getProperty(SECTION, "Client");
+        String file = System.getProperty(FILE);
+        String place = "the section " + section + " of "
+                + (file == null ? "the JAAS configuration (-D" + FILE + "=FILE is not set)" : file);
+        try {
+            AppConfigurationEntry[] entries = Configuration.getConfiguration().getAppConfigurationEntry(section);
+            place += entries == null ? "" : publicOptions(entries);
+            LoginContext login = new LoginContext(section);
+            login.login();
+            return new KerberosUser(login.getSubject());
+        } catch (LoginException | SecurityException e) {
+            // Java reports a file that is missing or wrong as a SecurityException.
+            LoginException failure = new LoginException("cannot log in to Kerberos with " + place + ": " + reason(e));
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    private static String publicOptions(AppConfigurationEntry[] entries) {
+        List<String> shown = new ArrayList<>();
+        for (AppConfigurationEntry entry : entries) {
+            PUBLIC_OPTIONS.stream()
+                    .filter(entry.getOptions()::containsKey)
+                    .forEach(option ->
+                            shown.add(option + "=" + entry.getOptions().get(option)));
+        }
+        return shown.isEmpty() ? "" : " (" + String.join(", ", shown) + ")";
+    }
+
+    /** Returns the principals that the server at a host can have: that which ZooKeeper's client uses, and that with the host as typed. */
+    static List<Service> servicesAt(String host) throws LoginException {
+        String named = System.getProperty(SERVER_PRINCIPAL);
+        if (named != null) {
+            String[] parts = named.split("[/@]", -1);
+            if (!named.matches("[^/@]+/[^/@]+(@[^/@]+)?")) {
+                throw new LoginException(SERVER_PRINCIPAL + " must be service/host, not " + named);
+            }
+            return List.of(new Service(parts[0], parts[1]));
+        }
+        return Stream.of(nameInDns(host), host)
+                .distinct()
+                .map(name -> new Service(System.getProperty(SERVICE, "zookeeper"), name))
+                .toList();
+    }
+
+    private static String nameInDns(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            String canonical = Boolean.parseBoolean(System.getProperty(CANONICALIZE, "true"))
+                    ? address.getCanonicalHostName()
+                    : address.getHostAddress();
+            return canonical.equals(address.getHostAddress()) ? address.getHostName() : canonical;
+        } catch (UnknownHostException e) {
+            // A host without an address has no other name.
+            return host;
+        }
+    }
+
+    /** Returns the message of the deepest cause that has one. Java's own is only "GSS initiate failed". */
+    static String reason(Throwable failure) {
+        String reason = Connection.reason(failure);
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            reason = cause.getMessage() == null ? reason : cause.getMessage();
+        }
+        return reason.strip();
+    }
+
+    /** Returns the principals of the user. */
+    String name() {
+        return subject.getPrincipals().isEmpty()
+                ? "a user without a principal"
+                : subject.getPrincipals().stream().map(Principal::getName).collect(Collectors.joining(", "));
+    }
+}
