@@ -1,28 +1,47 @@
 package synod.cli.client;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Splits a line into words, which are separated by spaces or tabs. Single quotes preserve all characters. In double quotes, a
  * backslash escapes a quote or a backslash. Outside quotes, it escapes any character. A {@code #} at the start of a word
- * starts a comment.
+ * starts a comment. The warnings about a line never repeat its text, which can contain a password.
  */
 public final class Tokenizer {
+    private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_{(]");
+
     private final String line;
+    private final Set<String> warnings = new LinkedHashSet<>();
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
     private boolean isInWord;
     private int at;
 
+    /** True if the word begins like JSON or XML, outside quotes. */
+    private boolean isBareMarkup;
+
     private Tokenizer(String line) {
         this.line = line;
     }
 
-    /** @throws UsageException if a closing quote is missing */
+    /** Splits a line without warnings. */
     public static List<String> of(String line) {
+        return of(line, warning -> {});
+    }
+
+    /**
+     * @param warnings receives a sentence for each part of the line that probably means something else
+     * @throws UsageException if a closing quote is missing, or if the line is meant to continue
+     */
+    public static List<String> of(String line, Consumer<String> warnings) {
         Tokenizer parser = new Tokenizer(line);
         parser.parse();
+        parser.warnings.forEach(warnings);
         return parser.words;
     }
 
@@ -30,35 +49,68 @@ public final class Tokenizer {
         while (at < line.length()) {
             char c = line.charAt(at++);
             if (c == '#' && !isInWord) {
+                if (!words.isEmpty() && at < line.length() && !Character.isWhitespace(line.charAt(at))) {
+                    warnings.add("# starts a comment, so the rest of the line is ignored. Put a value in single quotes,"
+                            + " as in '#ff0000', or a space after the # of a comment");
+                }
                 break;
             }
             switch (c) {
                 case ' ', '\t' -> end();
                 case '\'', '"' -> quoted(c);
-                case '\\' -> {
-                    isInWord = true;
-                    word.append(at < line.length() ? line.charAt(at++) : '\\');
-                }
-                default -> {
-                    isInWord = true;
-                    word.append(c);
-                }
+                case '\\' -> escaped();
+                default -> plain(c);
             }
         }
         end();
     }
 
+    private void plain(char c) {
+        if (c == '$' && VARIABLE.matcher(line).region(at, line.length()).lookingAt()) {
+            warnings.add("$ is an ordinary character, because there are no variables. Put the value in single quotes"
+                    + " if you mean that");
+        }
+        if (!isInWord) {
+            isBareMarkup = "{[<".indexOf(c) >= 0;
+        }
+        isInWord = true;
+        word.append(c);
+    }
+
+    private void escaped() {
+        boolean isLast = line.substring(at).isBlank();
+        if (isLast && !isInWord) {
+            throw new UsageException("a backslash does not continue a line: write the command on one line."
+                    + " For a backslash as a value, write '\\'");
+        }
+        if (isLast) {
+            warnings.add("a backslash does not continue a line. Put the value in single quotes if it ends here");
+        } else if (Character.isLetterOrDigit(line.charAt(at))) {
+            warnings.add("a backslash outside quotes is removed, and \\n is no line break. To keep it, put the value in"
+                    + " single quotes");
+        }
+        isInWord = true;
+        word.append(at < line.length() ? line.charAt(at++) : '\\');
+    }
+
     private void quoted(char quote) {
+        if (isBareMarkup) {
+            warnings.add("the quotes inside a value are removed. Put JSON or XML in single quotes, as in '{\"a\":1}'");
+        }
         isInWord = true;
         while (at < line.length()) {
             char c = line.charAt(at++);
             if (c == quote) {
                 return;
             }
-            boolean isEscape = c == '\\' && quote == '"' && at < line.length() && "\"\\".indexOf(line.charAt(at)) >= 0;
-            word.append(isEscape ? line.charAt(at++) : c);
+            boolean isBackslash = c == '\\' && quote == '"' && at < line.length();
+            if (isBackslash && line.charAt(at) == 'n') {
+                warnings.add("\\n stays a backslash and an n. Use --file for a value with line breaks, or single quotes"
+                        + " if you mean these two characters");
+            }
+            word.append(isBackslash && "\"\\".indexOf(line.charAt(at)) >= 0 ? line.charAt(at++) : c);
         }
-        throw new UsageException("missing closing quote " + quote);
+        throw new UsageException("missing closing quote " + quote + "; a value cannot continue on the next line");
     }
 
     private void end() {
@@ -66,6 +118,7 @@ public final class Tokenizer {
             words.add(word.toString());
             word.setLength(0);
             isInWord = false;
+            isBareMarkup = false;
         }
     }
 }

@@ -97,6 +97,8 @@ public final class ClientCommands implements AutoCloseable {
     static CommandLine shellLine(Map<String, Function<VerbContext, Object>> verbs, VerbContext context) {
         CommandLine root = new CommandLine(new Root());
         verbs.forEach((name, verb) -> root.addSubcommand(name, withHelp(verb.apply(context))));
+        // A word such as @body.json is data.
+        root.setExpandAtFiles(false);
         root.setExecutionExceptionHandler(new FailureHandler(context));
         root.setParameterExceptionHandler((failure, words) -> {
             String verb = failure.getCommandLine().getCommandName();

@@ -64,8 +64,9 @@ final class Shell implements VerbContext, Client.Listener {
             if (line == null) {
                 break;
             }
+            String place = source instanceof PipedLines ? "line " + (number + 1) + ": " : "";
             number++;
-            int code = source.interruptibly(() -> execute(line));
+            int code = source.interruptibly(() -> execute(line, place));
             out.flush();
             err.flush();
             if (code != 0) {
@@ -85,10 +86,10 @@ final class Shell implements VerbContext, Client.Listener {
         return Prompt.of(client.state(), String.valueOf(client.server()));
     }
 
-    private int execute(String line) {
+    private int execute(String line, String place) {
         List<String> words;
         try {
-            words = Tokenizer.of(line);
+            words = Tokenizer.of(line, warning -> err.line("warning: " + place + warning));
         } catch (UsageException e) {
             err.line(String.valueOf(e.getMessage()));
             return CommandLine.ExitCode.USAGE;

@@ -3,6 +3,7 @@ package synod.cli.znodes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,17 +27,21 @@ final class MultiScript {
      */
     record Operation(int line, List<String> words, Call<?> call) {}
 
-    /** @throws UsageException if a line is invalid; the message contains the number of the first one */
-    static List<Operation> parse(List<String> lines) {
+    /**
+     * @param warnings receives a sentence for each part of a line that probably means something else
+     * @throws UsageException if a line is invalid; the message contains the number of the first one
+     */
+    static List<Operation> parse(List<String> lines, Consumer<String> warnings) {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
+            String place = "line " + (i + 1) + ": ";
             try {
-                List<String> words = Tokenizer.of(lines.get(i));
+                List<String> words = Tokenizer.of(lines.get(i), warning -> warnings.accept(place + warning));
                 if (!words.isEmpty()) {
                     operations.add(new Operation(i + 1, words, call(words)));
                 }
             } catch (UsageException | CommandLine.ParameterException e) {
-                throw new UsageException("line " + (i + 1) + ": " + e.getMessage());
+                throw new UsageException(place + e.getMessage());
             }
         }
         return operations;
@@ -52,7 +57,9 @@ final class MultiScript {
                 throw new UsageException(
                         "\"" + words.get(0) + "\" cannot be part of a multi: create, set, delete and check can");
         };
-        new CommandLine(part).parseArgs(words.subList(1, words.size()).toArray(new String[0]));
+        new CommandLine(part)
+                .setExpandAtFiles(false)
+                .parseArgs(words.subList(1, words.size()).toArray(new String[0]));
         return part.call();
     }
 

@@ -58,7 +58,8 @@ public final class MultiVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<MultiScript.Operation> operations = MultiScript.parse(lines());
+        List<MultiScript.Operation> operations =
+                MultiScript.parse(lines(), warning -> context.err().line("warning: " + warning));
         if (operations.isEmpty()) {
             throw new UsageException("there are no operations; multi --help describes them");
         }

@@ -3,6 +3,7 @@ package synod.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,48 @@ final class TokenizerTest {
             """)
     void splitsLinesIntoWords(String line, String words) {
         assertThat(Tokenizer.of(line)).containsExactly(words.split(";"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            create /a #secret        | # starts a comment
+            set /a C:\\secret        | a backslash outside quotes is removed
+            set /a secret\\          | does not continue a line
+            set /a "secret\\nb"      | stays a backslash and an n
+            set /a {"secret":"b"}    | quotes inside a value are removed
+            set /a $secret           | no variables
+            """)
+    void warnsOnceWithoutRepeatingTheValue(String line, String warning) {
+        List<String> warnings = new ArrayList<>();
+        Tokenizer.of(line, warnings::add);
+        assertThat(warnings).singleElement().asString().contains(warning).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "#all of it",
+                "get /a # why",
+                "set /a '#ff0000'",
+                "set /a \\#ff0000",
+                "set /a 'C:\\new\\'",
+                "set /a '{\"a\":\"$b\"}'",
+                "create /a [1] --acl 'world:anyone:r'",
+                "set /a one\\ two",
+                "set /a 5$"
+            })
+    void clearLinesGetNoWarning(String line) {
+        List<String> warnings = new ArrayList<>();
+        Tokenizer.of(line, warnings::add);
+        assertThat(warnings).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"set /f \\", "set /f \\  "})
+    void refusesALineThatIsMeantToContinue(String line) {
+        assertThatThrownBy(() -> Tokenizer.of(line))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("does not continue a line");
     }
 
     @Test

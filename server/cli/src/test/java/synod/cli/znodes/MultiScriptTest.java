@@ -3,16 +3,39 @@ package synod.cli.znodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.client.UsageException;
 
 final class MultiScriptTest {
+    private final List<String> warnings = new ArrayList<>();
+
+    private List<MultiScript.Operation> parse(List<String> lines) {
+        return MultiScript.parse(lines, warnings::add);
+    }
+
+    @Test
+    void warningNamesItsLine() {
+        parse(List.of("delete /a", "create /color #ff0000"));
+        assertThat(warnings).singleElement().asString().startsWith("line 2: # starts a comment");
+    }
+
+    @Test
+    void wordWithAnAtSignIsData(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("body"), "too many words");
+        assertThat(parse(List.of("set /a '@" + file + "'"))).hasSize(1);
+    }
+
     @Test
     void parsesOneOperationPerLine() {
-        List<MultiScript.Operation> operations = MultiScript.parse(List.of(
+        List<MultiScript.Operation> operations = parse(List.of(
                 "# what changes",
                 "create -e --acl auth::all /a 'one two'",
                 "",
@@ -35,7 +58,7 @@ final class MultiScriptTest {
             delete --version x /a     | line 2: Invalid value for option '--version'
             """)
     void reportsTheLineWithAnError(String line, String message) {
-        assertThatThrownBy(() -> MultiScript.parse(List.of("delete /fine", line)))
+        assertThatThrownBy(() -> parse(List.of("delete /fine", line)))
                 .isInstanceOf(UsageException.class)
                 .hasMessageStartingWith(message);
     }
