@@ -17,9 +17,9 @@ public final class Json {
     private enum Style {
         /** As ZooKeeper's HTTP commands answer. */
         INDENTED,
-        /** One line of the HTTP port. It also escapes the characters that JavaScript takes for line breaks. */
+        /** One line of the HTTP port. */
         LINE,
-        /** One line without blanks, and with only the escapes that JSON requires. */
+        /** One line without blanks, and with the short escapes of JSON. */
         COMPACT
     }
 
@@ -151,7 +151,7 @@ public final class Json {
     }
 
     private void compactCharacter(char c) {
-        if (c >= ' ') {
+        if (!controlsDisplay(c)) {
             out.append(c);
         } else if (c == '\b' || c == '\f') {
             out.append(c == '\b' ? "\\b" : "\\f");
@@ -164,11 +164,22 @@ public final class Json {
         char c = text.charAt(at);
         // UTF-8 cannot represent half of a surrogate pair.
         boolean isBare = Character.isSurrogate(c) && !isPaired(text, at);
-        if (c < ' ' || c == 0x7f || c == 0x2028 || c == 0x2029 || isBare) {
+        if (controlsDisplay(c) || isBare) {
             out.append("\\u").append(HexFormat.of().toHexDigits(c));
         } else {
             out.append(c);
         }
+    }
+
+    /** Returns true for control characters, separators of lines, and marks of the direction. A saved text can reach a terminal later. */
+    private static boolean controlsDisplay(char c) {
+        return c < ' '
+                || (c >= 0x7f && c <= 0x9f)
+                || c == 0x61c
+                || c == 0x200e
+                || c == 0x200f
+                || (c >= 0x2028 && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
     }
 
     private static boolean isPaired(String text, int at) {

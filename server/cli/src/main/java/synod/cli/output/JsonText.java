@@ -96,9 +96,23 @@ public final class JsonText {
      * @throws IllegalArgumentException if the text is not a JSON object
      */
     public static Map<String, @Nullable Object> parse(String text) {
+        return parse(text, false);
+    }
+
+    /** Reads an object as {@link #parse} does, and refuses any text after it. */
+    public static Map<String, @Nullable Object> parseAlone(String text) {
+        return parse(text, true);
+    }
+
+    private static Map<String, @Nullable Object> parse(String text, boolean isAlone) {
         try (JsonParser in = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
-            in.nextToken();
+            if (in.nextToken() == JsonToken.START_ARRAY) {
+                throw new IllegalArgumentException("not a JSON object, but an array");
+            }
             if (value(in) instanceof Map<?, ?> map) {
+                if (isAlone && in.nextToken() != null) {
+                    throw new IllegalArgumentException("more JSON follows the first object");
+                }
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();
                 map.forEach((name, value) -> fields.put(String.valueOf(name), value));
                 return fields;

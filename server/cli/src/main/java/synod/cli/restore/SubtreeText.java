@@ -66,7 +66,7 @@ final class SubtreeText {
             number++;
             try {
                 if (!line.isBlank()) {
-                    add(JsonText.parse(line), znodes);
+                    add(object(line.strip()), znodes);
                 }
             } catch (IllegalArgumentException | UsageException e) {
                 throw new UsageException(name + ", line " + number + ": " + e.getMessage());
@@ -76,6 +76,17 @@ final class SubtreeText {
             throw new UsageException(name + " is empty: write it with synod export");
         }
         return znodes;
+    }
+
+    private static Map<String, @Nullable Object> object(String line) {
+        String needed = ", but import needs one object on each line. Convert the file with ";
+        if (line.startsWith("[")) {
+            throw new UsageException("this is a JSON array" + needed + "jq -c '.[]'");
+        }
+        if (line.equals("{")) {
+            throw new UsageException("this JSON object has several lines" + needed + "jq -c .");
+        }
+        return JsonText.parseAlone(line);
     }
 
     private static void add(Map<String, @Nullable Object> object, Map<String, SavedZnode> znodes) {

@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,7 @@ final class JsonTextTest {
                         + "{\"scheme\":\"world\",\"id\":\"anyone\",\"permissions\":\"r\"}]}");
     }
 
-    /** Scripts may compare lines as text, so the writer must agree with the library that reads them. */
+    /** Scripts may compare lines as text, so the writer must agree with the library that reads them. It only escapes more. */
     @Test
     void writesWhatJacksonWrites() {
         StringBuilder all = new StringBuilder();
@@ -81,7 +82,11 @@ final class JsonTextTest {
             out.writeNumber(1e7).writeNumber(0.1).writeNumber(Double.NaN).writeEndArray();
         }
         assertThat(Json.compact(List.of(all, List.of(), Map.of(), 1e7, 0.1, Double.NaN)))
-                .isEqualTo(expected.toString());
+                .isEqualTo(Pattern.compile(
+                                "[\\x7f-\\x9f\\x{61c}\\x{200e}\\x{200f}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]")
+                        .matcher(expected.toString())
+                        .replaceAll(found ->
+                                "\\\\u%04X".formatted((int) found.group().charAt(0))));
     }
 
     @Test

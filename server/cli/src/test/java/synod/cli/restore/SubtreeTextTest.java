@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import synod.cli.client.UsageException;
 import synod.client.AccessRule;
 import synod.client.text.TypedText;
+import synod.kernel.Bytes;
 import synod.service.zookeeper.restore.SavedZnode;
 
 final class SubtreeTextTest {
@@ -38,6 +39,23 @@ final class SubtreeTextTest {
                 .toArray(String[]::new);
         assertThat(parse("f", lines).values()).map(SavedZnode::sequence).containsExactly(10, 0, 0);
         assertRefused(line("/a/b").replace("\"sequence\":0", "\"sequence\":4294967296"), "32 bits");
+    }
+
+    @Test
+    void otherLayoutsOfJsonAreNamed() {
+        assertRefused("[", "this is a JSON array");
+        assertRefused("[" + line("/a/b") + "]", "jq -c '.[]'");
+        assertRefused("{", "has several lines");
+        assertRefused(line("/a/b") + line("/a/c"), "more JSON follows");
+    }
+
+    @Test
+    void charactersThatControlATerminalAreEscapedAndReturn() throws IOException {
+        String text = "é" + (char) 0x9b + (char) 0x7f + (char) 0x202e;
+        byte[] data = text.getBytes(StandardCharsets.UTF_8);
+        String line = SubtreeText.line("/a", data, AccessRule.OPEN, 0);
+        assertThat(line).contains("\"é\\u009B\\u007F\\u202E\"");
+        assertThat(parse("f", line).values()).map(SavedZnode::data).containsExactly(Bytes.wrap(data));
     }
 
     @Test
