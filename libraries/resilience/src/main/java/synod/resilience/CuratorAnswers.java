@@ -46,7 +46,7 @@ final class CuratorAnswers extends AdvancedTracerDriver {
     }
 
     /** Errors of the data model, such as NoNode, are answers of a healthy server. */
-    private static boolean isAnswer(int code) {
+    static boolean isAnswer(int code) {
         return code == 0 || (code <= FIRST_API_ERROR && !NO_ANSWERS.contains(code));
     }
 

@@ -1,9 +1,13 @@
 package synod.resilience;
 
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.RetrySleeper;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException;
 import synod.resilience.CommandStats.Counter;
 
 /**
@@ -35,6 +39,10 @@ public final class CuratorRetryPolicy implements RetryPolicy {
     private final CommandStats stats;
     private volatile long lastFailureNanos;
 
+    /** Curator can ask about one exception several times. An entry disappears with its exception. */
+    private final Set<Throwable> countedErrors =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     /**
      * Creates a policy with the default breaker.
      *
@@ -61,7 +69,7 @@ public final class CuratorRetryPolicy implements RetryPolicy {
 
     /**
      * Counts the answers that a client gets: ten of them earn a retry, and they keep the breaker closed. Without this call, the
-     * policy sees only failures. Call it once for each client, after {@code setTracerDriver} if you use that; your driver keeps
+     * policy sees only errors. Call it once for each client, after {@code setTracerDriver} if you use that; your driver keeps
      * working.
      */
     public void observe(CuratorFramework client) {
@@ -77,7 +85,21 @@ public final class CuratorRetryPolicy implements RetryPolicy {
 
     @Override
     public boolean allowRetry(Throwable exception) {
-        return policy.allowRetry(exception);
+        boolean isAllowed = policy.allowRetry(exception);
+        if (!isAllowed && isUntracedAnswer(exception) && countedErrors.add(exception)) {
+            onAnswer();
+        }
+        return isAllowed;
+    }
+
+    /**
+     * Curator writes no trace if a request in the foreground ends with an error such as NoNode. A request in the background has a
+     * trace, and Curator asks about it with an exception that has neither a path nor results.
+     */
+    private static boolean isUntracedAnswer(Throwable exception) {
+        return exception instanceof KeeperException error
+                && CuratorAnswers.isAnswer(error.code().intValue())
+                && (error.getPath() != null || error.getResults() != null);
     }
 
     @Override

@@ -90,6 +90,18 @@ class CuratorRetryPolicyTest {
     }
 
     @Test
+    void errorOfAHealthyServerIsOneAnswer() {
+        for (int i = 0; i < 100; i++) {
+            KeeperException missing = KeeperException.create(Code.NONODE, "/a");
+            policy.allowRetry(missing);
+            policy.allowRetry(missing);
+            policy.allowRetry(KeeperException.create(Code.SESSIONEXPIRED, "/a"));
+        }
+        policy.breaker().disable();
+        assertThat(retriesFor(100)).isEqualTo(10 + 20);
+    }
+
+    @Test
     void openBreakerDeniesRetriesUntilAnswersCloseIt() {
         policy.observe(client);
         assertThat(retriesFor(20)).isEqualTo(19);

@@ -1,6 +1,7 @@
 package synod.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,7 +17,9 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.curator.utils.DebugUtils;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +90,28 @@ class CuratorRetriesTest extends ClientsTestCase {
             assertThat(retries.get() + takeAllRetries(policy))
                     .as("retries for 52 answers")
                     .isEqualTo(5);
+        }
+    }
+
+    @Test
+    void errorsInTheForegroundAreAnswers() throws Exception {
+        CuratorRetryPolicy policy = guarded(new RetryNTimes(3, 1));
+        try (SynodServer server = SynodServer.start();
+                CuratorFramework client = start(server, policy, "app:secret")) {
+            policy.observe(client);
+            policy.breaker().disable();
+            takeAllRetries(policy);
+            List<ThrowingCallable> requests = List.of(
+                    () -> client.getData().forPath("/missing"),
+                    () -> client.delete().guaranteed().forPath("/missing"),
+                    () -> client.create().withProtection().forPath("/missing/child"),
+                    () -> client.setData().withVersion(7).forPath("/"),
+                    () -> client.transaction()
+                            .forOperations(client.transactionOp().delete().forPath("/missing")));
+            for (int i = 0; i < 11; i++) {
+                requests.forEach(request -> assertThatThrownBy(request).isInstanceOf(KeeperException.class));
+            }
+            assertThat(takeAllRetries(policy)).as("retries for 55 answers").isEqualTo(5);
         }
     }
 
