@@ -19,6 +19,11 @@
   </properties>
 
   <dependencies>
+    <!-- gRPC asks for the edition for Android, which lacks methods that applications use. Maven prefers this nearer entry. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>

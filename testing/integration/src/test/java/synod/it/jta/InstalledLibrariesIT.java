@@ -144,7 +144,11 @@ final class InstalledLibrariesIT {
         try (Stream<Path> jars = Files.list(folder.resolve("examples/target/lib"))) {
             assertThat(jars.map(jar -> jar.getFileName().toString()))
                     .contains("lock-client-" + VERSION + ".jar")
-                    .noneMatch(name -> name.matches("(netty|logback|consensus|replica|server)-.*"));
+                    .noneMatch(name -> name.matches("(netty|logback|consensus|replica|server)-.*"))
+                    .filteredOn(name -> name.startsWith("guava-"))
+                    .singleElement()
+                    .asString()
+                    .endsWith("-jre.jar");
         }
     }
 
