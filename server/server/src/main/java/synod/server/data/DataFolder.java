@@ -49,6 +49,9 @@ public final class DataFolder implements AutoCloseable {
     private static final String SERVER = "server [0-9]{1,5}";
     private static final String EXCHANGE = "exchange";
 
+    /** The lock begins after the process id, because Windows lets no other process read a locked part. */
+    private static final long LOCK_START = 1 << 20;
+
     /** The number of a server that has never been in an ensemble. */
     private static final NodeId ALONE = NodeId.of(1);
 
@@ -273,7 +276,7 @@ public final class DataFolder implements AutoCloseable {
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         FileLock lock;
         try {
-            lock = channel.tryLock();
+            lock = channel.tryLock(LOCK_START, Long.MAX_VALUE - LOCK_START, false);
         } catch (OverlappingFileLockException e) {
             lock = null;
         }

@@ -10,7 +10,6 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.DiskFullException;
 import synod.server.files.DurableFile;
+import synod.server.files.Portable;
 
 /**
  * Folder of the real file system that only this process uses: while it is open, the file {@code LOCK} in it is locked.
@@ -164,7 +164,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public void rename(String from, String to) {
         try {
-            Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Portable.rename(path(from), path(to));
         } catch (IOException e) {
             throw failure("rename to " + to, path(from), e);
         }
@@ -277,7 +277,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     /** Recognizes a full disk by the text of the system's error, because Java has no exception class for it. */
     private static boolean isFull(Exception e) {
         String words = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-        return words.contains("no space left") || words.contains("quota exceeded");
+        return words.contains("no space left")
+                || words.contains("quota exceeded")
+                || words.contains("not enough space");
     }
 
     /** File of the folder. */

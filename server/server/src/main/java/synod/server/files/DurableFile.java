@@ -8,7 +8,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -78,7 +77,7 @@ public final class DurableFile {
         Path target = target();
         // Not .tmp: Apache ZooKeeper takes the epoch from a file with that name.
         Path fresh = target.resolveSibling(target.getFileName() + ".new");
-        boolean isPosix = target.getFileSystem().supportedFileAttributeViews().contains("posix");
+        boolean isPosix = Portable.isPosix(target);
         boolean exists = Files.exists(target);
         if (exists && !Files.isRegularFile(target)) {
             throw new FileSystemException(path.toString(), null, "not a regular file");
@@ -106,16 +105,22 @@ public final class DurableFile {
                 }
                 out.force(true);
             }
-            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+            Portable.rename(fresh, target);
         } finally {
             deleteLeftover(fresh);
         }
         sync(target.resolveSibling("."));
     }
 
-    /** Makes a file durable, or the names in a folder. */
+    /** Makes a file durable, or the names in a folder. On Windows, Java cannot open a folder, so its names are left to the system. */
     public static void sync(Path fileOrFolder) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrFolder, StandardOpenOption.READ)) {
+        boolean isPosix = Portable.isPosix(fileOrFolder);
+        if (!isPosix && Files.isDirectory(fileOrFolder)) {
+            return;
+        }
+        // Windows flushes only a file that is open for writing, and Java hides the refusal.
+        try (FileChannel channel =
+                FileChannel.open(fileOrFolder, isPosix ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }

@@ -19,7 +19,7 @@ public final class FolderOwner {
      * Does nothing for other callers than root.
      */
     public static void restore(Path folder) throws IOException {
-        if (!ROOT.equals(System.getProperty("user.name")) || !Files.isDirectory(folder)) {
+        if (!ROOT.equals(System.getProperty("user.name")) || !Portable.isPosix(folder) || !Files.isDirectory(folder)) {
             return;
         }
         PosixFileAttributes own = Files.readAttributes(folder, PosixFileAttributes.class);
