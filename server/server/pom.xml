@@ -125,6 +125,30 @@
     </resources>
     <plugins>
       <plugin>
+        <!-- Sets git.commit.id.abbrev for release.properties. It needs no git program, and sets nothing outside a repository. -->
+        <groupId>io.github.git-commit-id</groupId>
+        <artifactId>git-commit-id-maven-plugin</artifactId>
+        <version>9.0.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>revision</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <!-- Otherwise it would take the commit of any repository above an unpacked archive. -->
+          <dotGitDirectory>${project.basedir}/../../.git</dotGitDirectory>
+          <abbrevLength>8</abbrevLength>
+          <includeOnlyProperties>
+            <includeOnlyProperty>git.commit.id.abbrev</includeOnlyProperty>
+          </includeOnlyProperties>
+          <failOnNoGitDirectory>false</failOnNoGitDirectory>
+          <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
+          <verbose>false</verbose>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -230,7 +230,7 @@ public final class Main implements Runnable {
         public String[] getVersion() {
             Release release = Release.current();
             return new String[] {
-                "synod " + release.version() + ", client protocol of ZooKeeper " + Release.PROTOCOL,
+                "synod " + release.build() + ", client protocol of ZooKeeper " + Release.PROTOCOL,
                 "Java " + Runtime.version() + " on " + System.getProperty("os.name")
             };
         }

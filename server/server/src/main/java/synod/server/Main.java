@@ -157,7 +157,7 @@ public final class Main {
         Release release = Release.current();
         log.info(
                 "synod {} on Java {}, process {}",
-                release.version(),
+                release.build(),
                 Runtime.version(),
                 ProcessHandle.current().pid());
         for (String warning : configuration.warnings()) {

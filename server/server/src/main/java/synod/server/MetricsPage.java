@@ -85,6 +85,8 @@ final class MetricsPage {
                 1,
                 "version",
                 release.version(),
+                "commit",
+                release.commit(),
                 "java",
                 Runtime.version().toString(),
                 "ensemble",

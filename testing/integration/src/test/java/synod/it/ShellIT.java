@@ -133,9 +133,10 @@ class ShellIT extends ClusterTestCase {
     @Test
     void statusCountsTheClients() throws Exception {
         connect();
-        String row = "SERVER ROLE VOTES ZXID LAG CLIENTS\n127\\.0\\.0\\.1:\\d+ standalone (\\?|yes) 0x[0-9a-f]+ 0 ";
+        String row =
+                "SERVER ROLE VOTES ZXID LAG CLIENTS RELEASE\n127\\.0\\.0\\.1:\\d+ standalone (\\?|yes) 0x[0-9a-f]+ 0 ";
         String before = done("status").replaceAll(" +", " ");
-        assertThat(before).matches(row + "\\d+\n");
+        assertThat(before).matches(row + "\\d+ \\S+\n");
         int clients =
                 Integer.parseInt(before.substring(before.lastIndexOf(' ') + 1).strip());
         connect();

@@ -12,6 +12,7 @@ import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
+import synod.server.state.Release;
 
 /** Decides from the metrics of all servers whether they can be restarted one after the other, and in which order. */
 final class UpgradeCheck {
@@ -36,6 +37,10 @@ final class UpgradeCheck {
         /** Returns the label of the one series of a metric that has the value 1. */
         String state(String metric) {
             return find("^" + metric + "\\{\\w+=\"(\\w+)\"\\} 1$");
+        }
+
+        String release() {
+            return new Release(info("version"), "", info("commit")).build();
         }
 
         String role() {
@@ -128,7 +133,7 @@ final class UpgradeCheck {
         List<String> lines = new ArrayList<>(List.of(row.formatted("SERVER", "ROLE", "DISK", "RELEASE")));
         for (Scrape server : servers) {
             lines.add(row.formatted(
-                    server.info("member"), server.role(), server.state("synod_disk_state"), server.info("version")));
+                    server.info("member"), server.role(), server.state("synod_disk_state"), server.release()));
         }
         lines.add("");
         lines.addAll(notes);

@@ -119,6 +119,17 @@ public record ServerStatus(Servers.Address server, @Nullable String error, Map<S
         return connections == null ? null : Math.max(0, Long.parseLong(connections) - 1);
     }
 
+    /** Returns Synod's version with its commit, or ZooKeeper's version after its name. Returns null if it is unknown. */
+    @Nullable
+    String release() {
+        String line = figures.getOrDefault("Zookeeper version", figures.get("zk_version"));
+        if (line == null) {
+            return null;
+        }
+        String[] parts = line.split(",", 2)[0].split("-synod-", 2);
+        return parts.length == 2 ? parts[1] : "zookeeper-" + parts[0].split("-", 2)[0];
+    }
+
     /** Returns the JSON object for the server. */
     Map<String, @Nullable Object> json(long newest, boolean hasFigures) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
@@ -130,6 +141,7 @@ public record ServerStatus(Servers.Address server, @Nullable String error, Map<S
         object.put("lag", lag(newest));
         object.put("clients", clients());
         object.put("error", error);
+        object.put("release", release());
         if (hasFigures) {
             Map<String, Object> typed = new LinkedHashMap<>();
             figures.forEach((name, value) -> typed.put(name, typed(value)));
@@ -155,7 +167,8 @@ public record ServerStatus(Servers.Address server, @Nullable String error, Map<S
                 orDash(votes == null ? null : votes ? "yes" : "no"),
                 orDash(zxid == null ? null : JsonText.hex(zxid)),
                 zxid != null && lag == null ? "old epoch" : orDash(lag),
-                orDash(clients()));
+                orDash(clients()),
+                orDash(release()));
     }
 
     private static String orDash(@Nullable Object value) {

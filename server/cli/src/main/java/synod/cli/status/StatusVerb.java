@@ -26,7 +26,7 @@ import synod.kernel.Json;
         description = {
             "Prints the state of each server.",
             "A row contains the role, the voting status, the last zxid, the number of changes that the server has not"
-                    + " applied yet (lag), and the number of clients."
+                    + " applied yet (lag), the number of clients, and the release."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -113,7 +113,7 @@ public final class StatusVerb implements Callable<Integer> {
     }
 
     private void printTable(List<ServerStatus> all, long newest) {
-        Table table = new Table("SERVER", "ROLE", "VOTES", "ZXID", "LAG", "CLIENTS");
+        Table table = new Table("SERVER", "ROLE", "VOTES", "ZXID", "LAG", "CLIENTS", "RELEASE");
         for (ServerStatus each : all) {
             List<String> row = new ArrayList<>(List.of(each.server().toString()));
             row.addAll(each.cells(newest));

@@ -38,6 +38,13 @@ class UpgradeCheckTest {
                         "Upgrade the servers in this order: 4, 2, 3, 1.");
     }
 
+    @Test
+    void commitTellsTwoBuildsApart() {
+        metrics.put("b", page(2, "follower").replace(",java=", ",commit=\"3cfc6202\",java="));
+        assertThat(new UpgradeCheck(metrics, MEMBERS).lines())
+                .contains("2       follower    ok       1.0-3cfc6202", "3       follower    ok       1.0");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ready 1, ready 0, server 2 does not serve clients",

@@ -84,18 +84,18 @@ final class StatusVerbTest {
                 ",",
                 server(srvr("leader", "0x20000000f", 4), "zk_server_state\tleader\nzk_synod_votes\t1\n"),
                 server(srvr("follower", "0x20000000c", 1), "zk_server_state\tfollower\nzk_synod_votes\t0\n"),
-                server(srvr("follower", "0x1000000ff", 1), NOT_ALLOWED),
+                server(srvr("follower", "0x1000000ff", 1).replace("-x,", "-synod-1.0-3cfc6202,"), NOT_ALLOWED),
                 server(NOT_SERVING, "zk_server_state\tlooking\nzk_synod_votes\t1\n"),
                 nobody());
         assertThat(run("--server", all)).isEqualTo(1);
         assertThat(lines())
                 .containsExactly(
-                        "SERVER ROLE VOTES ZXID LAG CLIENTS",
-                        "HOST leader yes 0x20000000f 0 3",
-                        "HOST follower no 0x20000000c 3 0",
-                        "HOST follower yes 0x1000000ff old epoch 0",
-                        "HOST looking yes - - - not serving clients: it has no connection to a leader",
-                        "HOST - - - - - no server listens there (Connection refused)");
+                        "SERVER ROLE VOTES ZXID LAG CLIENTS RELEASE",
+                        "HOST leader yes 0x20000000f 0 3 zookeeper-3.9.5",
+                        "HOST follower no 0x20000000c 3 0 zookeeper-3.9.5",
+                        "HOST follower yes 0x1000000ff old epoch 0 1.0-3cfc6202",
+                        "HOST looking yes - - - - not serving clients: it has no connection to a leader",
+                        "HOST - - - - - - no server listens there (Connection refused)");
     }
 
     @Test
@@ -120,10 +120,10 @@ final class StatusVerbTest {
         assertThat(lines())
                 .containsExactly(
                         "{\"server\":\"HOST\",\"role\":\"leader\",\"votes\":true,\"zxid\":\"0x1f\",\"lag\":0,\"clients\":2,"
-                                + "\"error\":null,\"figures\":{\"Zookeeper version\":\"3.9.5-x, built on y\",\"Latency"
+                                + "\"error\":null,\"release\":\"zookeeper-3.9.5\",\"figures\":{\"Zookeeper version\":\"3.9.5-x, built on y\",\"Latency"
                                 + " min/avg/max\":\"0/0.5/7\",\"Connections\":3,\"Zxid\":\"0x1f\",\"Mode\":\"leader\",\"Node"
                                 + " count\":5,\"zk_avg_latency\":0.5,\"zk_synod_votes\":1}}",
                         "{\"server\":\"HOST\",\"role\":null,\"votes\":null,\"zxid\":null,\"lag\":null,\"clients\":null,"
-                                + "\"error\":\"no server listens there (Connection refused)\"}");
+                                + "\"error\":\"no server listens there (Connection refused)\",\"release\":null}");
     }
 }

@@ -10,8 +10,9 @@ import java.util.Properties;
  *
  * @param version the version from Maven
  * @param builtOn the date of the release, equal in every build of it
+ * @param commit the first digits of the commit of the sources; empty if the build had no repository
  */
-public record Release(String version, String builtOn) {
+public record Release(String version, String builtOn, String commit) {
     /** The version of ZooKeeper's client protocol. Clients and tools read it. */
     public static final String PROTOCOL = "3.9.5";
 
@@ -25,13 +26,27 @@ public record Release(String version, String builtOn) {
         } catch (IOException e) {
             throw new UncheckedIOException("release.properties cannot be read from this program's own jar", e);
         }
-        return new Release(properties.getProperty("version", "unknown"), properties.getProperty("built", "unknown"));
+        return of(properties);
+    }
+
+    static Release of(Properties properties) {
+        // Without a repository, Maven leaves the name of the property in the file.
+        String commit = properties.getProperty("commit", "");
+        return new Release(
+                properties.getProperty("version", "unknown"),
+                properties.getProperty("built", "unknown"),
+                commit.matches("[0-9a-f]+") ? commit : "");
+    }
+
+    /** Returns the version with the commit, which tells two builds of one version apart. */
+    public String build() {
+        return commit.isEmpty() ? version : version + "-" + commit;
     }
 
     /**
      * Returns the version for {@code srvr} and {@code mntr}. It starts with digits and dots, because clients parse it.
      */
     public String forClients() {
-        return PROTOCOL + "-synod-" + version;
+        return PROTOCOL + "-synod-" + build();
     }
 }
