@@ -92,6 +92,7 @@ class WindowsRulesTest {
                 client.close();
                 until(() ->
                         Directories.names(directory.resolve("synod/snapshots")).size() > 1);
+                until(() -> Directories.names(backups).stream().anyMatch(name -> name.endsWith(".backup")));
                 assertThatIllegalStateException()
                         .isThrownBy(builder::start)
                         .withMessageContaining("is in use by process");

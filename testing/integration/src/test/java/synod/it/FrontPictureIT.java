@@ -62,9 +62,9 @@ final class FrontPictureIT {
         return comparable(output.lines());
     }
 
-    /** Removes the parts that differ between runs: ports, zxids, and the place of the leader. */
+    /** Removes the parts that differ between runs: ports, zxids, releases, and the place of the leader. */
     private static List<String> comparable(Stream<String> lines) {
-        return lines.map(line -> line.replaceAll(":[0-9]+|0x[0-9a-f]+", "#")
+        return lines.map(line -> line.replaceAll(":[0-9]+|0x[0-9a-f]+|(?<= )\\d+\\.\\d+\\.\\d+\\S*$", "#")
                         .replaceAll(" +", " ")
                         .strip())
                 .sorted()

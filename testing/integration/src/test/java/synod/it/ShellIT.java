@@ -137,10 +137,9 @@ class ShellIT extends ClusterTestCase {
                 "SERVER ROLE VOTES ZXID LAG CLIENTS RELEASE\n127\\.0\\.0\\.1:\\d+ standalone (\\?|yes) 0x[0-9a-f]+ 0 ";
         String before = done("status").replaceAll(" +", " ");
         assertThat(before).matches(row + "\\d+ \\S+\n");
-        int clients =
-                Integer.parseInt(before.substring(before.lastIndexOf(' ') + 1).strip());
+        int clients = Integer.parseInt(before.replaceFirst("(?s).* (\\d+) \\S+\n", "$1"));
         connect();
-        assertThat(done("status").replaceAll(" +", " ")).matches(row + (clients + 1) + "\n");
+        assertThat(done("status").replaceAll(" +", " ")).matches(row + (clients + 1) + " \\S+\n");
         assertThat(done("status", "--json", "--all"))
                 .contains(
                         "\"role\":\"standalone\",",
