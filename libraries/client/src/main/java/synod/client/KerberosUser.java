@@ -12,6 +12,7 @@ import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import javax.security.auth.login.LoginContext;
 import javax.security.auth.login.LoginException;
+import org.ietf.jgss.GSSException;
 
 /** The user who has logged in to Kerberos, and the principals of servers. The system properties are those of ZooKeeper's client. */
 record KerberosUser(Subject subject) {
@@ -92,13 +93,10 @@ record KerberosUser(Subject subject) {
         }
     }
 
-    /** Returns the message of the deepest cause that has one. Java's own is only "GSS initiate failed". */
+    /** Returns the reason of a failure. The message of SASL is only "GSS initiate failed", and the causes below GSS mislead. */
     static String reason(Throwable failure) {
-        String reason = Connection.reason(failure);
-        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-            reason = cause.getMessage() == null ? reason : cause.getMessage();
-        }
-        return reason.strip();
+        return Connection.reason(failure.getCause() instanceof GSSException cause ? cause : failure)
+                .strip();
     }
 
     /** Returns the principals of the user. */

@@ -21,6 +21,7 @@ import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
+import org.ietf.jgss.GSSException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,9 +162,14 @@ final class KerberosLogin {
         }
     }
 
-    /** Describes why this server did not accept a ticket. Java's own message is only "GSS initiate failed". */
+    /** Returns the reason of a failed step. The message of SASL is only "GSS initiate failed", and the causes below GSS mislead. */
+    static String reasonOfStep(Exception failure) {
+        return failure.getCause() instanceof GSSException cause ? cause.getMessage() : Tls.reason(failure);
+    }
+
+    /** Describes why this server did not accept a ticket. */
     String refusal(Exception failure) {
-        return "the Kerberos ticket does not work with the keys of " + name() + ": " + Tls.reason(failure);
+        return "the Kerberos ticket does not work with the keys of " + name() + ": " + reasonOfStep(failure);
     }
 
     /** Returns a mechanism that Java has created. */

@@ -174,8 +174,8 @@ public final class PeerLogins {
                 return learner.run(() -> token(mine.evaluateChallenge(challenge)));
             } catch (SaslException e) {
                 // Without the cause: the log shows only the deepest reason.
-                throw new SaslException(
-                        "Kerberos did not log " + learner.name() + " in at " + principal + ": " + Tls.reason(e));
+                throw new SaslException("Kerberos did not log " + learner.name() + " in at " + principal + ": "
+                        + KerberosLogin.reasonOfStep(e));
             }
         }
 
