@@ -20,6 +20,8 @@ public enum Check {
     BACKUP("a backup has the acknowledged writes up to its zxid, and no others"),
     RECOVERY("a recovery keeps the writes that a remaining disk has"),
     NEW_ENSEMBLE("a seeded ensemble has the saved writes, and takes new ones"),
+    ONE_HOLDER("two clients never believe that they hold one lock"),
+    FRESH_CACHE("a cached file is not older than a completed write"),
     REQUEST_MEMORY("requests stay within their memory, and give it back"),
     MIRRORED_STATE("each state of a mirror was a state of its source"),
     SEMI_SYNC("a semi-synchronous answer waits for the mirror"),

@@ -9,6 +9,7 @@ import synod.locking.Pending.Done;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockNode;
 import synod.sim.host.ViolationException;
+import synod.sim.world.Check;
 import synod.sim.world.World;
 import synod.tree.Paths;
 
@@ -50,6 +51,7 @@ final class CacheClient {
             if (!isCached) {
                 return process.pauseUpTo(150);
             }
+            world.judge(Check.FRESH_CACHE);
             world.count("file read from a cache");
             if (process.isUnlucky(1_000)) {
                 process.stop(process.random.nextLong(8_000 * MILLISECOND));

@@ -14,6 +14,7 @@ import synod.locking.Pending.Done;
 import synod.locking.TimeLimit;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.Sequencer;
+import synod.sim.world.Check;
 import synod.sim.world.World;
 import synod.tree.Paths;
 
@@ -23,7 +24,8 @@ final class LockHolder {
     static final Bytes LOCK = Paths.of(PATH);
 
     private static final int DELAY_MILLIS = 500;
-    private static final int MAX_WAIT_MILLIS = 5_000;
+    private static final int SHORT_WAIT_MILLIS = 1_000;
+    private static final int LONG_WAIT_MILLIS = 5_000;
     private static final int SHORT_WRITES = 4;
     private static final int LONG_WRITES = 40;
 
@@ -71,8 +73,9 @@ final class LockHolder {
     /** Tries once or waits. Most requests name the lock, and the others open its node first. */
     private Pending<Optional<Grant>> acquire(SimLockClient client) {
         LockKind kind = new LockKind(false, DELAY_MILLIS, random.nextBoolean());
-        TimeLimit limit = new TimeLimit(
-                process.now(), random.nextInt(3) == 0 ? 0 : random.nextLong(MAX_WAIT_MILLIS * MILLISECOND));
+        long maxMillis = random.nextBoolean() ? SHORT_WAIT_MILLIS : LONG_WAIT_MILLIS;
+        TimeLimit limit =
+                new TimeLimit(process.now(), random.nextInt(4) == 0 ? 0 : random.nextLong(maxMillis * MILLISECOND));
         return random.nextInt(8) > 0
                 ? client.locks().acquire(PATH, kind, limit)
                 : client.nodes()
@@ -85,6 +88,7 @@ final class LockHolder {
         world.count("lock acquired");
         Sequencer sequencer = SimLockClient.sequencer(PATH, grant);
         long acquisition = locks.onHeld(this, sequencer, grant.fenceVersion());
+        world.judge(Check.ONE_HOLDER);
         holding = client;
         if (random.nextInt(12) == 0) {
             process.stop(random.nextLong(8_000 * MILLISECOND));

@@ -1,6 +1,7 @@
 package synod.sim.world.locks;
 
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -26,6 +27,7 @@ import synod.sim.world.World;
  */
 final class LockLink implements SimConnection {
     private static final Refusal NO_REPLY = Refusal.of(Refusal.Kind.UNKNOWN_OUTCOME);
+    private static final long MAX_BREAK_NANOS = 1_000 * LockProcess.MILLISECOND;
 
     final SimServer server;
 
@@ -43,8 +45,18 @@ final class LockLink implements SimConnection {
 
     private long lastCall;
 
-    /** A call, with the highest epoch that any server had begun when it was sent. */
-    private record Call(LockOperation operation, SessionId session, long newestEpoch) {}
+    /** The handles that the server has refused because the lock was not free, with the epoch of the refusal. */
+    private final Map<Long, Long> refusedHandles = new TreeMap<>();
+
+    /** Delivers a request of a broken connection; null if none is held back. */
+    private @Nullable Runnable heldBack;
+
+    /**
+     * A call, with the highest epoch that any server had begun when it was sent.
+     *
+     * @param handle the handle of a request for a lock; 0 for other calls
+     */
+    private record Call(LockOperation operation, SessionId session, long handle, long newestEpoch) {}
 
     LockLink(LockProcess process, SimServer server) {
         this.process = process;
@@ -58,6 +70,11 @@ final class LockLink implements SimConnection {
 
     /** Sends a request. Each status except OK is a refusal. */
     Pending<LockReply> send(LockOperation operation, SessionId session, Bytes fields, long limitNanos) {
+        return send(operation, session, 0, fields, limitNanos);
+    }
+
+    /** Sends a request for a lock with its handle, or another request with 0. */
+    Pending<LockReply> send(LockOperation operation, SessionId session, long handle, Bytes fields, long limitNanos) {
         long number = ++lastCall;
         Pending<LockReply> result = new Pending<>();
         awaited.put(number, result);
@@ -71,8 +88,10 @@ final class LockLink implements SimConnection {
         } else {
             long newest =
                     world.nodes().stream().mapToLong(LockLink::epochOf).max().orElse(0);
-            unanswered.put(number, new Call(operation, session, newest));
-            transmit(new LockRequest(operation, session.id(), session.key(), session.epoch(), fields).encode(number));
+            unanswered.put(number, new Call(operation, session, handle, newest));
+            transmit(
+                    new LockRequest(operation, session.id(), session.key(), session.epoch(), fields).encode(number),
+                    handle != 0);
         }
         refuseLater(number, limitNanos, NO_REPLY);
         return result;
@@ -94,33 +113,48 @@ final class LockLink implements SimConnection {
         return connection != 0;
     }
 
-    private void transmit(Bytes request) {
+    /** Some requests for locks arrive directly after their repetition, so that both are in the log at the same time. */
+    private void transmit(Bytes request, boolean isForLock) {
         long from = connection;
-        world.timeline()
-                .after(
-                        delay(),
-                        () -> server.input(replica -> {
-                            // Like the gateway, because the master keeps nothing for a connection.
-                            var side = replica.clientSide(LockService.ID);
-                            side.onConnected(from, SimServer.CLIENT_ADDRESS, List.of());
-                            side.onRequest(from, request);
-                            side.onGone(from);
-                        }));
+        Runnable arrival = () -> server.input(replica -> {
+            // Like the gateway, because the master keeps nothing for a connection.
+            var side = replica.clientSide(LockService.ID);
+            side.onConnected(from, SimServer.CLIENT_ADDRESS, List.of());
+            side.onRequest(from, request);
+            side.onGone(from);
+        });
+        Runnable overtaken = heldBack;
+        heldBack = null;
+        if (overtaken != null) {
+            world.timeline().after(delay(), () -> {
+                arrival.run();
+                overtaken.run();
+            });
+        } else if (isForLock && process.isUnlucky(10)) {
+            heldBack = arrival;
+            breakWithin(MAX_BREAK_NANOS);
+        } else {
+            world.timeline().after(delay(), arrival);
+        }
     }
 
     /** Returns the delay of a message. Half of the long ones outlast their connection. */
     private long delay() {
         long delay = process.delay();
         if (delay > LockProcess.SHORT_DELAY_NANOS && process.random.nextBoolean()) {
-            world.count("lock connection broken");
-            long broken = connection;
-            process.later(process.random.nextLong(delay) / 4, () -> {
-                if (connection == broken) {
-                    close();
-                }
-            });
+            breakWithin(Math.min(delay, MAX_BREAK_NANOS));
         }
         return delay;
+    }
+
+    private void breakWithin(long nanos) {
+        world.count("lock connection broken");
+        long broken = connection;
+        process.later(process.random.nextLong(nanos), () -> {
+            if (connection == broken) {
+                close();
+            }
+        });
     }
 
     private void refuseLater(long number, long nanos, Refusal refusal) {
@@ -135,7 +169,6 @@ final class LockLink implements SimConnection {
     /** Ends the connection. The waiting calls fail, but their requests can still arrive. */
     void close() {
         connection = 0;
-        unanswered.clear();
         awaited.keySet().forEach(number -> refuseLater(number, 0, NO_REPLY));
     }
 
@@ -146,9 +179,6 @@ final class LockLink implements SimConnection {
 
     @Override
     public void receive(Bytes frames, long from) {
-        if (from != connection) {
-            return;
-        }
         LockReply reply;
         try {
             reply = LockReply.decode(frames);
@@ -156,6 +186,9 @@ final class LockLink implements SimConnection {
             throw unreadable(e);
         }
         check(reply);
+        if (from != connection) {
+            return;
+        }
         if (reply.status() != LockStatus.OK) {
             refuseLater(reply.call(), delay(), Refusal.of(reply.status().name(), reply.epoch(), master(reply), null));
             return;
@@ -194,6 +227,9 @@ final class LockLink implements SimConnection {
                 server.id,
                 "answers " + call.operation() + " of lock " + call.session() + ": " + reply.status() + " "
                         + reply.value());
+        if (call.handle() != 0 && reply.status() == LockStatus.LOCKED) {
+            refusedHandles.put(call.handle(), call.session().epoch());
+        }
         if (reply.status() != LockStatus.OK || call.operation() == LockOperation.OPEN_SESSION) {
             return;
         }
@@ -201,6 +237,9 @@ final class LockLink implements SimConnection {
         if (epoch < Math.max(call.newestEpoch(), epochOf(server))) {
             throw new ViolationException(
                     server + " serves " + call.operation() + " of epoch " + epoch + " after a later one began");
+        }
+        if (refusedHandles.getOrDefault(call.handle(), -1L) == epoch) {
+            throw new ViolationException(server + " grants a lock to a request that it has refused");
         }
     }
 

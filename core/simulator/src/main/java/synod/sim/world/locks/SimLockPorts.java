@@ -271,9 +271,15 @@ final class SimLockPorts implements MasterSearch.Directory, SessionPort, CallPor
                 limit != 0,
                 kind.delayMillis(),
                 kind.hasFence());
-        Pending<LockReply> result = send(attempt, LockOperation.ACQUIRE, LockRequest.acquire(command, limit));
+        LockLink link = Objects.requireNonNull(calls);
+        Pending<LockReply> result = link.send(
+                LockOperation.ACQUIRE,
+                attempt.session(),
+                handle.number(),
+                LockRequest.acquire(command, limit),
+                attempt.limitNanos());
         if (process.isUnlucky(20)) {
-            Objects.requireNonNull(calls).interruptLast(process.delay());
+            link.interruptLast(process.delay());
         }
         return translate(result, reply -> {
                     Bytes path = reply.readPath();
