@@ -38,6 +38,7 @@ import synod.snapshot.SnapshotStore;
  */
 public final class RecoveryWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
+    private static final List<CrashStyle> STYLES = List.of(CrashStyle.values());
     private static final JournalSettings JOURNAL = JournalSettings.tiny();
 
     private record Remaining(SimServer node, StoppedServer content, RecoveryPlan.Disk facts) {}
@@ -127,7 +128,7 @@ public final class RecoveryWorkload implements Workload {
         SimDisk disk = node.disk().copy(Chance.of(random));
         disk.faults(DiskFaults.NONE);
         disk.capacity(Long.MAX_VALUE);
-        disk.crash(CrashStyle.values()[random.nextInt(CrashStyle.values().length)]);
+        disk.crash(STYLES.get(random.nextInt(STYLES.size())));
         try {
             StoppedServer content = StoppedServer.read(
                     node.id, disk, disk, JOURNAL, world.membership().addresses());
