@@ -30,8 +30,10 @@ import synod.sim.world.upgrade.UpgradeWorkload;
 import synod.sim.world.zookeeper.AccessWorkload;
 import synod.sim.world.zookeeper.KeyWorkload;
 import synod.sim.world.zookeeper.LargeValueWorkload;
+import synod.sim.world.zookeeper.ListingWorkload;
 import synod.sim.world.zookeeper.MultiWorkload;
 import synod.sim.world.zookeeper.OneShotWorkload;
+import synod.sim.world.zookeeper.RateLimitWorkload;
 import synod.sim.world.zookeeper.SessionWorkload;
 import synod.sim.world.zookeeper.SubtreeWorkload;
 import synod.sim.world.zookeeper.SuperUser;
@@ -82,7 +84,8 @@ public final class CombinedWorld {
     private static List<Workload> workloads(WorldShape shape, @Nullable Workload mirror) {
         Set<WorkloadKind> kinds = shape.workloads();
         List<Workload> workloads = new ArrayList<>(List.of(new SessionWorkload(), new FewerFaults(shape.spared())));
-        if (kinds.contains(WorkloadKind.RECONFIG)) {
+        workloads.add(new OperatorLogCheck());
+        if (hasSuperUser(kinds)) {
             workloads.add(new SuperUser());
         }
         kinds.stream()
@@ -90,6 +93,10 @@ public final class CombinedWorld {
                 .map(kind -> create(kind, kinds, shape.seed(), mirror))
                 .forEach(workloads::add);
         return workloads;
+    }
+
+    private static boolean hasSuperUser(Set<WorkloadKind> kinds) {
+        return kinds.contains(WorkloadKind.RECONFIG) || kinds.contains(WorkloadKind.RATE_LIMITS);
     }
 
     private static Workload create(WorkloadKind kind, Set<WorkloadKind> kinds, long seed, @Nullable Workload mirror) {
@@ -108,9 +115,11 @@ public final class CombinedWorld {
             case LOCKS -> new LockWorkload(seed, 2, 2);
             case SUBTREES -> new SubtreeWorkload();
             case ONE_SHOT_WATCHES -> new OneShotWorkload();
-            case ACCESS -> new AccessWorkload(seed, kinds.contains(WorkloadKind.RECONFIG));
+            case ACCESS -> new AccessWorkload(seed, hasSuperUser(kinds));
             case MULTI -> new MultiWorkload();
             case RECONFIG -> new ReconfigWorkload(seed);
+            case LISTINGS -> new ListingWorkload();
+            case RATE_LIMITS -> new RateLimitWorkload();
             case BACKUP -> new BackupWorkload(seed);
             case RECOVERY -> new RecoveryWorkload(seed);
             case HISTORY -> new HistoryWorkload(seed);

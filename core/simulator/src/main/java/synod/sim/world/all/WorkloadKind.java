@@ -41,6 +41,10 @@ public enum WorkloadKind {
     ACCESS(3),
     /** Writes with several parts, of which some fail. */
     MULTI(3),
+    /** All ways to read the children of a znode, and the removal of watches. */
+    LISTINGS(4),
+    /** A rate limit for a subtree, and a default for all clients. */
+    RATE_LIMITS(4),
     /** Backups, of which one seeds a new ensemble. */
     BACKUP(4),
     /** Recoveries from a minority of the disks, of which one seeds a new ensemble. */

@@ -47,6 +47,8 @@ final class CombinedSimTest {
             case ACCESS -> Check.ACCESS.rule();
             case MULTI -> "multi rolled back";
             case RECONFIG -> "reconfig answered: OK";
+            case LISTINGS -> Check.LISTINGS.rule();
+            case RATE_LIMITS -> Check.RATE_LIMIT.rule();
             case BACKUP -> Check.BACKUP.rule();
             case RECOVERY -> Check.RECOVERY.rule();
             case HISTORY -> Check.HISTORY.rule();
