@@ -48,7 +48,7 @@ public final class KeptSessions implements Workload {
         for (int number = 1; number <= LATE_CLIENTS; number++) {
             ClientRoute route = ClientRoute.delayed(world.timeline(), () -> MILLISECOND);
             ClientConnection connection = new ClientConnection(world, new LateClient(number), route);
-            world.timeline().after(random.nextLong(number * 1_500 * MILLISECOND), () -> keepAlive(world, connection));
+            world.timeline().after(random.nextLong(number * 1_500L * MILLISECOND), () -> keepAlive(world, connection));
         }
     }
 
