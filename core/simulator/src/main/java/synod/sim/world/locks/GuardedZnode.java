@@ -2,20 +2,13 @@ package synod.sim.world.locks;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import synod.kernel.ByteReader;
-import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.MalformedBytesException;
-import synod.replica.log.CloseReason;
 import synod.service.zookeeper.tree.FencePaths;
-import synod.sim.host.SimConnection;
-import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
+import synod.sim.world.ClientConnection;
+import synod.sim.world.ClientRoute;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimRequests;
 import synod.sim.world.World;
@@ -23,16 +16,12 @@ import synod.tree.CreateMode;
 import synod.tree.Identity;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
-import synod.wire.zookeeper.ConnectReply;
-import synod.wire.zookeeper.ConnectRequest;
-import synod.wire.zookeeper.ReplyDecoder;
-import synod.wire.zookeeper.RequestEncoder;
 
 /**
  * A znode below a guard, with a ZooKeeper session through which holders write it. It checks the replies: a holder never writes again
  * after another one, and nobody writes after the release of the lock or without a check.
  */
-final class GuardedZnode implements SimConnection {
+final class GuardedZnode implements ClientConnection.User {
     private static final long TIMEOUT_NANOS = 1_500_000_000L;
     private static final int SESSION_MILLIS = 4_000;
     private static final String PATH = "/guarded";
@@ -41,27 +30,24 @@ final class GuardedZnode implements SimConnection {
 
     private final World world;
     private final SplittableRandom random;
-    private final TreeMap<Integer, ReplyHandler> calls = new TreeMap<>();
+    private final ClientConnection connection;
 
     /** The holder of each accepted write, by its zxid. */
     private final TreeMap<Long, Long> writers = new TreeMap<>();
 
-    private @Nullable SimServer node;
-    private long connection;
-    private boolean isConnected;
-    private long heardAt;
-    private int lastXid;
-
     GuardedZnode(World world, SplittableRandom random) {
         this.world = world;
         this.random = random;
+        this.connection = new ClientConnection(world, this, ClientRoute.delayed(world.timeline(), () -> 0));
     }
 
     /** Keeps a session. Also tries what must fail: a write without a check, and the deletion of the fence. */
     void run() {
         world.timeline().after(random.nextLong(TIMEOUT_NANOS / 2), this::run);
-        if (node == null || world.now() - heardAt > TIMEOUT_NANOS) {
-            connect();
+        if (connection.server() == null || connection.silentNanos() > TIMEOUT_NANOS) {
+            connection.disconnect("no replies");
+            connection.forgetSession();
+            connection.connect(world.nodes().get(random.nextInt(world.nodes().size())));
         } else if (random.nextBoolean()) {
             send(new Request.Delete(FENCE, -1), ReplyHandler.NONE);
         } else {
@@ -73,26 +59,18 @@ final class GuardedZnode implements SimConnection {
         }
     }
 
-    private void connect() {
-        if (node != null) {
-            node.disconnect(connection);
-        }
-        onClosed("no replies");
-        long current = world.nextConnection();
-        connection = current;
-        SimServer next = world.nodes().get(random.nextInt(world.nodes().size()));
-        if (next.attach(this)) {
-            node = next;
-            heardAt = world.now();
-            next.toNode(running ->
-                    running.onClientConnected(current, SimServer.CLIENT_ADDRESS, List.of(Identity.of("super", ""))));
-            transmit(out ->
-                    RequestEncoder.connect(out, new ConnectRequest(0, 0, SESSION_MILLIS, 0, Bytes.EMPTY, false, true)));
-        }
+    @Override
+    public int sessionMillis() {
+        return SESSION_MILLIS;
     }
 
-    private void onConnected() {
-        isConnected = true;
+    @Override
+    public List<Identity> identities() {
+        return List.of(Identity.of("super", ""));
+    }
+
+    @Override
+    public void onConnected() {
         send(SimRequests.create("/synod", "", CreateMode.PERSISTENT), ReplyHandler.NONE);
         send(
                 new Request.Multi(List.of(
@@ -125,55 +103,13 @@ final class GuardedZnode implements SimConnection {
     }
 
     private void send(Request request, ReplyHandler handler) {
-        if (isConnected) {
-            calls.put(++lastXid, handler);
-            transmit(out -> RequestEncoder.encode(out, lastXid, new ClientRequest.Write(request)));
-        }
-    }
-
-    private void transmit(Consumer<ByteWriter> frame) {
-        ByteWriter out = new ByteWriter(128);
-        frame.accept(out);
-        if (node != null) {
-            node.frame(connection, out.toBytes().slice(Integer.BYTES, out.length() - Integer.BYTES));
+        if (connection.isConnected()) {
+            connection.send(new ClientRequest.Write(request), handler);
         }
     }
 
     @Override
-    public void receive(Bytes frames, long from) {
-        heardAt = world.now();
-        ByteReader in = new ByteReader(frames);
-        try {
-            while (in.remaining() > 0) {
-                Bytes frame = in.readSized();
-                if (isConnected) {
-                    ReplyDecoder reply = new ReplyDecoder();
-                    reply.wrap(frame);
-                    Objects.requireNonNullElse(calls.remove(reply.xid()), ReplyHandler.NONE)
-                            .onReply(reply);
-                } else if (ConnectReply.decode(frame).isGranted()) {
-                    onConnected();
-                }
-            }
-        } catch (MalformedBytesException e) {
-            throw new ViolationException("a reply about a guarded znode cannot be read: " + e.getMessage());
-        }
-    }
-
-    @Override
-    public long connection() {
-        return connection;
-    }
-
-    @Override
-    public void closedByServer(long from, CloseReason reason) {
-        onClosed(reason.text());
-    }
-
-    @Override
-    public void onClosed(String why) {
-        node = null;
-        isConnected = false;
-        calls.clear();
+    public String toString() {
+        return "the writer of " + PATH;
     }
 }
