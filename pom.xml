@@ -100,11 +100,14 @@
     <agroal.version>2.8</agroal.version>
     <derby.version>10.16.1.1</derby.version>
     <h2.version>2.5.252</h2.version>
+    <hikari.version>6.3.3</hikari.version>
+    <jakarta.jms.version>3.1.0</jakarta.jms.version>
     <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jboss.logging.version>3.6.1.Final</jboss.logging.version>
     <jboss.transaction.version>8.0.0.Final</jboss.transaction.version>
     <mariadb.version>3.5.11</mariadb.version>
     <narayana.version>7.3.4.Final</narayana.version>
+    <pooled-jms.version>3.1.9</pooled-jms.version>
     <postgresql.version>42.7.14</postgresql.version>
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>

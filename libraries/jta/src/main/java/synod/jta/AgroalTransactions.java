@@ -6,6 +6,8 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
@@ -13,19 +15,23 @@ import org.jspecify.annotations.Nullable;
  * Lets the connections of one Agroal pool take part in transactions. The pool must use an {@code XADataSource}. The application
  * provides the library of Agroal.
  *
- * <p>Agroal cannot let a connection from before {@code begin} join, and refuses new statements on it. It reports neither {@code unwrap}
- * nor the execution of a statement. <b>So create each statement inside its transaction</b>: an older one commits alone. Do not keep an
- * object of the driver beyond its transaction. Cancel an unfinished {@code COPY} before the next statement or a {@code rollback}, or
- * the driver blocks them.
+ * <p>Agroal refuses new statements on a connection from before {@code begin}, and does not report the execution of an older statement.
+ * So a connection in auto-commit mode that a thread has used and not closed joins each transaction of that thread, with a branch of
+ * its own. Agroal does not report {@code unwrap} either: do not keep an object of the driver beyond its transaction. Cancel an
+ * unfinished {@code COPY} before the next statement or a {@code rollback}, or the driver blocks them.
  */
 public final class AgroalTransactions implements TransactionIntegration {
     private final SynodTransactions transactions;
     private final RecoverableResource resource;
 
+    /** The connections that the application has taken without a transaction. */
+    private final Map<TransactionAware, Held> held = new ConcurrentHashMap<>();
+
     /** @param resource the database of the pool, as {@link SynodTransactions#register} has returned it */
     public AgroalTransactions(SynodTransactions transactions, RecoverableResource resource) {
         this.transactions = transactions;
         this.resource = resource;
+        transactions.onEntry(transaction -> held.values().forEach(each -> each.join(transaction)));
     }
 
     /** Returns the transaction of this thread. One that has ended must not let statements commit one by one. */
@@ -50,8 +56,13 @@ public final class AgroalTransactions implements TransactionIntegration {
     public void associate(TransactionAware connection, @Nullable XAResource xa) throws SQLException {
         SynodTransaction transaction = working();
         if (transaction == null) {
-            // The pool then refuses new statements in a transaction. It has no way to let this connection join one.
-            connection.transactionCheckCallback(() -> working() != null);
+            if (xa == null) {
+                connection.transactionCheckCallback(() -> working() != null);
+            } else {
+                Held taken = new Held(connection, xa);
+                held.put(connection, taken);
+                connection.transactionCheckCallback(taken::isRefused);
+            }
             return;
         }
         if (xa == null) {
@@ -63,9 +74,11 @@ public final class AgroalTransactions implements TransactionIntegration {
             return;
         }
         transaction.checkOpenForConnections();
+        // The pool resets these settings when it gets the connection back.
+        transaction.mode().applyTo((Connection) connection.getConnection());
         // The pool turns auto-commit off here, which PostgreSQL refuses after the start of a branch.
         connection.transactionStart();
-        Pooled pooled = new Pooled(connection, transaction);
+        Pooled pooled = new Pooled(connection, transaction, connection::transactionEnd);
         connection.transactionCheckCallback(pooled::isInTransaction);
         try {
             transaction.enlistResource(new NamedXaResource(resource, xa, pooled));
@@ -74,12 +87,14 @@ public final class AgroalTransactions implements TransactionIntegration {
             throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
         }
         transaction.values().put(this, connection);
+        resource.kind().onStarted(pooled.physical());
     }
 
-    /** The pool calls this only for connections that no transaction holds. */
+    /** Returns false for a connection from before {@code begin} whose branch still needs it. */
     @Override
     public boolean disassociate(TransactionAware connection) {
-        return true;
+        Held taken = held.remove(connection);
+        return taken == null || taken.onClosed();
     }
 
     /** Recovery uses the data source of the registered resource. */
@@ -89,13 +104,89 @@ public final class AgroalTransactions implements TransactionIntegration {
     @Override
     public void removeResourceRecoveryFactory(ResourceRecoveryFactory factory) {}
 
+    /** A connection from outside a transaction. The pool does not know of its branches, and so leaves it to the application. */
+    private final class Held {
+        private final TransactionAware connection;
+        private final XAResource xa;
+        private volatile @Nullable Thread user;
+        private volatile @Nullable SynodTransaction joined;
+        private boolean isClosed;
+
+        Held(TransactionAware connection, XAResource xa) {
+            this.connection = connection;
+            this.xa = xa;
+        }
+
+        /** The pool asks this before it creates a statement. */
+        boolean isRefused() throws SQLException {
+            if (working() != null) {
+                return true;
+            }
+            SynodTransaction now = joined;
+            if (now != null) {
+                now.checkWorker(null);
+            }
+            user = Thread.currentThread();
+            return false;
+        }
+
+        void join(SynodTransaction transaction) {
+            if (!Thread.currentThread().equals(user) || !reserve(transaction)) {
+                return;
+            }
+            Pooled pooled = new Pooled(connection, transaction, this::onReleased);
+            try {
+                if (pooled.physical().getAutoCommit()) {
+                    transaction.enlistResource(new NamedXaResource(resource, xa, pooled));
+                } else {
+                    // Its statements commit nothing, and its local work must not become a part of the branch.
+                    pooled.release(true);
+                }
+            } catch (SQLException | RollbackException | SystemException | IllegalStateException e) {
+                TransactionRuntime.LOG.log(
+                        System.Logger.Level.WARNING,
+                        "closing a connection to " + resource.name() + " that cannot join transaction " + transaction,
+                        e);
+                held.remove(connection, this);
+                pooled.abort();
+                pooled.release(false);
+            }
+        }
+
+        private synchronized boolean reserve(SynodTransaction transaction) {
+            if (isClosed || joined != null) {
+                return false;
+            }
+            joined = transaction;
+            return true;
+        }
+
+        /** Returns true if the pool may take the connection back now. */
+        synchronized boolean onClosed() {
+            isClosed = true;
+            return joined == null;
+        }
+
+        private void onReleased() throws SQLException {
+            synchronized (this) {
+                joined = null;
+                if (!isClosed) {
+                    return;
+                }
+            }
+            connection.transactionEnd();
+        }
+    }
+
     private final class Pooled implements BranchConnection {
         private final TransactionAware connection;
         private final SynodTransaction transaction;
+        private final AutoCloseable end;
         private final RunningCall running = new RunningCall();
         private volatile Thread lastUser = Thread.currentThread();
 
-        Pooled(TransactionAware connection, SynodTransaction transaction) {
+        Pooled(TransactionAware connection, SynodTransaction transaction, AutoCloseable end) {
+            this.end = end;
             this.connection = connection;
             this.transaction = transaction;
         }
@@ -148,7 +239,7 @@ public final class AgroalTransactions implements TransactionIntegration {
             if (!isClean) {
                 connection.setFlushOnly();
             }
-            RecoverableResource.close(connection::transactionEnd);
+            RecoverableResource.close(end);
         }
     }
 }

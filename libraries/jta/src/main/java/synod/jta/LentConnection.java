@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import synod.jta.ConnectionSource.Wear;
 
 /**
  * One use of a connection of the driver. It ends with its transaction, or when the application closes it if it began without one.
@@ -28,7 +29,7 @@ final class LentConnection {
 
     private final EnlistingDataSource pool;
     private final RecoverableResource resource;
-    private final EnlistingDataSource.Physical physical;
+    private final ConnectionSource.Physical physical;
     private final ReentrantLock inUse = new ReentrantLock();
     private final RunningCall running = new RunningCall();
 
@@ -51,7 +52,7 @@ final class LentConnection {
     LentConnection(
             EnlistingDataSource pool,
             RecoverableResource resource,
-            EnlistingDataSource.Physical physical,
+            ConnectionSource.Physical physical,
             boolean isHeld) {
         this.pool = pool;
         this.resource = resource;
@@ -140,7 +141,8 @@ final class LentConnection {
                     return now;
                 }
                 transaction.checkOpenForConnections();
-                begun = new Branch(transaction, leaveLocalMode());
+                boolean wasManual = leaveLocalMode();
+                begun = new Branch(transaction, wasManual, enterMode(transaction.mode()));
                 branch = begun;
             }
             try {
@@ -148,6 +150,12 @@ final class LentConnection {
             } catch (RollbackException | SystemException | IllegalStateException e) {
                 begun.release(false);
                 throw new SQLException(e.getMessage(), INVALID_STATE, e);
+            }
+            try {
+                kind().onStarted(sql());
+            } catch (SQLException e) {
+                transaction.setRollbackOnly();
+                throw e;
             }
             if (!isCustomized()) {
                 transaction.values().putIfAbsent(pool, begun);
@@ -168,6 +176,16 @@ final class LentConnection {
             sql().setAutoCommit(true);
         }
         return isManual;
+    }
+
+    /** Returns the changes. A database without XA must stay writable, because it gets the commit marker. */
+    private ConnectionMode enterMode(ConnectionMode mode) throws SQLException {
+        try {
+            return (resource.markers() == null ? mode : new ConnectionMode(mode.isolation(), false)).applyTo(sql());
+        } catch (SQLException | RuntimeException e) {
+            isBroken = true;
+            throw e;
+        }
     }
 
     /** Makes a call that can change data, in a branch that {@link #enter} has returned. */
@@ -272,14 +290,16 @@ final class LentConnection {
 
     private void giveBack() {
         closeAfterCall(statements, true);
-        boolean isClean = !isBroken && reset(false);
-        pool.giveBack(physical, isClean && isReusable && !isCustomized());
+        Wear wear = isReusable && !isCustomized ? Wear.NONE : Wear.CHANGED;
+        boolean isClean = !isBroken && reset(false, ConnectionMode.UNCHANGED);
+        pool.connections.giveBack(physical, isClean && !isExposed ? wear : Wear.SPENT);
     }
 
     /** Rolls back open local work and sets auto-commit, which a failed commit can leave off. Returns false if that fails. */
-    private boolean reset(boolean isManual) {
+    private boolean reset(boolean isManual, ConnectionMode changes) {
         try {
             LocalConnection.rollBack(sql());
+            changes.undo(sql());
             if (isManual) {
                 sql().setAutoCommit(false);
             }
@@ -294,6 +314,7 @@ final class LentConnection {
     final class Branch implements BranchConnection {
         final SynodTransaction transaction;
         private final boolean wasManual;
+        private final ConnectionMode changes;
         private final Set<Statement> ownStatements = ConcurrentHashMap.newKeySet();
         private final AtomicBoolean isReleased = new AtomicBoolean();
         private volatile boolean isRevoked;
@@ -303,8 +324,9 @@ final class LentConnection {
         /** The error with which the database has rolled back the work. Later statements may run in a new local transaction. */
         private volatile @Nullable SQLException rollback;
 
-        private Branch(SynodTransaction transaction, boolean wasManual) {
+        private Branch(SynodTransaction transaction, boolean wasManual, ConnectionMode changes) {
             this.transaction = transaction;
+            this.changes = changes;
             this.wasManual = wasManual;
         }
 
@@ -367,7 +389,7 @@ final class LentConnection {
             if (!isRevoked) {
                 revoke(true);
             }
-            isBroken = isBroken || !isClean || !reset(wasManual);
+            isBroken = isBroken || !isClean || !reset(wasManual, changes);
             synchronized (LentConnection.this) {
                 // After a timeout, a thread that still works for the transaction must not reach auto-commit.
                 boolean goesOn = isHeld && !isBroken && !transaction.isReaped();

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
@@ -45,8 +46,12 @@ public final class RecoverableResource implements XaSource {
     }
 
     static RecoverableResource of(String name, ResourceKind kind, XADataSource source) {
+        return ofJdbc(name, kind, source::getXAConnection);
+    }
+
+    static RecoverableResource ofJdbc(String name, ResourceKind kind, Callable<XAConnection> source) {
         return new RecoverableResource(name, kind, () -> {
-            XAConnection connection = source.getXAConnection();
+            XAConnection connection = source.call();
             try {
                 return new Link(kind, connection.getXAResource(), connection::close, connection);
             } catch (SQLException | RuntimeException e) {

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.XADataSource;
@@ -75,6 +76,26 @@ public enum ResourceKind {
 
     boolean losesBranchOnClose() {
         return this == H2;
+    }
+
+    /** Finishes the start of a branch. Newer drivers of PostgreSQL begin it without the read-only mode of its connection. */
+    void onStarted(Connection connection) throws SQLException {
+        if (this == POSTGRESQL && connection.isReadOnly() && enforcesReadOnly(connection)) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("SET TRANSACTION READ ONLY");
+            }
+        }
+    }
+
+    /** Returns false if the driver has the option {@code readOnlyMode=ignore}. */
+    private static boolean enforcesReadOnly(Connection connection) throws SQLException {
+        try {
+            Class<?> base = Class.forName("org.postgresql.core.BaseConnection");
+            return (Boolean) base.getMethod("hintReadOnly").invoke(connection.unwrap(base));
+        } catch (ReflectiveOperationException e) {
+            TransactionRuntime.LOG.log(System.Logger.Level.DEBUG, "cannot ask the driver for its readOnlyMode", e);
+            return true;
+        }
     }
 
     /** Returns the database's own id of the running transaction, or an empty text. */

@@ -35,6 +35,7 @@ final class SynodTransaction implements Transaction {
     static final long GRACE_MILLIS = 5_000;
 
     private static final String TIMEOUT = "its timeout has passed";
+    private static final String MARKED = "the application has marked it with setRollbackOnly";
     private static final long ASK_AGAIN_MILLIS = 50;
     private static final int SYNCHRONIZATIONS = 100_000;
 
@@ -63,6 +64,7 @@ final class SynodTransaction implements Transaction {
     private volatile int status = Status.STATUS_ACTIVE;
     private volatile boolean isReaped;
     private volatile boolean isSuspended;
+    private volatile ConnectionMode mode = ConnectionMode.UNCHANGED;
 
     /** The thread of the application that has the right to end the transaction. */
     private @Nullable Thread ender;
@@ -250,7 +252,9 @@ final class SynodTransaction implements Transaction {
             beforeCompletion(interposed);
         } catch (Exception e) {
             // Other languages also throw checked exceptions here.
-            doom("a synchronization has failed: " + e, e);
+            // Hibernate calls setRollbackOnly before it throws, and the exception is the better reason.
+            XaResult failed = new XaResult(XaResult.Kind.ROLLED_BACK, "a synchronization has failed: " + e, e);
+            doomed.updateAndGet(first -> first == null || first.reason().equals(MARKED) ? failed : first);
         } catch (Error e) {
             rollBack("", null);
             throw e;
@@ -458,7 +462,7 @@ final class SynodTransaction implements Transaction {
     public synchronized void setRollbackOnly() {
         if (stage != Stage.REAPED) {
             checkWorking();
-            doom("the application has marked it with setRollbackOnly", null);
+            doom(MARKED, null);
         }
     }
 
@@ -470,6 +474,15 @@ final class SynodTransaction implements Transaction {
 
     GlobalId id() {
         return id;
+    }
+
+    ConnectionMode mode() {
+        return mode;
+    }
+
+    synchronized void setMode(ConnectionMode value) {
+        checkWorking();
+        mode = value;
     }
 
     /** Returns the values that the application and the pools keep for this transaction. */

@@ -12,12 +12,14 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.UserTransaction;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
@@ -43,6 +45,8 @@ import synod.transactions.xa.XaRecovery;
  */
 public final class SynodTransactions
         implements TransactionManager, UserTransaction, TransactionSynchronizationRegistry, AutoCloseable {
+    private static final int MARKER_CONNECTIONS = 8;
+
     // Each manager has its own transactions, and an application has one manager.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<SynodTransaction> current = new ThreadLocal<>();
@@ -52,7 +56,8 @@ public final class SynodTransactions
 
     private final TransactionRuntime runtime;
     private final RecoveryLoop recovery;
-    private final List<EnlistingDataSource> dataSources = new CopyOnWriteArrayList<>();
+    private final List<ConnectionSource> ownConnections = new CopyOnWriteArrayList<>();
+    private final List<Consumer<SynodTransaction>> entryListeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Opens an epoch. Recovery runs only on request until {@link RecoveryLoop#start}. */
@@ -82,7 +87,8 @@ public final class SynodTransactions
      * Registers a database, and returns a data source whose connections take part in the transaction of their thread, also if
      * they are older than it. Outside a transaction they commit each statement.
      *
-     * <p>The data source keeps up to 64 idle connections, and has no upper limit of its own. These rules apply to its connections:
+     * <p>The data source opens at most 64 connections, and a caller waits up to 30 s for one. {@link HikariTransactions} has a
+     * complete pool. {@code unwrap(RecoverableResource.class)} returns the registered resource. These rules apply to the connections:
      *
      * <ul>
      *   <li>A connection from inside a transaction closes with that transaction.
@@ -112,14 +118,29 @@ public final class SynodTransactions
 
     /** Does the same as {@link #dataSource(String, XADataSource)} for a wrapper that hides the class of the driver. */
     public DataSource dataSource(String name, ResourceKind kind, XADataSource source) {
-        EnlistingDataSource enlisting = new EnlistingDataSource(this, register(name, kind, source), source);
-        dataSources.add(enlisting);
-        return enlisting;
+        return dataSource(name, kind, source, DriverConnections.DEFAULT_LIMIT, DriverConnections.DEFAULT_WAIT);
+    }
+
+    /**
+     * Does the same as {@link #dataSource(String, XADataSource)} with another limit. Recovery opens one more connection.
+     *
+     * @param wait the time after which a caller gets an {@link java.sql.SQLTransientConnectionException} instead of a connection
+     */
+    public DataSource dataSource(
+            String name, ResourceKind kind, XADataSource source, int maxConnections, Duration wait) {
+        ConnectionSource connections =
+                own(new DriverConnections(name, () -> DriverConnections.connect(source), maxConnections, wait));
+        return new EnlistingDataSource(this, register(name, kind, source), source, connections);
+    }
+
+    private ConnectionSource own(ConnectionSource connections) {
+        ownConnections.add(connections);
+        return connections;
     }
 
     /**
      * Does the same as {@link #dataSource(String, XADataSource)} for a database without XA. A transaction can use one such database,
-     * whose commit then decides it.
+     * whose commit then decides it. The manager opens up to 8 more connections to delete markers.
      *
      * <p>The manager prepares the other branches, inserts a marker in the local transaction, and tells the registry where it is. After
      * a failure, recovery tries to insert the same marker: a duplicate key means committed, and a success means aborted. So:
@@ -141,11 +162,41 @@ public final class SynodTransactions
      */
     public DataSource dataSourceWithoutXa(String name, DataSource database) {
         MarkerTable markers = new MarkerTable(database, runtime.realm());
-        EnlistingDataSource enlisting =
-                new EnlistingDataSource(this, recovery.add(RecoverableResource.withoutXa(name, markers)), markers);
-        markers.deleteWith(enlisting::withoutTransaction);
-        dataSources.add(enlisting);
-        return enlisting;
+        RecoverableResource resource = register(RecoverableResource.withoutXa(name, markers));
+        // A transaction still has its connection when it deletes its marker, so the deletes need connections of their
+        // own.
+        markers.deleteWith(withoutXa(resource, markers, MARKER_CONNECTIONS)::withoutTransaction);
+        return withoutXa(resource, markers, DriverConnections.DEFAULT_LIMIT);
+    }
+
+    private EnlistingDataSource withoutXa(RecoverableResource resource, MarkerTable markers, int limit) {
+        DriverConnections.Driver driver = () -> {
+            LocalConnection local = LocalConnection.open(markers);
+            return new ConnectionSource.Physical(local::close, local, local.sql);
+        };
+        ConnectionSource connections =
+                own(new DriverConnections(resource.name(), driver, limit, DriverConnections.DEFAULT_WAIT));
+        return new EnlistingDataSource(this, resource, markers.database(), connections);
+    }
+
+    RecoverableResource register(RecoverableResource resource) {
+        return recovery.add(resource);
+    }
+
+    /** Adds a listener that a thread calls when it has begun or resumed a transaction. */
+    void onEntry(Consumer<SynodTransaction> listener) {
+        entryListeners.add(listener);
+    }
+
+    /**
+     * Chooses the isolation and the read-only mode of the transaction of this thread. Call it directly after {@code begin}: it applies
+     * to each connection of a data source or a pool that joins afterwards, until the transaction ends. The driver decides what the
+     * read-only mode means, and a database without XA does not get it.
+     *
+     * @param isolation a level of {@link Connection}; {@code TRANSACTION_NONE} keeps the level of each connection
+     */
+    public void setConnectionMode(int isolation, boolean isReadOnly) {
+        required().setMode(new ConnectionMode(isolation, isReadOnly));
     }
 
     /** Registers a database for recovery. A pool such as Agroal provides the connections of the application. */
@@ -190,6 +241,7 @@ public final class SynodTransactions
                 this, runtime, recovery, id, Objects.requireNonNullElse(timeouts.get(), runtime.settings.timeout()));
         begun.startTimer();
         current.set(begun);
+        entryListeners.forEach(listener -> listener.accept(begun));
     }
 
     /**
@@ -301,6 +353,7 @@ public final class SynodTransactions
         if (suspended instanceof SynodTransaction own && own.owner.equals(this) && !own.isOver()) {
             own.onSuspended(false);
             current.set(own);
+            entryListeners.forEach(listener -> listener.accept(own));
         } else if (suspended != null) {
             throw new InvalidTransactionException(
                     "transaction " + suspended + " has ended, or belongs to another manager");
@@ -352,7 +405,7 @@ public final class SynodTransactions
         if (isClosed.compareAndSet(false, true)) {
             recovery.close();
             runtime.close();
-            dataSources.forEach(EnlistingDataSource::close);
+            ownConnections.forEach(ConnectionSource::close);
         }
     }
 }

@@ -164,6 +164,17 @@ final class JakartaRulesTest {
     }
 
     @Test
+    void failureOfACallbackIsTheCauseAlsoAfterItsSetRollbackOnly() throws Exception {
+        begin().registerSynchronization(listener("s", () -> {
+            manager.setRollbackOnly();
+            throw new SQLException("flush");
+        }));
+        assertThatThrownBy(manager::commit)
+                .isInstanceOf(RollbackException.class)
+                .hasRootCauseMessage("flush");
+    }
+
+    @Test
     void c86_rollbackInACallbackPreventsTheCommit() throws Exception {
         SynodTransaction transaction = begin();
         transaction.registerSynchronization(listener("s", () -> {

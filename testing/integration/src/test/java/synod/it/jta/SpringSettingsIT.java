@@ -1,0 +1,299 @@
+package synod.it.jta;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import jakarta.jms.ConnectionFactory;
+import java.lang.reflect.Proxy;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import synod.jta.SynodTransactions;
+import synod.jta.TransactionSettings;
+import synod.testkit.Ports;
+
+/** Each setting of Spring Boot keeps its effect, or stops the start by its name. The example has the usual ones. */
+@Tag("full")
+@ExtendWith(Machines.Removal.class)
+final class SpringSettingsIT {
+    @EnableAutoConfiguration
+    public static class Plain {}
+
+    public static class SecondDatabase {
+        @Bean
+        DataSource stock(SynodTransactions transactions, @Value("${mariadb}") String url) throws SQLException {
+            return transactions.dataSource("stock", Machines.xa(url));
+        }
+    }
+
+    public static class FurtherDatabase {
+        @Bean(defaultCandidate = false)
+        DataSource stock(SynodTransactions transactions, @Value("${mariadb}") String url) throws SQLException {
+            return transactions.dataSource("stock", Machines.xa(url));
+        }
+    }
+
+    public static class Nested {
+        @Transactional(propagation = Propagation.NESTED)
+        public void attempt() {}
+    }
+
+    public static class BrokerWithoutXa {
+        @Bean
+        ConnectionFactory other(@Value("${spring.activemq.broker-url}") String url) {
+            ConnectionFactory real = new ActiveMQConnectionFactory(url);
+            return (ConnectionFactory) Proxy.newProxyInstance(
+                    ConnectionFactory.class.getClassLoader(),
+                    new Class<?>[] {ConnectionFactory.class},
+                    (proxy, method, arguments) -> method.invoke(real, arguments));
+        }
+    }
+
+    public static class Listener {
+        private final List<String> deliveries = new CopyOnWriteArrayList<>();
+
+        @JmsListener(destination = "news", subscription = "reader")
+        @Transactional
+        public void read(String text) {
+            deliveries.add(text);
+            if (deliveries.size() == 1) {
+                throw new IllegalStateException("the test fails the first delivery");
+            }
+        }
+
+        public List<String> deliveries() {
+            return deliveries;
+        }
+    }
+
+    private final Machines machines;
+    private final String name;
+    private final Map<String, Object> properties = new HashMap<>();
+    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    private final BrokerService broker = new BrokerService();
+
+    SpringSettingsIT() throws Exception {
+        machines = Machines.get();
+        name = machines.name("settings");
+        String url = "tcp://127.0.0.1:" + Ports.free();
+        broker.setPersistent(false);
+        broker.setUseJmx(false);
+        broker.setUseShutdownHook(false);
+        broker.addConnector(url);
+        broker.start();
+        properties.put("synod.transactions.servers", machines.servers);
+        properties.put("synod.transactions.realm", name);
+        properties.put("spring.datasource.url", machines.postgres);
+        properties.put("spring.activemq.broker-url", url);
+        properties.put("mariadb", machines.mariadb);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        context.close();
+        broker.stop();
+    }
+
+    /** @param settings pairs of the form {@code key=value}, with spaces between them */
+    private void start(String settings, Class<?>... beans) {
+        for (String setting : settings.split(" ", -1)) {
+            if (!setting.isEmpty()) {
+                String[] pair = setting.split("=", 2);
+                properties.put(pair[0], pair[1]);
+            }
+        }
+        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", properties));
+        context.register(Plain.class);
+        for (Class<?> bean : beans) {
+            context.register(bean);
+        }
+        context.refresh();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "synod.transactions.relm=bank, synod.transactions.relm",
+        "spring.datasource.type=org.springframework.jdbc.datasource.SimpleDriverDataSource, spring.datasource.type",
+        "spring.datasource.url=jdbc:other:x spring.datasource.driver-class-name=org.h2.Driver, xa.data-source-class-name",
+        "spring.datasource.url=jdbc:h2:mem:x spring.datasource.hikari.data-source-properties.colour=red, colour"
+    })
+    void settingWithoutEffectStopsTheStart(String settings, String named) {
+        assertThatThrownBy(() -> start(settings)).hasStackTraceContaining(named);
+    }
+
+    @Test
+    void secondDatabaseCannotHideTheFirst() {
+        assertThatThrownBy(() -> start("", SecondDatabase.class))
+                .hasMessageContainingAll("'stock' hides spring.datasource.url", "defaultCandidate = false");
+    }
+
+    @Test
+    void furtherDatabaseLeavesTheTemplateWithTheFirst() {
+        start("", FurtherDatabase.class);
+        assertThat(context.getBean(JdbcTemplate.class).queryForObject("SELECT version()", String.class))
+                .startsWith("PostgreSQL");
+    }
+
+    @Test
+    void nestedPropagationStopsTheStart() {
+        assertThatThrownBy(() -> start("", Nested.class)).hasMessageContaining("Nested.attempt");
+    }
+
+    @Test
+    void postgresThatCannotPrepareStopsTheStart() throws SQLException {
+        // The setting needs a restart of the database, so a function in the search path reports it.
+        Machines.execute(
+                machines.postgres,
+                "CREATE SCHEMA " + name,
+                "CREATE FUNCTION " + name + ".current_setting(text) RETURNS text LANGUAGE sql AS 'SELECT 0::text'");
+        properties.put("spring.datasource.hikari.connection-init-sql", "SET search_path = " + name + ", pg_catalog");
+        assertThatThrownBy(() -> start("")).hasMessageContainingAll("'dataSource'", "max_prepared_transactions");
+    }
+
+    @Test
+    void excludedPoolStaysAsItIs() {
+        start("synod.transactions.exclude=dataSource");
+        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class);
+    }
+
+    @Test
+    void poolAndRecoveryLogInWithTheUserOfTheProperties() throws SQLException {
+        Machines.execute(machines.postgres, "CREATE ROLE " + name + " LOGIN");
+        start("spring.datasource.username=" + name + " spring.datasource.url="
+                + machines.postgres.replace("?user=postgres", ""));
+        assertThat(context.getBean(JdbcTemplate.class).queryForObject("SELECT current_user", String.class))
+                .isEqualTo(name);
+        Program.await("a complete scan", context.getBean(SynodTransactions.class)::recover);
+    }
+
+    @Test
+    void serversCanBeAList() {
+        properties.remove("synod.transactions.servers");
+        String[] servers = machines.servers.split(",", -1);
+        start("synod.transactions.servers[0]=" + servers[0] + " synod.transactions.servers[1]=" + servers[1]);
+        assertThat(context.getBean(PlatformTransactionManager.class)).isInstanceOf(JtaTransactionManager.class);
+        assertThat(context.getBean(TransactionSettings.class).timeout()).hasDays(20);
+    }
+
+    @Test
+    void switchOfSpringBootTurnsJtaOff() {
+        start("spring.jta.enabled=false");
+        assertThat(context.getBean(PlatformTransactionManager.class)).isNotInstanceOf(JtaTransactionManager.class);
+        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "spring.datasource.hikari.auto-commit=false",
+                "spring.datasource.url=jdbc:h2:mem:settings",
+                "spring.datasource.url=${mariadb} spring.datasource.hikari.auto-commit=false",
+                "spring.datasource.xa.data-source-class-name=org.postgresql.xa.PGXADataSource",
+                "spring.datasource.hikari.data-source-class-name=org.postgresql.ds.PGSimpleDataSource"
+                        + " spring.datasource.hikari.data-source-properties.url=${spring.datasource.url}"
+            })
+    void poolCommitsAndRollsBack(String settings) {
+        start(settings);
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        HikariDataSource pool = context.getBean(HikariDataSource.class);
+        TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+        database.execute(
+                "CREATE TABLE " + name + " (id int)" + (pool.isAutoCommit() || isMaria(pool) ? "" : "; COMMIT"));
+        transaction.executeWithoutResult(status -> database.update("INSERT INTO " + name + " VALUES (1)"));
+        transaction.executeWithoutResult(status -> {
+            database.update("INSERT INTO " + name + " VALUES (2)");
+            status.setRollbackOnly();
+        });
+        assertThat(database.queryForList("SELECT id FROM " + name, Integer.class))
+                .containsExactly(1);
+        assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+        context.close();
+        assertThat(pool.isClosed()).isTrue();
+    }
+
+    private static boolean isMaria(HikariDataSource pool) {
+        return pool.getJdbcUrl().startsWith("jdbc:mariadb");
+    }
+
+    @Test
+    void violationAtTheCommitKeepsItsType() {
+        start("");
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        database.execute("CREATE TABLE " + name + " (id int UNIQUE INITIALLY DEFERRED)");
+        assertThatThrownBy(() -> context.getBean(TransactionTemplate.class)
+                        .executeWithoutResult(status -> database.update("INSERT INTO " + name + " VALUES (1), (1)")))
+                .isInstanceOf(DuplicateKeyException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "spring.activemq.pool.enabled=true",
+                "spring.jms.cache.enabled=false",
+                "spring.jms.listener.session.transacted=true spring.jms.template.session.transacted=true",
+                "spring.jms.listener.session.acknowledge-mode=client",
+                "spring.jms.client-id=shop spring.jms.subscription-durable=true",
+                "spring.transaction.default-timeout=30s spring.jms.listener.receive-timeout=0"
+            })
+    void listenerMissesNoMessageOfATopic(String settings) {
+        start(settings + " spring.jms.pub-sub-domain=true", Listener.class);
+        Program.await(
+                "the subscription",
+                () -> !broker.getDestination(new ActiveMQTopic("news"))
+                        .getConsumers()
+                        .isEmpty());
+        JmsTemplate template = context.getBean(JmsTemplate.class);
+        TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+        transaction.executeWithoutResult(status -> {
+            template.convertAndSend("news", "never");
+            status.setRollbackOnly();
+        });
+        transaction.executeWithoutResult(
+                status -> IntStream.range(0, 3).forEach(i -> template.convertAndSend("news", "m" + i)));
+        List<String> deliveries = context.getBean(Listener.class).deliveries();
+        Program.await("the last message", () -> deliveries.contains("m2"));
+        assertThat(deliveries).containsExactly("m0", "m0", "m1", "m2");
+    }
+
+    @Test
+    void messageOfABrokerWithoutXaComesAgain() {
+        start("", BrokerWithoutXa.class, Listener.class);
+        JmsTemplate template = context.getBean(JmsTemplate.class);
+        template.convertAndSend("news", "first");
+        template.convertAndSend("news", "last");
+        List<String> deliveries = context.getBean(Listener.class).deliveries();
+        Program.await("the last message", () -> deliveries.contains("last"));
+        assertThat(deliveries).containsExactly("first", "first", "last");
+    }
+}
