@@ -107,6 +107,7 @@
         <version>3.16.0</version>
         <configuration>
           <excludes>
+            <exclude>spring-boot/**</exclude>
             <exclude>testing/**</exclude>
           </excludes>
         </configuration>

@@ -94,7 +94,10 @@ class SourceRulesTest {
 
     @Test
     void testsWaitWithTheKit() {
-        assertThat(offending((path, lines) -> isTest(path) ? first(lines, OWN_WAIT.asPredicate()) : null))
+        // The examples are applications, which do not have the kit.
+        assertThat(offending((path, lines) -> isTest(path) && !path.startsWith(ROOT.resolve("examples"))
+                        ? first(lines, OWN_WAIT.asPredicate())
+                        : null))
                 .as("use synod.testkit.Await, which has a deadline and does not spin")
                 .isEmpty();
     }
