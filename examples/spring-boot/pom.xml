@@ -27,7 +27,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Synod needs these two. -->
+    <!-- These two are for Synod. -->
     <dependency>
       <groupId>synod</groupId>
       <artifactId>jta</artifactId>
@@ -50,6 +50,11 @@
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-broker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>1.0.1</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
