@@ -40,9 +40,6 @@ final class Heartbeats {
     /** Time at which that round was sent, by index. */
     private final long[] ackedSentAt;
 
-    /** Time at which each voter last showed that it follows this leader, by index. */
-    private final long[] followedAt;
-
     /** Each voter has reported that it knows every slot up to this one to be chosen, by index. */
     private final long[] progress;
 
@@ -73,7 +70,7 @@ final class Heartbeats {
     private boolean isReleased;
     private long dueAt;
 
-    private final PauseDetector pauses;
+    private final Following following;
 
     Heartbeats(MembershipIndex members, PaxosSettings settings, Acceptor acceptor, Ballot ballot, long now) {
         this.members = members;
@@ -83,13 +80,11 @@ final class Heartbeats {
         this.contacts = new RecentContacts(members, settings, now);
         this.ackedRound = new long[members.voters().size()];
         this.ackedSentAt = new long[members.voters().size()];
-        this.followedAt = new long[members.voters().size()];
-        Arrays.fill(followedAt, now);
         this.progress = new long[members.voters().size()];
         this.membershipSlots = new long[members.voters().size()];
         this.confirmedSentAt = now;
         this.dueAt = now;
-        this.pauses = new PauseDetector(settings.electionTimeoutNanos(), now);
+        this.following = new Following(members, settings, now);
     }
 
     long dueAt() {
@@ -217,16 +212,7 @@ final class Heartbeats {
 
     /** Notes a sign that a voter follows this leader. Unlike an answered round, it says nothing about a lease. */
     void onFollowed(long now, NodeId voter) {
-        followedAt[members.indexOf(voter)] = now;
-    }
-
-    /** Returns true if an accept quorum has followed this leader after {@code time}. This node always does. */
-    private boolean isFollowedSince(long time) {
-        long set = members.bit(members.self());
-        for (int i = 0; i < followedAt.length; i++) {
-            set |= followedAt[i] > time ? 1L << i : 0;
-        }
-        return members.quorums().isAcceptQuorum(set);
+        following.onFollowed(now, voter);
     }
 
     /** Counts the answer of a voter. The caller has checked its generation. */
@@ -239,7 +225,7 @@ final class Heartbeats {
                     "round " + ack.round() + " is answered, but the last round is " + round);
         }
         if (ack.round() > 0) {
-            followedAt[index] = now;
+            following.onFollowed(now, from);
         }
         if (ack.round() > ackedRound[index] && round - ack.round() < MAX_ROUNDS) {
             ackedRound[index] = ack.round();
@@ -362,13 +348,12 @@ final class Heartbeats {
 
     /** Notes that this node runs. */
     void onTick(long now) {
-        pauses.onTick(now);
+        following.onTick(now);
     }
 
     /** Returns true if no quorum has followed for too long, while this node was running. */
     boolean isQuorumLost(long now) {
-        long silentSince = now - settings.quorumTimeoutNanos();
-        return pauses.hasRunSince(silentSince) && !isFollowedSince(silentSince);
+        return following.isQuorumLost(now);
     }
 
     /**
@@ -380,7 +365,6 @@ final class Heartbeats {
         for (NodeId voter : members.otherVoters()) {
             others |= isAnswering(now, voter) ? 0 : members.bit(voter);
         }
-        return pauses.hasRunSince(now - settings.quorumTimeoutNanos())
-                && members.quorums().isAcceptQuorum(others & ~members.bit(members.self()));
+        return following.hasListened(now) && members.quorums().isAcceptQuorum(others & ~members.bit(members.self()));
     }
 }
