@@ -166,7 +166,7 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onLeft(SimServer node, ProtocolEnd end) {
-        zabChecker.onSwitched(end.change());
+        zabChecker.onLeft(node, end.change());
         world.workloads.forEach(workload -> workload.onLeft(node, end));
     }
 

@@ -54,6 +54,9 @@ final class ZabLogChecker {
 
         /** A leader sends its state while that changes. The copy is exact again after this transaction. */
         long exactFrom;
+
+        /** A server that is told of the switch applies its last transactions past its core. The operator compares that state. */
+        boolean hasLeft;
     }
 
     private record State(long znodes, long sessions) {}
@@ -81,7 +84,8 @@ final class ZabLogChecker {
         this.world = world;
     }
 
-    void onSwitched(ProtocolSwitch change) {
+    void onLeft(SimServer server, ProtocolSwitch change) {
+        watched(server).hasLeft = true;
         if (change.to() == ServerProtocol.ZAB) {
             beginnings.put(change.zxid(), change.members().membership());
         }
@@ -104,6 +108,7 @@ final class ZabLogChecker {
         watched.firstPending = last + 1;
         watched.disk = server.disk();
         watched.applied = 0;
+        watched.hasLeft = false;
     }
 
     void onPersist(SimServer server, JournalRecord entry) {
@@ -184,7 +189,7 @@ final class ZabLogChecker {
         }
         highestApplied = Math.max(highestApplied, zxid);
         // A new leader may send an older state, followed by the transactions that it has not applied yet.
-        if (zxid == watched.applied || !node.status().serving()) {
+        if (zxid == watched.applied || watched.hasLeft || !node.status().serving()) {
             return;
         }
         if (zxid < watched.applied) {
