@@ -115,7 +115,7 @@ public sealed interface ReplicaNote extends Note {
         }
     }
 
-    /** This server has no leader, and renews a link that is open but has carried nothing for {@code nanos}. */
+    /** This server renews a link that is open but has carried nothing for {@code nanos}. */
     record SilentLink(NodeId peer, long nanos) implements ReplicaNote {
         @Override
         public Kind kind() {

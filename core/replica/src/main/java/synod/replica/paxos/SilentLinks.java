@@ -9,7 +9,8 @@ import synod.kernel.NodeId;
  * Finds links that are open but carry nothing, as behind a proxy or a firewall that has lost its state. A new connection may work, but
  * TCP would keep the old one for many minutes.
  *
- * <p>Silence is weak evidence, and a new link repeats what was in transit. So it counts only while this server has no leader.
+ * <p>Silence is weak evidence, and a new link repeats what was in transit. So it counts only where it does harm: while this server has no
+ * leader, and on the leader, which would keep a member out by holding on to its dead link.
  */
 final class SilentLinks {
     /** Servers report to each other every second, and one without a leader asks for votes as often. */
@@ -18,10 +19,14 @@ final class SilentLinks {
     /** The peers with a link, and the time since which their silence counts. */
     private final TreeMap<NodeId, long[]> silentSince = new TreeMap<>();
 
-    private long ledAt;
+    /** The last time at which this server followed a leader, or did not run. */
+    private long excusedAt;
+
+    private long tickedAt;
 
     SilentLinks(long now) {
-        this.ledAt = now;
+        this.excusedAt = now;
+        this.tickedAt = now;
     }
 
     void onLinkUp(long now, NodeId peer) {
@@ -40,9 +45,11 @@ final class SilentLinks {
     }
 
     /** Returns the peers whose links should be renewed now. */
-    List<NodeId> onTick(long now, boolean hasLeader) {
-        ledAt = hasLeader ? now : ledAt;
-        if (now - ledAt < SILENT_NANOS) {
+    List<NodeId> onTick(long now, boolean isFollower) {
+        boolean wasPaused = now - tickedAt > SILENT_NANOS / 2;
+        tickedAt = now;
+        excusedAt = isFollower || wasPaused ? now : excusedAt;
+        if (now - excusedAt < SILENT_NANOS) {
             return List.of();
         }
         List<NodeId> silent = new ArrayList<>();

@@ -3,32 +3,52 @@ package synod.replica.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.replica.paxos.SilentLinks.SILENT_NANOS;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.kernel.NodeId;
 
 class SilentLinksTest {
+    private static final long SECOND = 1_000_000_000L;
     private static final NodeId SILENT = NodeId.of(2);
     private static final NodeId HEARD = NodeId.of(3);
 
     private final SilentLinks links = new SilentLinks(0);
+    private long now;
+
+    /** Ticks every second, and returns the renewed links. */
+    private List<NodeId> run(long nanos, boolean isFollower) {
+        List<NodeId> renewed = new ArrayList<>();
+        for (long end = now + nanos; now < end; ) {
+            now += SECOND;
+            links.onHeard(now, HEARD);
+            renewed.addAll(links.onTick(now, isFollower));
+        }
+        return renewed;
+    }
 
     @Test
     void renewsOnlySilentLinksAndEachOncePerInterval() {
         links.onLinkUp(0, SILENT);
         links.onLinkUp(0, HEARD);
-        links.onHeard(1, HEARD);
-        assertThat(links.onTick(SILENT_NANOS - 1, false)).isEmpty();
-        assertThat(links.onTick(SILENT_NANOS, false)).containsExactly(SILENT);
-        links.onLinkDown(HEARD);
-        assertThat(links.onTick(2 * SILENT_NANOS - 1, false)).isEmpty();
-        assertThat(links.onTick(2 * SILENT_NANOS, false)).containsExactly(SILENT);
+        assertThat(run(SILENT_NANOS - SECOND, false)).isEmpty();
+        assertThat(run(SILENT_NANOS, false)).containsExactly(SILENT);
+        links.onLinkDown(SILENT);
+        assertThat(run(2 * SILENT_NANOS, false)).isEmpty();
     }
 
     @Test
-    void silenceCountsOnlyFromTheLossOfTheLeader() {
+    void silenceDoesNotCountOnAFollower() {
         links.onLinkUp(0, SILENT);
-        assertThat(links.onTick(9 * SILENT_NANOS, true)).isEmpty();
-        assertThat(links.onTick(10 * SILENT_NANOS - 1, false)).isEmpty();
-        assertThat(links.onTick(10 * SILENT_NANOS, false)).containsExactly(SILENT);
+        assertThat(run(9 * SILENT_NANOS, true)).isEmpty();
+        assertThat(run(SILENT_NANOS - SECOND, false)).isEmpty();
+        assertThat(run(SECOND, false)).containsExactly(SILENT);
+    }
+
+    @Test
+    void aPauseOfThisServerDoesNotCount() {
+        links.onLinkUp(0, SILENT);
+        now += 9 * SILENT_NANOS;
+        assertThat(run(SILENT_NANOS, false)).isEmpty();
     }
 }

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.sim.host.SimServer;
 
-/** Servers whose round trip is so long that the lease of the leader has always ended when its confirmation arrives. */
+/** Links that are silent, or so long that the lease of the leader has always ended when its confirmation arrives. */
 final class LongLinkTest {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
@@ -53,6 +54,23 @@ final class LongLinkTest {
 
         run(world, 30 * SECOND, random, live);
         assertThat(world.nodes()).allMatch(node -> knows(node, liveSession));
+    }
+
+    @Test
+    void theLeaderRenewsItsLinkToASilentFollower() {
+        World world = new World(new WorldSettings(3, 0, SECOND, SECOND, 1, false, false), 1, null, List.of());
+        world.nodes().forEach(SimServer::start);
+        world.form();
+        world.runUntil(world.now() + 20 * SECOND);
+        assertThat(world.countOf("link renewed")).isZero();
+
+        world.nodes().stream()
+                .filter(node -> !node.isLeading())
+                .findFirst()
+                .orElseThrow()
+                .pause(60 * SECOND);
+        world.runUntil(world.now() + 7 * SECOND);
+        assertThat(world.countOf("link renewed")).isOne();
     }
 
     private static boolean knows(SimServer server, long session) {
