@@ -151,7 +151,8 @@ final class ZabStorage {
         }
         abortSnapshot();
         isReceiving = true;
-        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid), journal.written() + 1);
+        ports.beginReceivedSnapshot(
+                prepare(new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid), journal.written() + 1));
     }
 
     void receive(Bytes block) {
@@ -179,11 +180,11 @@ final class ZabStorage {
         }
     }
 
-    private void begin(ZabSnapshotHeader header, long firstPosition) {
+    private SnapshotInfo prepare(ZabSnapshotHeader header, long firstPosition) {
         snapshotSlot = journal.written() + 1;
         snapshotZxid = header.zxid();
         journal.repeatStandingRecords();
-        ports.beginSnapshot(SnapshotInfo.of(snapshotSlot, firstPosition, header.encode()));
+        return SnapshotInfo.of(snapshotSlot, firstPosition, header.encode());
     }
 
     // Own snapshots.
@@ -220,7 +221,8 @@ final class ZabStorage {
         transactionsSince = 0;
         unsavedBytes = bytesSince;
         bytesSince = 0;
-        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid), journal.forgetUpTo(zxid));
+        ports.beginSnapshot(
+                prepare(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid), journal.forgetUpTo(zxid)));
         ports.note(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid));
         section = state;
     }

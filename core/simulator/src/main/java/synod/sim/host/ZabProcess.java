@@ -17,6 +17,7 @@ import synod.replica.zab.ZabReplica;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
 import synod.service.zookeeper.ClientNote;
+import synod.snapshot.SnapshotInfo;
 import synod.zab.ZabRule;
 
 /** Process whose node uses ZAB. */
@@ -104,6 +105,13 @@ final class ZabProcess extends SimProcess implements ZabPorts {
                 && zab().status().role() != Status.Role.LEADER) {
             throw ZabRule.ONE_EXPIRY_AUTHORITY.broken(server + " ends a session: " + note);
         }
+    }
+
+    @Override
+    public void beginReceivedSnapshot(SnapshotInfo info) {
+        server.effect();
+        server.owner.count("snapshot");
+        files().snapshots.begin(info);
     }
 
     @Override

@@ -214,8 +214,17 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void beginSnapshot(SnapshotInfo info) {
-        record("begin snapshot", null, info.slot(), info.journalPosition());
         turns.onSnapshotBegun();
+        beginFile(info);
+    }
+
+    @Override
+    public void beginReceivedSnapshot(SnapshotInfo info) {
+        beginFile(info);
+    }
+
+    private void beginFile(SnapshotInfo info) {
+        record("begin snapshot", null, info.slot(), info.journalPosition());
         if (snapshots != null) {
             snapshots.begin(info);
         }

@@ -30,6 +30,7 @@ import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.session.Sessions;
+import synod.sim.host.HostLimits;
 import synod.sim.host.NetworkFaults;
 import synod.sim.host.SeededMachine;
 import synod.sim.host.ServerOwner;
@@ -47,6 +48,7 @@ final class MigrationScriptsTest implements ServerOwner {
     private static final String LINES = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=n3:1:2\n";
 
     private int lostVotesPerMille;
+    private HostLimits limits = HostLimits.WIDE;
     private final Timeline timeline = new Timeline();
     private final SplittableRandom random = new SplittableRandom(1);
     private final SimNetwork network = new SimNetwork(
@@ -93,6 +95,11 @@ final class MigrationScriptsTest implements ServerOwner {
                 ZabMemory.TINY);
         return ServerSetup.of(ReplicaSettings.tiny(server.id, members), JournalSettings.tiny())
                 .with(ServerProtocols.fromZab(zab));
+    }
+
+    @Override
+    public HostLimits limits(SimServer server) {
+        return limits;
     }
 
     @BeforeEach
@@ -159,6 +166,18 @@ final class MigrationScriptsTest implements ServerOwner {
         leader.crashHere();
 
         servers.forEach(SimServer::start);
+
+        awaitAll();
+    }
+
+    @Test
+    void journalOnASmallDiskDoesNotWaitForTheSnapshotOfTheLeader() {
+        SimServer learner = servers.get(0);
+        learner.crashHere();
+        learner.exchange(learner.newDisk());
+        limits = new HostLimits(limits.requests(), limits.throttle(), 0);
+
+        learner.start();
 
         awaitAll();
     }
