@@ -45,7 +45,9 @@ public final class StoppedServer implements DiskReader {
     private static final int TICK_MILLIS = 2_000;
     private static final int BATCHES = 1;
     private static final int EPOCH_BITS = 32;
-    private static final long LOST_EPOCHS = 1_000;
+
+    /** A thousand elections, and a switch to another site and back, each of which leaps 65,536 epochs. */
+    private static final long LOST_EPOCHS = 1_000 + 2 * 65_536;
 
     private final NodeId self;
     private final Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));

@@ -99,5 +99,7 @@ final class CarriedStateTest {
         assertThat(plan.holes()).isNotEmpty();
         assertThat(observer.zookeeper().tree().find(Paths.of("/kept"), new Znode()))
                 .isTrue();
+        // The lost servers may have seen a switch to another site and back.
+        assertThat(observer.zookeeper().zxid() >>> 32).isGreaterThan(2 << 16);
     }
 }
