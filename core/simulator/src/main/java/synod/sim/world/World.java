@@ -3,6 +3,7 @@ package synod.sim.world;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -357,6 +358,15 @@ public final class World {
 
     public void runUntil(long end) {
         timeline.runUntil(end);
+    }
+
+    /** Runs a step before the ensemble is formed. A voter that loses data then looks like the second of two lost disks, and none may vote. */
+    public void withGoodDisks(Runnable step) {
+        FaultPlan drawn = plan;
+        plan = drawn.without(Set.of(FaultPlan.Group.BAD_DISKS));
+        nodes.forEach(SimServer::applyDiskFaults);
+        step.run();
+        plan = drawn;
     }
 
     /** Forms the ensemble without further faults, because a new ensemble needs all its voters once. */

@@ -18,6 +18,10 @@ public final class FirstElectionWorkload implements Workload {
 
     @Override
     public void onStarted(World world) {
+        world.withGoodDisks(() -> crash(world));
+    }
+
+    private void crash(World world) {
         for (int round = random.nextInt(4); round >= 0; round--) {
             world.count("crashes in the first election");
             world.nodes().forEach(server -> server.crashAfter(1 + random.nextInt(40)));
