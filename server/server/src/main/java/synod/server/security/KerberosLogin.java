@@ -164,7 +164,9 @@ final class KerberosLogin {
 
     /** Returns the reason of a failed step. The message of SASL is only "GSS initiate failed", and the causes below GSS mislead. */
     static String reasonOfStep(Exception failure) {
-        return failure.getCause() instanceof GSSException cause ? cause.getMessage() : Tls.reason(failure);
+        return failure.getCause() instanceof GSSException cause
+                ? String.valueOf(cause.getMessage())
+                : Tls.reason(failure);
     }
 
     /** Describes why this server did not accept a ticket. */

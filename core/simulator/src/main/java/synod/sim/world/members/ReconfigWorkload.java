@@ -139,7 +139,7 @@ public final class ReconfigWorkload implements Workload {
         calls.add(call);
         world.trace(null, client + " wants " + change + " at version " + version);
         client.send(change.request(version), reply -> {
-            ErrorCode code = ErrorCode.of(reply.error());
+            ErrorCode code = Objects.requireNonNull(ErrorCode.of(reply.error()), "an unknown error code");
             world.judge(Check.RECONFIG);
             world.count("reconfig answered: " + code);
             if (code == ErrorCode.OK) {
