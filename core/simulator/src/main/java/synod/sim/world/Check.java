@@ -28,6 +28,9 @@ public enum Check {
     SYNC_AT_MIRROR("a sync at a mirror has all answered writes"),
     HISTORY("the history shows each acknowledged write once"),
     LISTINGS("all reads of children and watches agree"),
+    LARGE_DIRECTORY("a large directory lists exactly its children"),
+    RESTORE("a restore brings back the saved subtree"),
+    LOCK_LISTINGS("the lists of the lock service show the changes of a client"),
     RATE_LIMIT("a client keeps the rate limit of a subtree"),
     PROGRESS("a quorum makes progress after the faults"),
     PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay");

@@ -16,6 +16,7 @@ import synod.sim.world.WorldSettings;
 import synod.sim.world.backup.BackupWorkload;
 import synod.sim.world.backup.HistoryWorkload;
 import synod.sim.world.backup.RecoveryWorkload;
+import synod.sim.world.locks.LockListingWorkload;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.members.MemberWorkload;
 import synod.sim.world.members.ReconfigWorkload;
@@ -29,11 +30,13 @@ import synod.sim.world.overload.SmallHostWorkload;
 import synod.sim.world.upgrade.UpgradeWorkload;
 import synod.sim.world.zookeeper.AccessWorkload;
 import synod.sim.world.zookeeper.KeyWorkload;
+import synod.sim.world.zookeeper.LargeDirectoryWorkload;
 import synod.sim.world.zookeeper.LargeValueWorkload;
 import synod.sim.world.zookeeper.ListingWorkload;
 import synod.sim.world.zookeeper.MultiWorkload;
 import synod.sim.world.zookeeper.OneShotWorkload;
 import synod.sim.world.zookeeper.RateLimitWorkload;
+import synod.sim.world.zookeeper.RestoreWorkload;
 import synod.sim.world.zookeeper.SessionWorkload;
 import synod.sim.world.zookeeper.SubtreeWorkload;
 import synod.sim.world.zookeeper.SuperUser;
@@ -99,6 +102,10 @@ public final class CombinedWorld {
         return kinds.contains(WorkloadKind.RECONFIG) || kinds.contains(WorkloadKind.RATE_LIMITS);
     }
 
+    private static boolean hasLockSessions(Set<WorkloadKind> kinds) {
+        return kinds.contains(WorkloadKind.LOCKS) || kinds.contains(WorkloadKind.LOCK_LISTINGS);
+    }
+
     private static Workload create(WorkloadKind kind, Set<WorkloadKind> kinds, long seed, @Nullable Workload mirror) {
         return switch (kind) {
             case SWITCH -> new SwitchWorkload(seed);
@@ -108,7 +115,7 @@ public final class CombinedWorld {
             case WATCHES -> new WatchWorkload(true);
             case MEMBERS -> new MemberWorkload(seed);
             case UPGRADE -> new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L));
-            case OVERLOAD -> new OverloadWorkload(seed, 2, kinds.contains(WorkloadKind.LOCKS) ? LOCK_SESSION_BYTES : 0);
+            case OVERLOAD -> new OverloadWorkload(seed, 2, hasLockSessions(kinds) ? LOCK_SESSION_BYTES : 0);
             case LARGE_VALUES -> new LargeValueWorkload(seed);
             case MIRROR -> Objects.requireNonNull(mirror);
             case XA -> new RegistryWorkload(seed);
@@ -119,6 +126,9 @@ public final class CombinedWorld {
             case MULTI -> new MultiWorkload();
             case RECONFIG -> new ReconfigWorkload(seed);
             case LISTINGS -> new ListingWorkload();
+            case LARGE_DIRECTORY -> new LargeDirectoryWorkload();
+            case RESTORE -> new RestoreWorkload();
+            case LOCK_LISTINGS -> new LockListingWorkload(seed);
             case RATE_LIMITS -> new RateLimitWorkload();
             case BACKUP -> new BackupWorkload(seed);
             case RECOVERY -> new RecoveryWorkload(seed);

@@ -43,6 +43,12 @@ public enum WorkloadKind {
     MULTI(3),
     /** All ways to read the children of a znode, and the removal of watches. */
     LISTINGS(4),
+    /** A znode whose children fill several pages. */
+    LARGE_DIRECTORY(6),
+    /** Restores of a damaged subtree. */
+    RESTORE(6),
+    /** Directories, access lists and the list of locks in the lock service. */
+    LOCK_LISTINGS(6),
     /** A rate limit for a subtree, and a default for all clients. */
     RATE_LIMITS(4),
     /** Backups, of which one seeds a new ensemble. */

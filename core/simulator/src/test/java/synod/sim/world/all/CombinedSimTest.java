@@ -48,6 +48,9 @@ final class CombinedSimTest {
             case MULTI -> "multi rolled back";
             case RECONFIG -> "reconfig answered: OK";
             case LISTINGS -> Check.LISTINGS.rule();
+            case LARGE_DIRECTORY -> Check.LARGE_DIRECTORY.rule();
+            case RESTORE -> Check.RESTORE.rule();
+            case LOCK_LISTINGS -> Check.LOCK_LISTINGS.rule();
             case RATE_LIMITS -> Check.RATE_LIMIT.rule();
             case BACKUP -> Check.BACKUP.rule();
             case RECOVERY -> Check.RECOVERY.rule();
