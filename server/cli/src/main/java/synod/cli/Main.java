@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.output.TerminalStream;
@@ -120,10 +121,34 @@ public final class Main implements Runnable {
     static int execute(CommandLine line, String... args) {
         CommandLine command = line;
         for (int i = 0; i < args.length - 1 && command != null; i++) {
-            command = command.getSubcommands().get(args[i]);
+            if (i < args.length - 2 || !isAction(command, args[i])) {
+                command = command.getSubcommands().get(args[i]);
+            }
         }
         boolean asksForRelease = command != null && args.length > 0 && VERSION.contains(args[args.length - 1]);
         return asksForRelease ? line.execute("--version") : line.execute(args);
+    }
+
+    /** Returns true for the second word of a command such as {@code quota set}, which picocli knows as a parameter. */
+    private static boolean isAction(CommandLine command, String word) {
+        return word.matches("[a-z]+")
+                && command.getCommandSpec().positionalParameters().stream()
+                        .anyMatch(parameter -> parameter.paramLabel().equals("ACTION"));
+    }
+
+    /** Runs the parsed command. For a script, help in place of the job of {@code synod lock} must not look like success. */
+    private static int executeParsed(ParseResult parsed) {
+        ParseResult verb = parsed.subcommand();
+        if (verb != null
+                && verb.commandSpec().name().equals("lock")
+                && !verb.matchedPositionals().isEmpty()
+                && (verb.isUsageHelpRequested() || verb.isVersionHelpRequested())) {
+            PrintWriter err = parsed.commandSpec().commandLine().getErr();
+            err.println("synod: no command was run, because -h, --help, -V and --version do not go with the name of a"
+                    + " lock. Write synod lock NAME -- COMMAND ARGUMENTS, or synod lock --help");
+            return CommandLine.ExitCode.USAGE;
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     /** Gives the release to the commands that have the option for it. Picocli does not pass it down. */
@@ -187,6 +212,7 @@ public final class Main implements Runnable {
                             .build());
         }
         shareVersion(line);
+        line.setExecutionStrategy(Main::executeParsed);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(verbs));
         return line;

@@ -12,8 +12,9 @@ import picocli.CommandLine;
 
 final class VersionOptionTest {
     private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
     private final CommandLine line =
-            Main.line(Verbs.ALL).setOut(new PrintWriter(out, true)).setErr(new PrintWriter(new StringWriter()));
+            Main.line(Verbs.ALL).setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
 
     private void assertPrintsRelease(String words) {
         out.getBuffer().setLength(0);
@@ -34,9 +35,31 @@ final class VersionOptionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"set /a x --version", "delete /a --version", "create /a --version 3"})
+    @ValueSource(
+            strings = {"set /a x --version", "delete /a --version", "create /a --version 3", "quota set /a --version"})
     void mistakeWithTheVersionOfAZnodeIsNoSuccess(String words) {
         assertThat(Main.execute(line, words.split(" ", -1))).isEqualTo(2);
         assertThat(out.toString()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quota set", "quota list", "quota remove", "guard add"})
+    void actionsPrintTheRelease(String words) {
+        assertPrintsRelease(words + " --version");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"./job -h db1", "b -h db1 ./job", "b -hdb1", "-h b ./job", "x --help", "x --version", "x -V"})
+    void helpInPlaceOfTheJobOfALockIsNoSuccess(String words) {
+        assertThat(Main.execute(line, ("lock " + words).split(" ", -1))).isEqualTo(2);
+        assertThat(out.toString()).isEmpty();
+        assertThat(err.toString()).contains("no command was run", "synod lock NAME -- COMMAND");
+    }
+
+    @Test
+    void lockWithoutANamePrintsItsHelp() {
+        assertThat(Main.execute(line, "lock", "--help")).isZero();
+        assertThat(out.toString()).contains("Runs a command while it holds a lock.");
     }
 }
