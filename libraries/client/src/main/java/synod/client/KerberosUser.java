@@ -3,7 +3,6 @@ package synod.client;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Principal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,9 +21,6 @@ record KerberosUser(Subject subject) {
     private static final String CANONICALIZE = "zookeeper.sasl.client.canonicalize.hostname";
     static final String SERVER_PRINCIPAL = "zookeeper.server.principal";
 
-    /** The options of a login module that a message may show. Others can contain a password. */
-    private static final List<String> PUBLIC_OPTIONS = List.of("principal", "keyTab", "useTicketCache", "ticketCache");
-
     /** The principal of a server. Java finds its realm in the configuration of Kerberos. */
     record Service(String name, String host) {
         @Override
@@ -39,29 +35,20 @@ record KerberosUser(Subject subject) {
         String file = System.getProperty(FILE);
         String place = "the section " + section + " of "
                 + (file == null ? "the JAAS configuration (-D" + FILE + "=FILE is not set)" : file);
+        List<AppConfigurationEntry> entries = List.of();
         try {
-            AppConfigurationEntry[] entries = Configuration.getConfiguration().getAppConfigurationEntry(section);
-            place += entries == null ? "" : publicOptions(entries);
+            AppConfigurationEntry[] found = Configuration.getConfiguration().getAppConfigurationEntry(section);
+            entries = found == null ? entries : List.of(found);
             LoginContext login = new LoginContext(section);
             login.login();
             return new KerberosUser(login.getSubject());
         } catch (LoginException | SecurityException e) {
             // Java reports a file that is missing or wrong as a SecurityException.
-            LoginException failure = new LoginException("cannot log in to Kerberos with " + place + ": " + reason(e));
+            LoginException failure = new LoginException(
+                    "cannot log in to Kerberos with " + place + ": " + KerberosText.ofLogin(entries, e));
             failure.initCause(e);
             throw failure;
         }
-    }
-
-    private static String publicOptions(AppConfigurationEntry[] entries) {
-        List<String> shown = new ArrayList<>();
-        for (AppConfigurationEntry entry : entries) {
-            PUBLIC_OPTIONS.stream()
-                    .filter(entry.getOptions()::containsKey)
-                    .forEach(option ->
-                            shown.add(option + "=" + entry.getOptions().get(option)));
-        }
-        return shown.isEmpty() ? "" : " (" + String.join(", ", shown) + ")";
     }
 
     /** Returns the principals that the server at a host can have: that which ZooKeeper's client uses, and that with the host as typed. */
@@ -95,6 +82,10 @@ record KerberosUser(Subject subject) {
 
     /** Returns the reason of a failure. The message of SASL is only "GSS initiate failed", and the causes below GSS mislead. */
     static String reason(Throwable failure) {
+        String silence = KerberosText.ofSilentKdc(failure);
+        if (silence != null) {
+            return silence;
+        }
         return Connection.reason(failure.getCause() instanceof GSSException cause ? cause : failure)
                 .strip();
     }

@@ -6,10 +6,8 @@ import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -25,6 +23,7 @@ import org.ietf.jgss.GSSException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.KerberosText;
 
 /** Login of this server at Kerberos, from one section of the JAAS configuration. Its methods can block. */
 final class KerberosLogin {
@@ -55,23 +54,11 @@ final class KerberosLogin {
         try {
             this.subject = logIn();
         } catch (LoginException e) {
-            throw new SaslConfigurationException(place + ": cannot log in to Kerberos: " + reason(e));
+            throw new SaslConfigurationException(
+                    place + ": cannot log in to Kerberos: " + KerberosText.ofLogin(entries, e));
         }
         this.due = dueTime(subject, clock.instant());
         this.earliest = clock.instant();
-    }
-
-    /** Adds the principal and the place of its keys, which Java's messages lack. */
-    private String reason(LoginException failure) {
-        List<String> wanted = new ArrayList<>();
-        for (AppConfigurationEntry entry : entries) {
-            Stream.of("principal", "keyTab", "useTicketCache", "ticketCache")
-                    .filter(entry.getOptions()::containsKey)
-                    .forEach(option ->
-                            wanted.add(option + "=" + entry.getOptions().get(option)));
-        }
-        return String.valueOf(failure.getMessage()).strip()
-                + (wanted.isEmpty() ? "" : " (" + String.join(", ", wanted) + ")");
     }
 
     static boolean isUsedBy(AppConfigurationEntry entry) {
@@ -122,7 +109,10 @@ final class KerberosLogin {
             subject = logIn();
             due = dueTime(subject, clock.instant());
         } catch (LoginException e) {
-            log.warn("{}: cannot log in to Kerberos again: {}. Using the old tickets", place, reason(e));
+            log.warn(
+                    "{}: cannot log in to Kerberos again: {}. Using the old tickets",
+                    place,
+                    KerberosText.ofLogin(entries, e));
         }
         earliest = clock.instant().plus(PAUSE);
     }
