@@ -15,15 +15,15 @@ import java.util.regex.Pattern;
 public final class Tokenizer {
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_{(]");
 
+    /** The start of a word such as {@code --file='a b'}, whose value begins at the quote. */
+    private static final Pattern OPTION = Pattern.compile("--[a-z-]+=");
+
     private final String line;
     private final Set<String> warnings = new LinkedHashSet<>();
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
     private boolean isInWord;
     private int at;
-
-    /** True if the word begins like JSON or XML, outside quotes. */
-    private boolean isBareMarkup;
 
     private Tokenizer(String line) {
         this.line = line;
@@ -65,14 +65,15 @@ public final class Tokenizer {
         end();
     }
 
-    private void plain(char c) {
+    private void checkVariable(char c) {
         if (c == '$' && VARIABLE.matcher(line).region(at, line.length()).lookingAt()) {
             warnings.add("$ is an ordinary character, because there are no variables. Put the value in single quotes"
                     + " if you mean that");
         }
-        if (!isInWord) {
-            isBareMarkup = "{[<".indexOf(c) >= 0;
-        }
+    }
+
+    private void plain(char c) {
+        checkVariable(c);
         isInWord = true;
         word.append(c);
     }
@@ -94,14 +95,19 @@ public final class Tokenizer {
     }
 
     private void quoted(char quote) {
-        if (isBareMarkup) {
-            warnings.add("the quotes inside a value are removed. Put JSON or XML in single quotes, as in '{\"a\":1}'");
-        }
+        boolean beginsInWord = isInWord && !OPTION.matcher(word).matches();
         isInWord = true;
         while (at < line.length()) {
             char c = line.charAt(at++);
             if (c == quote) {
+                if (beginsInWord || (at < line.length() && " \t".indexOf(line.charAt(at)) < 0)) {
+                    warnings.add("the quotes inside a value are removed. Put the whole value in the other kind of"
+                            + " quotes, as in '{\"a\":1}' or \"it's\"");
+                }
                 return;
+            }
+            if (quote == '"') {
+                checkVariable(c);
             }
             boolean isBackslash = c == '\\' && quote == '"' && at < line.length();
             if (isBackslash && line.charAt(at) == 'n') {
@@ -118,7 +124,6 @@ public final class Tokenizer {
             words.add(word.toString());
             word.setLength(0);
             isInWord = false;
-            isBareMarkup = false;
         }
     }
 }

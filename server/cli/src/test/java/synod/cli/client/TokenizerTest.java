@@ -37,6 +37,10 @@ final class TokenizerTest {
             set /a "secret\\nb"      | stays a backslash and an n
             set /a {"secret":"b"}    | quotes inside a value are removed
             set /a $secret           | no variables
+            set /a "$secret"         | no variables
+            set /a "{"secret":1}"    | quotes inside a value are removed
+            set /a key="secret"      | quotes inside a value are removed
+            set /a 'secret''s'       | quotes inside a value are removed
             """)
     void warnsOnceWithoutRepeatingTheValue(String line, String warning) {
         List<String> warnings = new ArrayList<>();
@@ -55,6 +59,8 @@ final class TokenizerTest {
                 "set /a '{\"a\":\"$b\"}'",
                 "create /a [1] --acl 'world:anyone:r'",
                 "set /a one\\ two",
+                "set /a --file='a b'",
+                "set /a \"it's 5$\"\t--json",
                 "set /a 5$"
             })
     void clearLinesGetNoWarning(String line) {
