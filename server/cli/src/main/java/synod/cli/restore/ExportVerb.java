@@ -23,6 +23,7 @@ import synod.tree.Stat;
             "Each line is a JSON object with path, data, access list and the next sequence",
             "number, sorted by path. Ephemeral znodes are left out. The command reads one",
             "znode after the other; for the state of one moment, take a backup.",
+            "The root cannot be exported: export each top-level znode, or take a backup.",
             "",
             "Examples:",
             "  export /app"
@@ -30,7 +31,7 @@ import synod.tree.Stat;
 public final class ExportVerb implements Callable<Integer> {
     private final VerbContext context;
 
-    @Parameters(paramLabel = "PATH", description = "The znode.")
+    @Parameters(paramLabel = "PATH", description = "The znode; not / or /zookeeper.")
     private String path = "";
 
     public ExportVerb(VerbContext context) {

@@ -2,6 +2,7 @@ package synod.cli.restore;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -51,17 +52,25 @@ public final class ImportVerb implements Callable<Integer> {
         return HistoryServers.report(context, this::run);
     }
 
-    private int run() throws InterruptedException {
-        Map<String, SavedZnode> saved;
+    static Map<String, SavedZnode> read(Path file) {
+        if (file.toString().equals("-")) {
+            throw new UsageException("import does not read the standard input: name a file of synod export");
+        }
         InputLimit limit = InputLimit.ofSubtree();
         try (TypedText reader = new TypedText(file.toString(), Files.newInputStream(file), limit.maxBytes())) {
             limit.check(file.toString(), Files.size(file));
-            saved = SubtreeText.parse(file.toString(), reader);
+            return SubtreeText.parse(file.toString(), reader);
         } catch (UnreadableTextException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
+        } catch (NoSuchFileException e) {
+            throw new UsageException(file + " does not exist: name a file of synod export");
         } catch (IOException e) {
             throw new UsageException("cannot read " + file + " (" + e + "): name a file of synod export");
         }
+    }
+
+    private int run() throws InterruptedException {
+        Map<String, SavedZnode> saved = read(file);
         String root = saved.keySet().iterator().next();
         if (!new SubtreeUpdate(context).run(root, saved, deletes, isApplied)) {
             context.out().line("nothing to change in " + HumanText.inline(root));

@@ -97,15 +97,20 @@ final class SubtreeText {
             throw new UsageException("a znode needs path, data and acl, as synod export writes them");
         }
         String path = SubtreeUpdate.checkedRoot(text);
+        if (!isUnicode(path) || !Paths.isValid(Paths.of(path))) {
+            throw new UsageException(
+                    "the path has a character that servers refuse, such as a control character or an emoji");
+        }
+        if (znodes.containsKey(path)) {
+            throw new UsageException(path + " occurs twice: remove one of its lines");
+        }
         if (!znodes.isEmpty() && !znodes.containsKey(path.substring(0, path.lastIndexOf('/')))) {
             throw new UsageException("the parent of " + path + " must be in an earlier line");
         }
         List<AccessRule> acl = rules.stream()
                 .map(rule -> AccessRule.parse(String.valueOf(rule)))
                 .toList();
-        if (znodes.put(path, new SavedZnode(data(object), entries(acl), Lifetime.STAYS, sequence(object))) != null) {
-            throw new UsageException(path + " occurs twice: remove one of its lines");
-        }
+        znodes.put(path, new SavedZnode(data(object), entries(acl), Lifetime.STAYS, sequence(object)));
         Matcher name = SEQUENTIAL.matcher(path);
         if (!object.containsKey("sequence") && name.find()) {
             // Without counters in the file, the next name must at least follow the saved ones.
@@ -115,6 +120,11 @@ final class SubtreeText {
                     (key, parent) -> new SavedZnode(
                             parent.data(), parent.acl(), parent.lifetime(), Math.max(next, parent.sequence())));
         }
+    }
+
+    /** JSON can escape half of a surrogate pair, which Java would encode as a question mark. */
+    private static boolean isUnicode(String text) {
+        return StandardCharsets.UTF_8.newEncoder().canEncode(text);
     }
 
     private static int sequence(Map<String, @Nullable Object> object) {
@@ -131,6 +141,10 @@ final class SubtreeText {
             return null;
         }
         if (data instanceof String text && "utf-8".equals(encoding)) {
+            if (!isUnicode(text)) {
+                throw new UsageException(
+                        "data has half of a surrogate pair, which UTF-8 cannot store: use the encoding base64");
+            }
             return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
         }
         if (data instanceof String text && "base64".equals(encoding)) {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import synod.cli.client.UsageException;
 import synod.client.AccessRule;
 import synod.client.text.TypedText;
@@ -69,5 +71,25 @@ final class SubtreeTextTest {
         assertThatThrownBy(() -> parse("f", line("/a"), line("/a/b"), line("/a/b")))
                 .hasMessageContaining("line 3: /a/b occurs twice");
         assertThatThrownBy(() -> parse("f", "")).hasMessageContaining("is empty");
+    }
+
+    @Test
+    void textThatServersCannotStoreIsRefused() {
+        assertRefused(line("/a/b").replace("/w==", "\\ud800").replace("base64", "utf-8"), "half of a surrogate pair");
+        for (String escape : new String[] {"\\u0001", "\\u009b", "\\ud800"}) {
+            assertRefused(line("/a/b").replace("/a/b", "/a/" + escape), "a character that servers refuse");
+        }
+    }
+
+    @Test
+    void secondLineOfTheRootIsADuplicate() {
+        assertRefused(line("/a"), "/a occurs twice");
+    }
+
+    @Test
+    void missingFileIsNamedInWords(@TempDir Path folder) {
+        assertThatThrownBy(() -> ImportVerb.read(Path.of("-")))
+                .hasMessageContaining("does not read the standard input");
+        assertThatThrownBy(() -> ImportVerb.read(folder.resolve("f"))).hasMessageContaining("f does not exist");
     }
 }
