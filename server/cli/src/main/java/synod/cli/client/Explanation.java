@@ -85,9 +85,7 @@ public final class Explanation {
             case UNIMPLEMENTED ->
                 "the server does not support this operation, or it is disabled (a time to live needs"
                         + " zookeeper.extendedTypesEnabled=true)";
-            case QUOTA_EXCEEDED ->
-                "the write to " + path + " exceeds a quota; see synod quota list "
-                        + client.servers().chroot() + path;
+            case QUOTA_EXCEEDED -> overQuota(client.servers().chroot(), path);
             case SESSION_EXPIRED, UNKNOWN_SESSION ->
                 "the session has expired; its ephemeral znodes and watches are deleted";
             case NO_WATCHER -> "there is no watch on " + path;
@@ -224,5 +222,10 @@ public final class Explanation {
         } catch (NotConnectedException e) {
             return new Lookup(null, false);
         }
+    }
+
+    static String overQuota(String chroot, String path) {
+        return "the write to " + path + " exceeds a quota; see synod quota list " + chroot + path
+                + HumanText.OR_FULL_DATA;
     }
 }

@@ -92,7 +92,7 @@ abstract class LockServiceCommand implements Callable<Integer> {
             warn(e.getMessage());
             return REFUSED;
         } catch (LockServiceException e) {
-            warn(e.getMessage());
+            warn(LockText.refusal(e.reason(), e.getMessage()));
             return switch (e.reason()) {
                 case BAD_NAME, BAD_ARGUMENT -> USAGE;
                 case NOT_MASTER,

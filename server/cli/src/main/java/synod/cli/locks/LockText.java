@@ -6,9 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.cli.output.HumanText;
 import synod.cli.output.Table;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
+import synod.client.lock.LockServiceException;
 import synod.kernel.Json;
 
 /** Texts about the locks in use. */
@@ -138,5 +140,10 @@ final class LockText {
             result.add(object);
         }
         return result;
+    }
+
+    /** Returns the message for a refusal of the lock service. */
+    static String refusal(LockServiceException.Reason reason, @Nullable String message) {
+        return message + (reason == LockServiceException.Reason.OVER_QUOTA ? HumanText.OR_FULL_DATA : "");
     }
 }

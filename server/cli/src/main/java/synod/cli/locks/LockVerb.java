@@ -205,7 +205,7 @@ public final class LockVerb implements Callable<Integer> {
         } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
             return fail(USAGE, String.valueOf(e.getMessage()));
         } catch (LockServiceException e) {
-            return fail(exitCode(e.reason()), String.valueOf(e.getMessage()));
+            return fail(exitCode(e.reason()), LockText.refusal(e.reason(), e.getMessage()));
         }
         if (result instanceof LockAttempt.Granted granted) {
             try (LockClient client = granted.client()) {

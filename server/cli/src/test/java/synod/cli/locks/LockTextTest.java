@@ -14,6 +14,7 @@ import synod.client.lock.LockList;
 import synod.client.lock.LockList.Lock;
 import synod.client.lock.LockList.Owner;
 import synod.client.lock.LockList.Use;
+import synod.client.lock.LockServiceException;
 import synod.testkit.Ports;
 
 class LockTextTest {
@@ -102,5 +103,13 @@ class LockTextTest {
                         7 principals that use less are not shown.
                         """);
         assertThat(LockText.json(usage).get(0)).contains("\"bytes\":3000", "\"observed\":6");
+    }
+
+    @Test
+    void refusalForAQuotaAlsoNamesFullData() {
+        assertThat(LockText.refusal(LockServiceException.Reason.OVER_QUOTA, "text"))
+                .startsWith("text. Or the data of the ensemble is full")
+                .contains("synod doctor");
+        assertThat(LockText.refusal(LockServiceException.Reason.BUSY, "text")).isEqualTo("text");
     }
 }
