@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.TextMessage;
+import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
+import org.hibernate.Hibernate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -200,6 +202,42 @@ class ShopTest {
         }
         assertThat(notes)
                 .isEqualTo(usesSynod() ? List.of("separate", "last") : List.of("failed", "separate", "failed", "last"));
+    }
+
+    @Test
+    void callbacksAfterTheCommitLoadLazily(@Autowired EntityManager entities) {
+        orders.accept(1);
+        Long id = main.queryForObject("SELECT id FROM purchase", Long.class);
+        List<Boolean> seen = new ArrayList<>();
+        probes.usual(() -> {
+            // The inner transaction comes before the first use of the outer entity manager.
+            List<Purchase> inner = new ArrayList<>();
+            probes.separate(() -> inner.add(entities.find(Purchase.class, id)));
+            assertThat(entities.contains(inner.get(0))).isFalse();
+            Purchase lazy = entities.getReference(Purchase.class, id);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    seen.add(entities.contains(lazy));
+                    probes.separate(() -> seen.add(entities.contains(lazy)));
+                }
+
+                /** A {@code @TransactionalEventListener} runs here. */
+                @Override
+                public void afterCompletion(int status) {
+                    probes.separate(() -> {
+                        seen.add(entities.contains(lazy));
+                        entities.persist(new Purchase(2));
+                    });
+                    seen.add(Hibernate.isInitialized(lazy));
+                    Hibernate.initialize(lazy);
+                    seen.add(entities.contains(lazy));
+                }
+            });
+        });
+        assertThat(seen).containsExactly(true, false, false, false, true);
+        assertThat(purchases()).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
 
     @Test

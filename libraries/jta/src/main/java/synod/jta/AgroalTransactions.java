@@ -81,7 +81,7 @@ public final class AgroalTransactions implements TransactionIntegration {
         Pooled pooled = new Pooled(connection, transaction, connection::transactionEnd);
         connection.transactionCheckCallback(pooled::isInTransaction);
         try {
-            transaction.enlistResource(new NamedXaResource(resource, xa, pooled));
+            transaction.enlistConnection(new NamedXaResource(resource, xa, pooled));
         } catch (RollbackException | SystemException | IllegalStateException e) {
             pooled.release(false);
             throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
@@ -137,7 +137,7 @@ public final class AgroalTransactions implements TransactionIntegration {
             Pooled pooled = new Pooled(connection, transaction, this::onReleased);
             try {
                 if (pooled.physical().getAutoCommit()) {
-                    transaction.enlistResource(new NamedXaResource(resource, xa, pooled));
+                    transaction.enlistConnection(new NamedXaResource(resource, xa, pooled));
                 } else {
                     // Its statements commit nothing, and its local work must not become a part of the branch.
                     pooled.release(true);

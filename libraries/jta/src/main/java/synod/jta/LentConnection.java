@@ -146,7 +146,7 @@ final class LentConnection {
                 branch = begun;
             }
             try {
-                transaction.enlistResource(new NamedXaResource(resource, physical.xa(), begun));
+                transaction.enlistConnection(new NamedXaResource(resource, physical.xa(), begun));
             } catch (RollbackException | SystemException | IllegalStateException e) {
                 begun.release(false);
                 throw new SQLException(e.getMessage(), INVALID_STATE, e);

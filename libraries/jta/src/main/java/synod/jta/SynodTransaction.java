@@ -356,10 +356,18 @@ final class SynodTransaction implements Transaction {
         checkWorking();
     }
 
+    /** An application may go on after {@code setRollbackOnly}, as in a local transaction. */
+    private void checkActiveOrMarked() throws RollbackException {
+        XaResult reason = doomed.get();
+        if (reason == null || !reason.reason().equals(MARKED) || !isWorking()) {
+            checkActive();
+        }
+    }
+
     /** Throws unless another connection can take part. */
     void checkOpenForConnections() throws SQLException {
         try {
-            checkActive();
+            checkActiveOrMarked();
         } catch (RollbackException | IllegalStateException e) {
             throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
         }
@@ -400,6 +408,12 @@ final class SynodTransaction implements Transaction {
     @Override
     public synchronized boolean enlistResource(XAResource resource) throws RollbackException, SystemException {
         checkActive();
+        return enlistConnection(resource);
+    }
+
+    /** Also enlists in a marked transaction, which Jakarta Transactions forbids for {@link #enlistResource}. */
+    synchronized boolean enlistConnection(XAResource resource) throws RollbackException, SystemException {
+        checkActiveOrMarked();
         if (!(resource instanceof NamedXaResource named) || !recovery.has(named.resource())) {
             doom("a resource is not registered for recovery", null);
             throw failure(

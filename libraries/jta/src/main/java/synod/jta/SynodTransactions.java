@@ -235,7 +235,8 @@ public final class SynodTransactions
         GlobalId id = runtime.begin();
         if (id == null) {
             throw new SystemException(
-                    runtime.settings.maxActive() + " transactions are running. Try again later, or raise maxActive");
+                    runtime.settings.maxActive() + " transactions are running. Try again later, or raise maxActive"
+                            + " (in Spring Boot, synod.transactions.max-active)");
         }
         SynodTransaction begun = new SynodTransaction(
                 this, runtime, recovery, id, Objects.requireNonNullElse(timeouts.get(), runtime.settings.timeout()));

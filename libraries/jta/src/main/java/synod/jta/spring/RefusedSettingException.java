@@ -11,6 +11,7 @@ final class RefusedSettingException extends IllegalStateException {
     /** Returns the exception for a bean that cannot take part in transactions. */
     static RefusedSettingException ofBean(String bean, String problem, String remedy) {
         return new RefusedSettingException("the bean '" + bean + "' " + problem + ". " + remedy
-                + ". To keep it out of all transactions, add it to synod.transactions.exclude");
+                + ". A bean other than the default data source can also stay out of all transactions:"
+                + " add it to synod.transactions.exclude");
     }
 }

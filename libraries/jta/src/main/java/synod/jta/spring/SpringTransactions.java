@@ -12,6 +12,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -19,6 +20,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -49,6 +51,7 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
     private final SynodTransactions transactions;
     private final ConfigurableListableBeanFactory beans;
     private final SingletonSupplier<List<Participant>> participants;
+    private final EntityManagers entityManagers;
 
     SpringTransactions(SynodTransactions transactions, ConfigurableListableBeanFactory beans) {
         super(transactions, transactions);
@@ -56,6 +59,7 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
         this.beans = beans;
         this.participants = SingletonSupplier.of(
                 () -> beans.getBeanProvider(Participant.class).stream().toList());
+        this.entityManagers = new EntityManagers(beans);
         setTransactionSynchronizationRegistry(transactions);
         setAllowCustomIsolationLevels(true);
     }
@@ -93,12 +97,32 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
         transactions.setConnectionMode(
                 isolation == TransactionDefinition.ISOLATION_DEFAULT ? Connection.TRANSACTION_NONE : isolation,
                 definition.isReadOnly());
+        try {
+            entityManagers.open();
+        } catch (RuntimeException e) {
+            try {
+                transactions.rollback();
+            } finally {
+                entityManagers.close();
+            }
+            throw new CannotCreateTransactionException("cannot open an EntityManager for the transaction", e);
+        }
+    }
+
+    @Override
+    protected void doCleanupAfterCompletion(Object transaction) {
+        try {
+            entityManagers.close();
+        } finally {
+            super.doCleanupAfterCompletion(transaction);
+        }
     }
 
     @Override
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
         super.prepareSynchronization(status, definition);
         if (status.isNewTransaction() && status.isNewSynchronization()) {
+            TransactionSynchronizationManager.registerSynchronization(entityManagers.synchronization());
             participants.obtain().forEach(Participant::onBegin);
         }
     }

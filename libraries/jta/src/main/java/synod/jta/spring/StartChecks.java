@@ -9,15 +9,21 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -33,6 +39,10 @@ import synod.jta.RecoverableResource;
 final class StartChecks implements SmartInitializingSingleton {
     static final System.Logger LOG = System.getLogger("synod.jta");
 
+    private static final String NEO4J = "org.springframework.data.neo4j.core.Neo4jClient";
+    private static final List<String> EXCLUDABLE =
+            List.of(DataSource.class.getName(), "jakarta.jms.ConnectionFactory", EntityManagers.FACTORY, NEO4J);
+
     private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
     private final TransactionProperties properties;
@@ -45,6 +55,7 @@ final class StartChecks implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        checkExclusions();
         // This also creates lazy beans, so that recovery knows their resources from the start.
         int brokers = beans.getBeanProvider(SpringTransactions.Participant.class).stream()
                 .mapToInt(SpringTransactions.Participant::size)
@@ -73,10 +84,42 @@ final class StartChecks implements SmartInitializingSingleton {
         }
         if (beans.getBeanNamesForType(PlatformTransactionManager.class).length == 1) {
             // With further managers, the application chooses among them itself.
+            databases.forEach((name, database) -> {
+                if (database.equals(main) && properties.excludes(name)) {
+                    throw new RefusedSettingException("synod.transactions.exclude has the default data source '" + name
+                            + "', so @Transactional would roll none of its statements back. Remove it from that list");
+                }
+            });
             checkPersistenceUnits();
             checkNeo4j();
             beans.getBeanProvider(TransactionAttributeSource.class).ifUnique(this::checkPropagation);
         }
+    }
+
+    private void checkExclusions() {
+        List<String> known = EXCLUDABLE.stream()
+                .filter(this::has)
+                .flatMap(kind -> Stream.of(beans.getBeanNamesForType(type(kind))))
+                .toList();
+        for (String name : Objects.requireNonNullElse(properties.exclude(), List.<String>of())) {
+            if (!known.contains(name)) {
+                throw new RefusedSettingException(
+                        "synod.transactions.exclude has '" + name + "', which is none of the beans " + known);
+            }
+        }
+    }
+
+    /** The proxy picks its replica only if a local transaction manager has called {@code setReadOnly} on its connection. */
+    private static boolean hasReplica(@Nullable DataSource database) {
+        if (database instanceof LazyConnectionDataSourceProxy
+                && new DirectFieldAccessor(database).getPropertyValue("readOnlyDataSource") != null) {
+            return true;
+        }
+        if (database instanceof AbstractRoutingDataSource router) {
+            return router.getResolvedDataSources().values().stream().anyMatch(StartChecks::hasReplica)
+                    || hasReplica(router.getResolvedDefaultDataSource());
+        }
+        return database instanceof DelegatingDataSource wrapper && hasReplica(wrapper.getTargetDataSource());
     }
 
     /** Returns the resource behind a data source and its wrappers, or null if it has none. */
@@ -105,6 +148,13 @@ final class StartChecks implements SmartInitializingSingleton {
     private void checkDatabase(String name, DataSource database, boolean isMain, int count) {
         if (properties.excludes(name)) {
             return;
+        }
+        if (has("org.springframework.jdbc.core.JdbcTemplate") && hasReplica(database)) {
+            throw RefusedSettingException.ofBean(
+                    name,
+                    "has a readOnlyDataSource, which read-only transactions would not reach",
+                    "Replace setReadOnlyDataSource by an AbstractRoutingDataSource behind the proxy, whose key is"
+                            + " TransactionSynchronizationManager.isCurrentTransactionReadOnly()");
         }
         if (!takesPart(database)) {
             RefusedSettingException refusal = RefusedSettingException.ofBean(
@@ -170,30 +220,21 @@ final class StartChecks implements SmartInitializingSingleton {
 
     /** An entity manager with local transactions would never write its changes. */
     private void checkPersistenceUnits() {
-        String info = "org.springframework.orm.jpa.EntityManagerFactoryInfo";
-        String factory = "jakarta.persistence.EntityManagerFactory";
-        if (!has(info) || !has(factory)) {
-            return;
-        }
-        beans.getBeansOfType(type(factory)).forEach((name, bean) -> {
-            Object unit = type(info).isInstance(bean) ? call(info, "getPersistenceUnitInfo", bean) : null;
-            Object kind = unit == null
-                    ? null
-                    : call("jakarta.persistence.spi.PersistenceUnitInfo", "getTransactionType", unit);
-            if (unit != null && !String.valueOf(kind).equals("JTA") && !properties.excludes(name)) {
+        EntityManagers units = new EntityManagers(beans);
+        for (String name : units.factories()) {
+            if ("RESOURCE_LOCAL".equals(units.transactionType(name)) && !properties.excludes(name)) {
                 throw RefusedSettingException.ofBean(
                         name,
                         "has local transactions, so it would never write its changes",
                         "Build it with jta(true), or with setJtaDataSource");
             }
-        });
+        }
     }
 
     /** Spring Boot creates the manager of Neo4j only if there is no other. */
     private void checkNeo4j() {
-        String client = "org.springframework.data.neo4j.core.Neo4jClient";
-        if (has(client)) {
-            for (String name : beans.getBeanNamesForType(type(client))) {
+        if (has(NEO4J)) {
+            for (String name : beans.getBeanNamesForType(type(NEO4J))) {
                 if (!properties.excludes(name)) {
                     throw RefusedSettingException.ofBean(
                             name, "uses Neo4j, which has no XA", "Declare a Neo4jTransactionManager");
@@ -235,9 +276,5 @@ final class StartChecks implements SmartInitializingSingleton {
 
     private Class<?> type(String className) {
         return ClassUtils.resolveClassName(className, beans.getBeanClassLoader());
-    }
-
-    private @Nullable Object call(String className, String getter, Object target) {
-        return ReflectionUtils.invokeMethod(ClassUtils.getMethod(type(className), getter), target);
     }
 }

@@ -60,10 +60,10 @@ public final class SynodTransactionsAutoConfiguration {
     @ConditionalOnMissingBean({TransactionSettings.class, SynodTransactions.class})
     TransactionSettings synodTransactionSettings(
             TransactionProperties properties, Environment environment, BeanFactory beans) {
-        String realm =
-                properties.realm() != null ? properties.realm() : environment.getProperty("spring.application.name");
-        return properties.settings(
-                realm != null ? realm : AutoConfigurationPackages.get(beans).get(0));
+        String application = environment.getProperty("spring.application.name");
+        return properties.settings(() -> application != null
+                ? application
+                : AutoConfigurationPackages.get(beans).get(0));
     }
 
     @Bean
@@ -133,6 +133,8 @@ public final class SynodTransactionsAutoConfiguration {
     static final class HasServers implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            // Nothing else of this class runs if a typo hides the servers.
+            TransactionProperties.checkNames(context.getEnvironment());
             String servers = String.join(
                     ",",
                     Binder.get(context.getEnvironment())

@@ -27,6 +27,13 @@ record XaDriver(ResourceKind kind, XADataSource source) {
 
     /** @param binder has the properties {@code spring.datasource.xa} if they apply to this pool */
     static XaDriver of(String bean, HikariConfig pool, Binder binder) {
+        if (pool.getDataSource() == null
+                && pool.getDataSourceClassName() != null
+                && pool.getDriverClassName() != null) {
+            // HikariCP refuses this too. The data source would ignore the URL, and connect to its default host.
+            throw new RefusedSettingException("the bean '" + bean + "' has both a data-source-class-name and a"
+                    + " driver-class-name, which Spring Boot derives from spring.datasource.url. Remove one of them");
+        }
         DataSource given = givenSource(pool);
         if (given instanceof XADataSource xa) {
             return of(xa);

@@ -25,14 +25,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -59,6 +65,25 @@ final class SpringSettingsIT {
         @Bean(defaultCandidate = false)
         DataSource stock(SynodTransactions transactions, @Value("${mariadb}") String url) throws SQLException {
             return transactions.dataSource("stock", Machines.xa(url));
+        }
+    }
+
+    public static class FurtherPool {
+        @Bean(defaultCandidate = false)
+        @ConfigurationProperties("stock")
+        HikariDataSource stock() {
+            return new HikariDataSource();
+        }
+    }
+
+    public static class Replica {
+        @Bean
+        @Primary
+        DataSource dataSource(SynodTransactions transactions, @Value("${mariadb}") String url) throws SQLException {
+            LazyConnectionDataSourceProxy proxy =
+                    new LazyConnectionDataSourceProxy(transactions.dataSource("main", Machines.xa(url)));
+            proxy.setReadOnlyDataSource(transactions.dataSource("replica", Machines.xa(url)));
+            return proxy;
         }
     }
 
@@ -142,6 +167,14 @@ final class SpringSettingsIT {
     @ParameterizedTest
     @CsvSource({
         "synod.transactions.relm=bank, synod.transactions.relm",
+        "synod.transactions.servers= synod.transactions.server=a, synod.transactions.server is unknown",
+        "synod.transactions.exclude=stok, synod.transactions.exclude has 'stok'",
+        "synod.transactions.exclude=dataSource, synod.transactions.exclude has the default data source",
+        "synod.transactions.servers=127.0.0.1:99999, synod.transactions.servers is invalid",
+        "synod.transactions.max-active=0, synod.transactions.max-active is invalid",
+        "spring.datasource.hikari.data-source-class-name=org.postgresql.ds.PGSimpleDataSource"
+                + " spring.datasource.hikari.data-source-properties.url=${spring.datasource.url},"
+                + " both a data-source-class-name",
         "spring.datasource.type=org.springframework.jdbc.datasource.SimpleDriverDataSource, spring.datasource.type",
         "spring.datasource.url=jdbc:other:x spring.datasource.driver-class-name=org.h2.Driver, xa.data-source-class-name",
         "spring.datasource.url=jdbc:h2:mem:x spring.datasource.hikari.data-source-properties.colour=red, colour"
@@ -181,8 +214,87 @@ final class SpringSettingsIT {
 
     @Test
     void excludedPoolStaysAsItIs() {
-        start("synod.transactions.exclude=dataSource");
-        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class);
+        start("synod.transactions.exclude=stock stock.jdbc-url=${mariadb}", FurtherPool.class);
+        assertThat(context.getBean("stock")).isExactlyInstanceOf(HikariDataSource.class);
+    }
+
+    @Test
+    void poolWithADataSourceClassCommitsAndRollsBack() {
+        start(
+                "stock.data-source-class-name=org.postgresql.ds.PGSimpleDataSource"
+                        + " stock.data-source-properties.url=${spring.datasource.url}",
+                FurtherPool.class);
+        checkCommitAndRollback(context.getBean("stock", HikariDataSource.class));
+    }
+
+    private void setVariables(Map<String, Object> variables) {
+        context.getEnvironment()
+                .getPropertySources()
+                .replace("systemEnvironment", new SystemEnvironmentPropertySource("systemEnvironment", variables));
+    }
+
+    @Test
+    void unknownVariableStopsTheStart() {
+        setVariables(Map.of("SYNOD_TRANSACTIONS_RELAM", "x"));
+        assertThatThrownBy(() -> start("")).hasStackTraceContaining("synod.transactions.relam is unknown");
+    }
+
+    @Test
+    void variablesHaveBothSpellingsAndTheLimitNamesItsKey() {
+        setVariables(Map.of("SYNOD_TRANSACTIONS_MAX_ACTIVE", "1", "SYNOD_TRANSACTIONS_SESSIONTIMEOUT", "8s"));
+        start("");
+        assertThat(context.getBean(TransactionSettings.class).sessionTimeout()).hasSeconds(8);
+        TransactionTemplate separate = context.getBean(TransactionTemplate.class);
+        separate.setPropagationBehavior(Propagation.REQUIRES_NEW.value());
+        assertThatThrownBy(() -> separate.execute(outer -> separate.execute(inner -> 1)))
+                .hasStackTraceContaining("synod.transactions.max-active");
+    }
+
+    @Test
+    void unusableDefaultRealmNamesBothKeys() {
+        properties.remove("synod.transactions.realm");
+        assertThatThrownBy(() -> start("spring.application.name=shop/api"))
+                .hasStackTraceContaining("synod.transactions.realm, whose default is spring.application.name");
+    }
+
+    @Test
+    void replicaOfALazyProxyStopsTheStart() {
+        assertThatThrownBy(() -> start("", Replica.class)).hasMessageContaining("setReadOnlyDataSource");
+    }
+
+    @Test
+    void markedTransactionRunsItsFirstStatementAndRollsItBack() {
+        start("");
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+        database.execute("CREATE TABLE " + name + " (id int)");
+        assertThatThrownBy(() -> transaction.executeWithoutResult(outer -> {
+                    transaction.executeWithoutResult(inner -> inner.setRollbackOnly());
+                    assertThat(database.update("INSERT INTO " + name + " VALUES (1)"))
+                            .isOne();
+                }))
+                .isInstanceOf(UnexpectedRollbackException.class);
+        assertThat(database.queryForList("SELECT id FROM " + name)).isEmpty();
+    }
+
+    @Test
+    void localManagerOfALibraryCommitsOnlyOutsideATransaction() {
+        start("");
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        database.execute("CREATE TABLE " + name + " (id int)");
+        TransactionTemplate local =
+                new TransactionTemplate(new DataSourceTransactionManager(context.getBean(DataSource.class)));
+        Runnable library = () -> local.execute(status -> database.update("INSERT INTO " + name + " VALUES (1)"));
+        TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+        assertThatThrownBy(() -> transaction.executeWithoutResult(status -> library.run()))
+                .hasRootCauseMessage("commit is not allowed in a distributed transaction");
+        TransactionTemplate outside = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+        outside.setPropagationBehavior(Propagation.NOT_SUPPORTED.value());
+        transaction.executeWithoutResult(status -> {
+            outside.executeWithoutResult(none -> library.run());
+            status.setRollbackOnly();
+        });
+        assertThat(database.queryForList("SELECT id FROM " + name)).hasSize(1);
     }
 
     @Test
@@ -218,14 +330,15 @@ final class SpringSettingsIT {
                 "spring.datasource.hikari.auto-commit=false",
                 "spring.datasource.url=jdbc:h2:mem:settings",
                 "spring.datasource.url=${mariadb} spring.datasource.hikari.auto-commit=false",
-                "spring.datasource.xa.data-source-class-name=org.postgresql.xa.PGXADataSource",
-                "spring.datasource.hikari.data-source-class-name=org.postgresql.ds.PGSimpleDataSource"
-                        + " spring.datasource.hikari.data-source-properties.url=${spring.datasource.url}"
+                "spring.datasource.xa.data-source-class-name=org.postgresql.xa.PGXADataSource"
             })
     void poolCommitsAndRollsBack(String settings) {
         start(settings);
-        JdbcTemplate database = context.getBean(JdbcTemplate.class);
-        HikariDataSource pool = context.getBean(HikariDataSource.class);
+        checkCommitAndRollback(context.getBean(HikariDataSource.class));
+    }
+
+    private void checkCommitAndRollback(HikariDataSource pool) {
+        JdbcTemplate database = new JdbcTemplate(pool);
         TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
         database.execute(
                 "CREATE TABLE " + name + " (id int)" + (pool.isAutoCommit() || isMaria(pool) ? "" : "; COMMIT"));
