@@ -18,14 +18,12 @@ import synod.replica.log.CloseReason;
 import synod.replica.log.JournalPort;
 import synod.replica.log.ReplyBacklog;
 import synod.replica.log.ServerStart;
-import synod.replica.loop.LoopHost;
 import synod.replica.loop.Turns;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.migration.SwitchPort;
 import synod.replica.snapshot.SnapshotPort;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
-import synod.sim.disk.CrashStyle;
 import synod.snapshot.SnapshotInfo;
 import synod.zab.Zxid;
 
@@ -43,10 +41,11 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     final @Nullable ProtocolSwitch since;
 
     final Turns<Node> turns;
+    final SimClientPort port;
 
     private final Machine machine;
     private final HostLimits limits;
-    private final SimClientPort port;
+    private final SimLoop loop;
     private final LongMap<SimConnection> clients = new LongMap<>();
     private @Nullable SimFiles files;
 
@@ -56,11 +55,6 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     /** True from the input that wakes the loop until the loop has nothing more to do. */
     private boolean isAwake;
 
-    private boolean isTurnOpen;
-
-    /** The number of the only timer that is not cancelled. */
-    private long timer;
-
     private boolean isOver;
 
     SimProcess(SimServer server, ServerSetup setup, @Nullable ProtocolSwitch since) {
@@ -68,7 +62,9 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         this.setup = setup;
         this.since = since;
         this.machine = server.machine;
-        this.turns = new Turns<>(new Host(), server.clock());
+        this.loop = server.keptLoop == null ? new SimLoop(this) : server.keptLoop;
+        this.turns = loop.turns;
+        loop.process = this;
         this.limits = server.owner.limits(server);
         this.port = new SimClientPort(this, limits);
     }
@@ -131,6 +127,10 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         List<SimConnection> gone = new ArrayList<>();
         clients.forEach(gone::add);
         return gone;
+    }
+
+    final boolean isOver() {
+        return isOver;
     }
 
     /** Plans work of this process. */
@@ -220,7 +220,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         List<Runnable> ready = inbox;
         inbox = new ArrayList<>();
         ready.forEach(Runnable::run);
-        long pause = isTurnOpen ? machine.pauseInsideTurnNanos() : 0;
+        long pause = loop.isTurnOpen ? machine.pauseInsideTurnNanos() : 0;
         if (pause > 0) {
             server.pause(pause);
             afterPause(this::endOpenTurn);
@@ -238,14 +238,14 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         if (isOver) {
             return;
         }
-        if (!isTurnOpen) {
+        if (!loop.isTurnOpen) {
             isAwake = false;
             if (!inbox.isEmpty()) {
                 wake();
             }
             return;
         }
-        isTurnOpen = false;
+        loop.isTurnOpen = false;
         if (turns.endBatch() && files().appendOnLoop()) {
             server.owner.count("fsync on the event loop");
             after(files().drawFsyncNanos(), () -> {
@@ -264,83 +264,6 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     /** Checks the rules of the protocol that hold at the end of each batch. */
     void check() {}
-
-    private final class Host implements LoopHost {
-        @Override
-        public long nanos() {
-            return server.clock() + machine.workNanos();
-        }
-
-        @Override
-        public long wallMillis() {
-            return server.wallMillis();
-        }
-
-        @Override
-        public long coin() {
-            return machine.coin();
-        }
-
-        @Override
-        public void onTurnOpened() {
-            isTurnOpen = true;
-        }
-
-        @Override
-        public void setTimer(long delayNanos) {
-            long own = ++timer;
-            if (machine.hasTimer()) {
-                after(machine.nanosUntil(server.clock() + delayNanos), () -> {
-                    if (timer == own) {
-                        whenAwake(turns::onTimer);
-                    }
-                });
-            }
-        }
-
-        @Override
-        public void onBatchEnded() {
-            check();
-            server.owner.onTurn(server, running());
-        }
-
-        @Override
-        public boolean hasPeers() {
-            return !server.peers.isStandalone();
-        }
-
-        @Override
-        public void flushPeers() {
-            // Each message has left at once, so that a crash can separate any two of them.
-        }
-
-        @Override
-        public void flushClients() {
-            port.flush();
-        }
-
-        @Override
-        public void refuse(long connection) {
-            close(connection, CloseReason.NOT_SERVING);
-        }
-
-        @Override
-        public void reload(boolean discardsSnapshots) {
-            server.owner.count("reopened");
-            files().close();
-            server.end(CrashStyle.KEPT, true);
-            server.start();
-        }
-
-        @Override
-        public void switchProtocol(ProtocolEnd end) {
-            files().close();
-            setup.protocols().writeNext(server, setup, end);
-            // The new files must survive a loss of power at once.
-            server.end(machine.crashStyle(), false);
-            server.start(end.isNamed());
-        }
-    }
 
     // ---- effects
 

@@ -35,6 +35,10 @@ public final class SimServer {
     /** The longest record of all incarnations. A limit of memory may be exceeded by one transaction. */
     int longestRecordBytes;
 
+    /** The event loop that the next process takes over; null except during a reload. */
+    @Nullable
+    SimLoop keptLoop;
+
     private SimDisk disk;
     private @Nullable SimProcess process;
     private LevelRange levels = FeatureLevel.SUPPORTED;
@@ -190,6 +194,7 @@ public final class SimServer {
         try {
             started = setup.protocols().process(this, setup);
             process = started;
+            keptLoop = null;
             lastSwitch = started.lastSwitch();
             NodeStorage storage = started.load(hasNewFiles);
             owner.onStarted(this, storage);
@@ -209,6 +214,14 @@ public final class SimServer {
         }
         peers.onStarted(this);
         started.begin();
+    }
+
+    /** Restores another node from the disk, for the same event loop. */
+    void reload(SimLoop loop) {
+        end(CrashStyle.KEPT, true);
+        keptLoop = loop;
+        start();
+        keptLoop = null;
     }
 
     private void abandonStart() {
