@@ -72,6 +72,13 @@ final class LockHolder {
 
     /** Tries once or waits. Most requests name the lock, and the others open its node first. */
     private Pending<Optional<Grant>> acquire(SimLockClient client) {
+        if (random.nextInt(16) == 0) {
+            // The session may end while its request waits.
+            world.timeline()
+                    .after(
+                            random.nextLong(100 * MILLISECOND),
+                            () -> process.stop(random.nextLong(8_000 * MILLISECOND)));
+        }
         LockKind kind = new LockKind(false, DELAY_MILLIS, random.nextBoolean());
         long maxMillis = random.nextBoolean() ? SHORT_WAIT_MILLIS : LONG_WAIT_MILLIS;
         TimeLimit limit =
@@ -90,7 +97,7 @@ final class LockHolder {
         long acquisition = locks.onHeld(this, sequencer, grant.fenceVersion());
         world.judge(Check.ONE_HOLDER);
         holding = client;
-        if (random.nextInt(12) == 0) {
+        if (random.nextInt(6) == 0) {
             process.stop(random.nextLong(8_000 * MILLISECOND));
         }
         // Half of the holders may keep the lock for longer than a lease, so that the master must extend it.

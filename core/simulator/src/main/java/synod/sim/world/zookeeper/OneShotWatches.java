@@ -3,7 +3,6 @@ package synod.sim.world.zookeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import synod.kernel.Bytes;
 import synod.sim.host.ViolationException;
@@ -25,9 +24,11 @@ import synod.wire.zookeeper.ReplyDecoder;
 final class OneShotWatches implements ClientScript.Listener {
     private static final int CREATED = 1;
     private static final int DELETED = 2;
-    private static final int DATA_CHANGED = 3;
     private static final int CHILDREN_CHANGED = 4;
     private static final long MISSING = -1;
+
+    /** Ends the path of a znode in the name of a watch of its children. */
+    private static final String CHILDREN = "/";
 
     private final World world;
     private final SimClient client;
@@ -39,7 +40,7 @@ final class OneShotWatches implements ClientScript.Listener {
     /** The same for watches that have fired on this connection. The next server may not have that change yet. */
     private final Map<String, Long> fired = new TreeMap<>();
 
-    /** @param parent a znode that is never deleted. Only it gets watches of children, and only its children get watches of data */
+    /** @param parent the beginning of all watched paths */
     OneShotWatches(World world, SimClient client, String parent) {
         this.world = world;
         this.client = client;
@@ -65,11 +66,13 @@ final class OneShotWatches implements ClientScript.Listener {
         });
     }
 
-    void getChildren(boolean watches) {
-        client.send(new ClientRequest.GetChildren(SimRequests.bytes(parent), watches, true), reply -> {
+    void getChildren(String path, boolean watches) {
+        client.send(new ClientRequest.GetChildren(SimRequests.bytes(path), watches, true), reply -> {
             if (reply.error() == 0) {
                 reply.readList(ReplyDecoder::readString);
-                onState(parent, reply.readStat().pzxid(), watches);
+                onState(path + CHILDREN, reply.readStat().pzxid(), watches);
+            } else if (reply.error() == ErrorCode.NO_NODE.code()) {
+                onState(path + CHILDREN, MISSING, false);
             }
         });
     }
@@ -93,14 +96,21 @@ final class OneShotWatches implements ClientScript.Listener {
         if (!path.startsWith(parent)) {
             return;
         }
-        require(armed.containsKey(path), "gets an event without a watch of", path);
-        long watched = Objects.requireNonNull(armed.remove(path));
-        List<Integer> ofData = watched == MISSING ? List.of(CREATED) : List.of(DELETED, DATA_CHANGED);
-        require(
-                path.equals(parent) ? type == CHILDREN_CHANGED : ofData.contains(type),
-                "gets an event of type " + type + " for",
-                path);
-        fired.put(path, watched);
+        List<String> concerned = switch (type) {
+            case CHILDREN_CHANGED -> List.of(path + CHILDREN);
+            case DELETED -> List.of(path, path + CHILDREN);
+            default -> List.of(path);
+        };
+        // After a reconnect, each of the two watches of a deleted znode gets an event of its own, as in ZooKeeper.
+        boolean isSecond = type == DELETED && zxid < 0 && concerned.stream().allMatch(fired::containsKey);
+        require(isSecond || concerned.stream().anyMatch(armed::containsKey), "gets an event without a watch of", path);
+        for (String watch : concerned) {
+            Long watched = armed.remove(watch);
+            if (watched != null) {
+                require((watched == MISSING) == (type == CREATED), "gets an event of type " + type + " for", path);
+                fired.put(watch, watched);
+            }
+        }
         world.count(zxid < 0 ? "one-shot event after a reconnect" : "one-shot event");
     }
 
@@ -113,8 +123,13 @@ final class OneShotWatches implements ClientScript.Listener {
         List<Bytes> data = new ArrayList<>();
         List<Bytes> missing = new ArrayList<>();
         List<Bytes> children = new ArrayList<>();
-        armed.forEach((path, zxid) ->
-                (path.equals(parent) ? children : zxid == MISSING ? missing : data).add(SimRequests.bytes(path)));
+        armed.forEach((watch, zxid) -> {
+            if (watch.endsWith(CHILDREN)) {
+                children.add(SimRequests.bytes(watch.substring(0, watch.length() - CHILDREN.length())));
+            } else {
+                (zxid == MISSING ? missing : data).add(SimRequests.bytes(watch));
+            }
+        });
         RearmedWatches lists = new RearmedWatches(data, missing, children, List.of(), List.of());
         client.send(new ClientRequest.SetWatches(lastZxid, lists, false), ReplyHandler.NONE);
     }

@@ -35,7 +35,10 @@ public final class OneShotWorkload implements Workload {
                         (key, value) ->
                                 watches.getData(path(key), script.random().nextBoolean()));
                 script.offer(
-                        1, (key, value) -> watches.getChildren(script.random().nextBoolean()));
+                        2,
+                        (key, value) -> watches.getChildren(
+                                script.random().nextBoolean() ? PARENT : path(key),
+                                script.random().nextBoolean()));
             }
         }
     }
