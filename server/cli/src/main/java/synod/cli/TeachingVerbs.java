@@ -10,8 +10,7 @@ import synod.cli.tx.TxVerb;
  * benchmarks. Their summaries are here, because the help lists them in every build.
  */
 public final class TeachingVerbs {
-    public static final String SIM =
-            "Simulates ensembles with faults, and checks all protocol rules after every event.";
+    public static final String SIM = "Simulates ensembles with faults, and checks the rules of the protocols.";
     public static final String LAB = "Runs a protocol scenario and draws it as a web page.";
     public static final String BENCH =
             "Runs benchmarks: a comparison with Apache ZooKeeper, load on running servers, single"

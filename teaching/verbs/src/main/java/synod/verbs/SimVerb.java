@@ -77,7 +77,10 @@ final class SimVerb implements Callable<Integer> {
     @Option(names = "--minutes", paramLabel = "M", description = "Takes no further seeds after this many minutes.")
     private @Nullable Integer minutes;
 
-    @Option(names = "--clients", paramLabel = "N", description = "For all: number of clients. Default: from the seed.")
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "For all: number of clients, at most 4 with the workload overload. Default: from the seed.")
     private @Nullable Integer clients;
 
     @Option(

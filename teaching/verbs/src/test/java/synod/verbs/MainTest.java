@@ -181,7 +181,7 @@ final class MainTest {
             gte                           | unknown command "gte"; did you mean synod get?
             --frobnicate                  | Unknown option
             sim chess                     | "chess" cannot be simulated
-            sim paxos --seeds 0           | at least 1 seed
+            sim paxos --seeds 0           | --seeds must be at least 1
             sim                           | SUBJECT
             lab no-such-thing             | neither an included scenario
             lab 2pc-commit --format pdf   | "pdf" is not a format

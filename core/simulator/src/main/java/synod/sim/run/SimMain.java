@@ -98,13 +98,17 @@ public final class SimMain {
             UnaryOperator<WorldShape> shape) {
         /** @throws IllegalArgumentException if a number is out of range */
         public Options {
-            if (seeds < 1 || nodes < 0 || nodes > 7) {
-                throw new IllegalArgumentException(
-                        "expected at least 1 seed and 0 to 7 nodes, found " + seeds + " and " + nodes);
+            if (seeds < 1) {
+                throw new IllegalArgumentException("--seeds must be at least 1, not " + seeds);
             }
-            if (jobs < 1 || jobs > MAX_JOBS || (trace && jobs > 1)) {
-                throw new IllegalArgumentException(
-                        "expected 1 to " + MAX_JOBS + " jobs, and 1 with a trace, found " + jobs);
+            if (nodes < 0 || nodes > 7) {
+                throw new IllegalArgumentException("--nodes must be from 0 to 7, not " + nodes);
+            }
+            if (jobs < 1 || jobs > MAX_JOBS) {
+                throw new IllegalArgumentException("--jobs must be from 1 to " + MAX_JOBS + ", not " + jobs);
+            }
+            if (trace && jobs > 1) {
+                throw new IllegalArgumentException("a trace needs --jobs 1, not " + jobs);
             }
             if ((subject == Subject.COMMIT || subject == Subject.SWITCH || subject == Subject.XA) && nodes > 0) {
                 throw new IllegalArgumentException(
@@ -240,8 +244,13 @@ public final class SimMain {
             out.println("seed " + shape.seed() + " passes, so there is nothing to shrink");
             return 0;
         }
-        WorldShape smallest = Shrinker.shrink(
-                shape, smaller -> CombinedWorld.run(smaller, null).failsLike(first));
+        WorldShape smallest = Shrinker.shrink(shape, smaller -> {
+            boolean fails = CombinedWorld.run(smaller, null).failsLike(first);
+            if (fails) {
+                out.println("still fails: " + smaller.command());
+            }
+            return fails;
+        });
         CampaignReport report = new CampaignReport(out);
         SeedRun last = runAll(smallest, null);
         report.add(last);

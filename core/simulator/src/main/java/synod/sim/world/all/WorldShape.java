@@ -62,8 +62,17 @@ public record WorldShape(
         return (int) (least * StrictMath.pow((most + 1.0) / least, random.nextDouble()));
     }
 
+    /** Returns this shape with another number of clients, as far as the memory of its servers has room for their sessions. */
     public WorldShape withClients(int count) {
-        return new WorldShape(seed, nodes, count, rate, seconds, workloads, spared);
+        boolean isCapped = count <= MAX_CLIENTS && workloads.contains(WorkloadKind.OVERLOAD);
+        return new WorldShape(
+                seed,
+                nodes,
+                isCapped ? Math.min(count, CLIENTS_WITH_OVERLOAD) : count,
+                rate,
+                seconds,
+                workloads,
+                spared);
     }
 
     public WorldShape withSeconds(int duration) {
