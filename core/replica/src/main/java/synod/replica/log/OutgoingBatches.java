@@ -136,6 +136,10 @@ public final class OutgoingBatches {
         if (!requestBatch.origin().equals(self) || !requestBatch.incarnation().equals(incarnation)) {
             return null;
         }
+        if (sealed.isEmpty()) {
+            throw new synod.kernel.InvariantViolationException(
+                    "request batch " + requestBatch.sequence() + " is carried out while none is open");
+        }
         Sealed first = sealed.getFirst();
         if (first.requestBatch.sequence() != requestBatch.sequence()) {
             throw new synod.kernel.InvariantViolationException(
