@@ -26,6 +26,7 @@ final class DetectionTest {
             Map.entry("memory", WorkloadKind.OVERLOAD),
             Map.entry("mirrors", WorkloadKind.MIRROR),
             Map.entry("mirrorScripts", WorkloadKind.MIRROR),
+            Map.entry("oldFolder", WorkloadKind.SWITCH),
             Map.entry("oneShotWatches", WorkloadKind.ONE_SHOT_WATCHES),
             Map.entry("registry", WorkloadKind.XA),
             Map.entry("siteLocks", WorkloadKind.MIRROR),
@@ -37,20 +38,24 @@ final class DetectionTest {
             Map.entry("zabServers", WorkloadKind.SWITCH),
             Map.entry("zabState", WorkloadKind.SWITCH));
 
-    /** {@code -Dsynod.lists=REGEX} selects lists, so that several processes can share the work. */
+    /** {@code -Dsynod.every=N} takes only each Nth bug, beginning at {@code -Dsynod.first=I}, for a sample or for several processes. */
     @Test
     void shareOfTheBugsThatSimAllFinds() throws ReflectiveOperationException {
         assumeTrue(Boolean.getBoolean("synod.measure"), "needs -Dsynod.measure=true");
-        String selected = System.getProperty("synod.lists", ".*");
+        int every = Integer.getInteger("synod.every", 1);
+        int index = -Integer.getInteger("synod.first", 0);
         int planted = 0;
         int found = 0;
         for (BugList list : PlantedBugTest.all().toList()) {
             String name = list.simulation();
-            if (WITHOUT_SERVERS.contains(name) || !name.matches(selected)) {
+            if (WITHOUT_SERVERS.contains(name)) {
                 continue;
             }
             WorkloadKind needed = NEEDED.get(name);
             for (PlantedBug bug : list.bugs()) {
+                if (index++ % every != 0) {
+                    continue;
+                }
                 LongStream seeds = LongStream.rangeClosed(1, SEEDS)
                         .filter(seed -> needed == null || WorkloadKind.of(seed).contains(needed));
                 OptionalLong first = Hunt.SEARCH.firstFailure("all", bug, seeds);

@@ -13,6 +13,7 @@ import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.WorkloadKind;
 import synod.sim.world.all.WorldShape;
 import synod.sim.world.locks.LockWorkload;
+import synod.sim.world.migration.MigrationScripts;
 import synod.sim.world.mirror.MirrorScripts;
 import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.mirror.SiteLockWorld;
@@ -159,6 +160,11 @@ public final class Hunt {
     /** Runs a new ensemble with ZAB whose servers crash in their first election. */
     public static @Nullable String firstElection(long seed) {
         return ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, null).failure();
+    }
+
+    /** Runs the script of a folder from before two switches. Ignores the seed. */
+    public static @Nullable String oldFolder(long seed) {
+        return MigrationScripts.oldFolder();
     }
 
     /** Runs a world of {@code sim all}. */

@@ -13,35 +13,61 @@ final class LoopPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "the frames of a turn wait for another input",
+                        "waits outside of a turn",
                         "Turns",
                         "        isOpen = false;\n        takeFrames();",
                         "        isOpen = false;"),
                 PlantedBug.of(
                         "a turn does not set the timer",
+                        "stays in the past",
                         "Turns",
                         "timer.set(running.deadline(), now);",
                         "if (inputs == 0) { timer.set(running.deadline(), now); }"),
-                PlantedBug.of("an fsync on the loop is not reported", "Turns", "running.onDurable(position);", ""),
-                PlantedBug.of("a fetched snapshot is not loaded", "Turns", "isReopening = !isRetired;", ""),
                 PlantedBug.of(
-                        "the journal waits for a snapshot that has ended", "Turns", "journal.onSnapshotEnded();", ""),
+                        "an fsync on the loop is not reported",
+                        "did not make progress",
+                        "Turns",
+                        "running.onDurable(position);",
+                        ""),
+                PlantedBug.of(
+                        "a fetched snapshot is not loaded",
+                        "did not make progress",
+                        "Turns",
+                        "isReopening = !isRetired;",
+                        ""),
+                PlantedBug.of(
+                        "a new node inherits the order to reload",
+                        "did not make progress",
+                        "Turns",
+                        "        isReopening = false;\n",
+                        ""),
+                PlantedBug.of(
+                        "the journal waits for a snapshot that has ended",
+                        "did not make progress",
+                        "Turns",
+                        "journal.onSnapshotEnded();",
+                        ""),
                 PlantedBug.of(
                         "a closed connection keeps its memory",
+                        "but has no request",
                         "RequestMemory",
                         "add(connection, -connection.requestBytes);",
                         ""),
                 PlantedBug.of(
                         "a connection that waits for memory is not read again",
+                        "after the election of a new leader",
                         "RequestMemory",
                         "        resumed.forEach(paused::remove);\n        resumed.forEach(connection -> connection.waitForMemory(false));",
                         ""),
                 PlantedBug.of(
                         "a request overtakes those in the throttle",
+                        "got a reply with xid",
                         "Throttle",
                         "queue.addLast(new Waiting(",
                         "queue.addFirst(new Waiting("),
                 PlantedBug.of(
                         "a closed connection keeps its places in the throttle",
+                        "after the election of a new leader",
                         "Throttle",
                         "inProcess -= connection.outstanding() - (before - queue.size());",
                         ""));

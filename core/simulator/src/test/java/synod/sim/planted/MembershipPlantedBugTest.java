@@ -13,8 +13,9 @@ import synod.testkit.planted.PlantedBug;
  */
 @Tag("full")
 final class MembershipPlantedBugTest {
-    private static PlantedBug bug(String name, String type, String healthy, String broken) {
-        return PlantedBug.of(name, type, healthy, broken).and("MembershipRule", "if (!condition) {", "if (slot < 0) {");
+    private static PlantedBug bug(String name, String rule, String type, String healthy, String broken) {
+        return PlantedBug.of(name, rule, type, healthy, broken)
+                .and("MembershipRule", "if (!condition) {", "if (slot < 0) {");
     }
 
     static Stream<PlantedBug> bugs() {
@@ -25,46 +26,55 @@ final class MembershipPlantedBugTest {
         return Stream.of(
                 bug(
                         "MC2 a leader proposes values above an open membership",
+                        "MC2:",
                         "multipaxos.Leader",
                         "                && !isMembershipProposed\n",
                         ""),
                 bug(
                         "MC2 a leader proposes values above an inherited membership",
+                        "MC2:",
                         "multipaxos.Leader",
                         "                isMembershipProposed = true;\n                break;\n",
                         ""),
                 bug(
                         "MC3 a second change begins before the first is complete",
+                        "MC3:",
                         "multipaxos.Leader",
                         "!hasRoom() || !heartbeats.isMembershipStored()",
                         "!hasRoom()"),
                 bug(
                         "MC4 a leader needs no promises of the new voters",
+                        "MC4:",
                         "Candidate",
                         "isBehind || !members.quorums().isPrepareQuorum(answered)",
                         "isBehind || (released.node() != ballot.node() && !members.quorums().isPrepareQuorum(answered))"),
                 bug(
                         "MC5 a candidate continues with the promises of earlier voters",
+                        "rule ML18 ",
                         "MultiPaxos",
                         "candidate = null;\n        preVoting.end();",
                         "if (newest.membership().voters().size() != members.voters().size()) candidate = null;\n preVoting.end();"),
                 bug(
                         "MC6 a leader keeps the lease of the earlier voters",
+                        "MC6:",
                         "MultiPaxos",
                         "Leader former = leader;",
                         "if (isLeaseValid(now)) return;\n Leader former = leader;"),
                 bug(
                         "MC8 a voter is added before it has caught up",
+                        "MC8:",
                         "Heartbeats",
                         "last.ack.chosenUpTo() < needed ? 0 :",
                         ""),
                 bug(
                         "MC13 a leaving leader hands over to an earlier voter",
+                        "MC13:",
                         "multipaxos.Leader",
                         "heartbeats.bestSuccessor(now, next.membership())",
                         "bestSuccessor(now)"),
                 bug(
                                 "MC14 a candidate uses a ballot below that of its membership",
+                                "MC14:",
                                 "MultiPaxos",
                                 "highest = newest.ballot().isAbove(highest) ? newest.ballot() : highest;",
                                 "")
@@ -75,36 +85,43 @@ final class MembershipPlantedBugTest {
         return Stream.of(
                 bug(
                         "MC1 a follower keeps the earlier voters",
+                        "MC1:",
                         "MultiPaxos",
                         "newest == null || newest.slot() <= members.slot()",
                         "newest == null || leader == null || newest.slot() <= members.slot()"),
                 bug(
                         "MC7 a change is complete before the new voters have stored it",
+                        "MC7:",
                         "Heartbeats",
                         "membershipSlots[i] >= members.slot() ? 1L << i : 0",
                         "1L << i"),
                 bug(
                         "MC7 voters do not record that the membership is chosen",
+                        "MC7:",
                         "VotingStatus",
                         "out.persist(learner.watermarkRecord());",
                         ""),
                 bug(
                         "MC10 a node ignores voters that it does not know",
+                        "not within 60 s without faults",
                         "PrepareHandler",
                         "if (ballot.node() != from.value()) {",
                         "if (ballot.node() != from.value() || !members.isVoter(from)) {"),
                 bug(
                         "MC11 the membership of a snapshot is lost",
+                        "MC11:",
                         "multipaxos.Learner",
                         "this.membership = membership;",
                         ""),
                 bug(
                         "MC12 a late membership undoes a later one",
+                        "MC12:",
                         "multipaxos.Learner",
                         "configure.replacedSlot() != (membership == null ? 0 : membership.slot())",
                         "slot < 0"),
                 bug(
                                 "MC14 the votes for a slot count for the slots before it",
+                                "S3:",
                                 "multipaxos.Leader",
                                 "isChosen(window.low())",
                                 "(isChosen(window.low()) || isChosen(window.next() - 1))")
@@ -115,13 +132,20 @@ final class MembershipPlantedBugTest {
         return Stream.of(
                 bug(
                         "MC9 a disk votes although the membership names another one",
+                        "MC9:",
                         "VotingStatus",
                         "membership.diskIds().of(self) == identity.diskId()",
                         "true"),
-                bug("MC9 a replaced disk keeps its vote", "VotingStatus", "identity.isVoting() && !isNamed", "false")
+                bug(
+                                "MC9 a replaced disk keeps its vote",
+                                "MC9:",
+                                "VotingStatus",
+                                "identity.isVoting() && !isNamed",
+                                "false")
                         .and("VotingStatus", "withVoting(isNamed)", "withVoting(isNamed || identity.isVoting())"),
                 bug(
                         "MC9 a recovery does not ask the new voters",
+                        "MC9:",
                         "VotingStatus",
                         "identityStore.save(next, out);",
                         "identityStore.save(next, out);\n if (recovery != null && members.isVoter()) return;"));
@@ -137,7 +161,7 @@ final class MembershipPlantedBugTest {
     @Test
     void findsNothingWithoutBug() throws Exception {
         PlantedBug nothing =
-                PlantedBug.of("nothing", "ProposalWindow", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
+                PlantedBug.of("nothing", "", "ProposalWindow", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
         Hunt.SEARCH.assertNothingFound("membership", nothing, 20);
     }
 }

@@ -13,38 +13,49 @@ final class MemoryPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "the data has no limit",
+                        "bytes of data, and the limit",
                         "StateMemory",
                         "return dataBytes() < forData(limitBytes());",
                         "return true;"),
                 PlantedBug.of(
                         "a snapshot is without the capacities of the voters",
+                        "differs from that of others",
                         "VoterCapacities",
                         "if (out.length() > 0) {",
                         "if (out.length() < 0) {"),
                 PlantedBug.of(
                         "a loaded znode is not counted",
+                        "bytes of data at slot",
                         "Tree",
                         "        memory.add(path, record, 1);\n        index(ZnodeRecord.owner(record), path);\n",
                         "        index(ZnodeRecord.owner(record), path);\n"),
                 PlantedBug.of(
                         "watch events have no limit",
+                        "wait for the clients of",
                         "ReplyBudget",
                         "if (backlog.bytes() > limit) {",
                         "if (backlog.bytes() < 0) {"),
                 PlantedBug.of(
-                        "watches have no limit", "WatchBudget", "if (total <= limit / FEW) {", "if (total >= 0) {"),
+                        "watches have no limit",
+                        "bytes of watches",
+                        "WatchBudget",
+                        "if (total <= limit / FEW) {",
+                        "if (total >= 0) {"),
                 PlantedBug.of(
                         "a read waits for room while a later write is applied",
+                        "got a reply with xid",
                         "RequestRouter",
                         "if (!isNextWriteDue && !hasRoom(connection, next.request())) {",
                         "if (!hasRoom(connection, next.request())) {"),
                 PlantedBug.of(
                         "a read passes a blocked write",
+                        "got a reply with xid",
                         "RequestRouter",
                         "if (blocked.follows(connection, frame, isLate)) {",
                         "if (header.type() != OpCode.GET_DATA && blocked.follows(connection, frame, isLate)) {"),
                 PlantedBug.of(
                         "a blocked write is never released",
+                        "after the election of a new leader",
                         "RequestRouter",
                         "        blocked.onReadsAnswered(connection);\n",
                         ""));

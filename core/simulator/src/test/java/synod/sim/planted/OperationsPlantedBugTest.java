@@ -23,16 +23,19 @@ final class OperationsPlantedBugTest {
                         List.of(
                                 PlantedBug.of(
                                         "a reconfig ignores its version",
+                                        "ReconfigCall",
                                         "Reconfigurations",
                                         "isCurrent ? ErrorCode.OK : ErrorCode.BAD_VERSION",
                                         "ErrorCode.OK"),
                                 PlantedBug.of(
                                         "a reconfig undoes a faster one",
+                                        "ReconfigCall",
                                         "MemberRequest",
                                         "outcome = Outcome.CONFLICT;",
                                         "start(membership);"),
                                 PlantedBug.of(
                                         "the copy of a question is refused",
+                                        "ReconfigCall",
                                         "QuestionTokens",
                                         "recent.contains(token)",
                                         "token < 0"))),
@@ -40,6 +43,7 @@ final class OperationsPlantedBugTest {
                         "configZnode",
                         List.of(PlantedBug.of(
                                 "new members fire no watch",
+                                "reads a change before the event",
                                 "Tree",
                                 "changes.add(EventType.DATA_CHANGED, Paths.CONFIG, zxid, acl(walk.record()), null);",
                                 ""))));
@@ -52,11 +56,13 @@ final class OperationsPlantedBugTest {
                         List.of(
                                 PlantedBug.of(
                                         "any saved snapshot is a backup",
+                                        "after the acknowledgement of",
                                         "Backups",
                                         "slot == savedSlot",
                                         "savedSlot > 0"),
                                 PlantedBug.of(
                                                 "the file of a backup is not kept",
+                                                "gives a damaged backup",
                                                 "SnapshotWork",
                                                 "return transfers.hold(slot);",
                                                 "return transfers.read(slot, 0, 1).total();")
@@ -65,17 +71,23 @@ final class OperationsPlantedBugTest {
                         "seededEnsemble",
                         List.of(PlantedBug.of(
                                 "a seeded server shows the old members",
+                                "members of the old ensemble",
                                 "MembersZnode",
                                 "(isFound && found.dataLength() > 0)",
                                 "false"))),
                 new BugList(
                         "recoveryPlan",
                         List.of(PlantedBug.of(
-                                "a recovery stays in its epoch", "StoppedServer", "        beginLaterEpoch();\n", ""))),
+                                "a recovery stays in its epoch",
+                                "continues at zxid",
+                                "StoppedServer",
+                                "        beginLaterEpoch();\n",
+                                ""))),
                 new BugList(
                         "recoveredWrites",
                         List.of(PlantedBug.of(
                                 "a recovery drops the undecided values",
+                                "WriteLedger.require",
                                 "RecoveryPlan",
                                 "decided(disks, base.chosen)",
                                 "new TreeMap<>()"))),
@@ -83,6 +95,7 @@ final class OperationsPlantedBugTest {
                         "history",
                         List.of(PlantedBug.of(
                                 "the history compares with the first state",
+                                "the history of",
                                 "ChangeTracer",
                                 "paths.forEach(this::remember);",
                                 ""))));

@@ -2,6 +2,7 @@ package synod.sim.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.testkit.planted.BugListsTestCase;
@@ -24,6 +25,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("log", CorePlantedBugTest.bugsOfTheLog().toList()),
                 new BugList("zab", ZabPlantedBugTest.bugs().toList()),
                 new BugList("switches", SwitchPlantedBugTest.bugs().toList()),
+                new BugList("oldFolder", List.of(SwitchPlantedBugTest.ofOldFolder())),
                 new BugList("world", ReplicaPlantedBugTest.bugs().toList()),
                 new BugList("loop", LoopPlantedBugTest.bugs().toList()),
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),

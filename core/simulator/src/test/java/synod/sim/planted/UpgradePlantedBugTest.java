@@ -14,21 +14,25 @@ final class UpgradePlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a server behaves as its own release",
+                        "differs from that of others",
                         "LogApplier",
                         "        return featureLevel;\n",
                         "        return featureLevel == FeatureLevel.NONE ? featureLevel : levels.highest();\n"),
                 PlantedBug.of(
                         "the level rises although an observer does not support it",
+                        "does not support it",
                         "LevelSchedule",
                         "            common = Math.min(common, highestOf(observer));\n",
                         ""),
                 PlantedBug.of(
                         "the level rises although a voter does not support it",
+                        "does not support it",
                         "LevelSchedule",
                         "            common = Math.min(common, highestOf(voter.id()));\n",
                         ""),
                 PlantedBug.of(
                         "a snapshot is without the feature level",
+                        "operation of a later level",
                         "StateSnapshot",
                         "        out.writeInt(applier.featureLevel());\n",
                         "        out.writeInt(FeatureLevel.FIRST);\n"));
@@ -44,7 +48,7 @@ final class UpgradePlantedBugTest {
     @Test
     void findsNothingWithoutBug() throws Exception {
         PlantedBug nothing = PlantedBug.of(
-                "nothing", "LevelSchedule", "    public void onProposed() {", "    public void onProposed( ) {");
+                "nothing", "", "LevelSchedule", "    public void onProposed() {", "    public void onProposed( ) {");
         Hunt.SEARCH.assertNothingFound("upgrade", nothing, 5);
     }
 }

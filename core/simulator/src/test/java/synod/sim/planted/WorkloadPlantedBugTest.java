@@ -19,21 +19,31 @@ final class WorkloadPlantedBugTest {
                         List.of(
                                 PlantedBug.of(
                                         "a watch fires again",
+                                        "event without a watch",
                                         "Watches",
                                         "int ended = consume(watched, watched.data);",
                                         "int ended = 0;"),
                                 PlantedBug.of(
                                         "a delete is no change of the children",
+                                        "reads a change before the event",
                                         "Watches",
                                         "parentAcl != null && childWatches > 0",
                                         "parentAcl != null && type != EventType.DELETED"),
                                 PlantedBug.of(
+                                        "a watch of children misses the delete of its znode",
+                                        "reads a change before the event",
+                                        "Watches",
+                                        "tellOfChildren(EventType.DELETED, path, zxid, acl, true, filter, sink);",
+                                        ""),
+                                PlantedBug.of(
                                         "a change of data during a reconnect is lost",
+                                        "reads a change before the event",
                                         "Watches",
                                         "node.mzxid() > relativeZxid",
                                         "node.czxid() > relativeZxid"),
                                 PlantedBug.of(
                                         "a reconnect reports a known change",
+                                        "event without a change",
                                         "Watches",
                                         "node.pzxid() > relativeZxid",
                                         "node.pzxid() >= relativeZxid"))),
@@ -42,11 +52,13 @@ final class WorkloadPlantedBugTest {
                         List.of(
                                 PlantedBug.of(
                                         "any login of the scheme matches",
+                                        "against version",
                                         "AccessControl",
                                         " && matches(scheme, identity.id(), id)",
                                         ""),
                                 PlantedBug.of(
                                         "a reader may write",
+                                        "against version",
                                         "RequestValidator",
                                         "reach(request.path(), Acl.WRITE,",
                                         "reach(request.path(), Acl.READ | Acl.WRITE,"))),
@@ -54,6 +66,7 @@ final class WorkloadPlantedBugTest {
                         "multi",
                         List.of(PlantedBug.of(
                                 "a multi skips its later parts",
+                                "MultiWorkload",
                                 "Tree",
                                 "results.add(applyPart(part, changes));",
                                 "results.add(results.isEmpty() ? applyPart(part, changes) : results.get(0));"))),
@@ -61,6 +74,7 @@ final class WorkloadPlantedBugTest {
                         "majority",
                         List.of(PlantedBug.of(
                                         "half of the voters are a quorum",
+                                        "whose ballots are only on the disks",
                                         "multipaxos.Leader",
                                         "members.quorums().isAcceptQuorum(window.votes(slot));",
                                         "2 * Long.bitCount(window.votes(slot)) >= members.voters().size();")
@@ -70,6 +84,7 @@ final class WorkloadPlantedBugTest {
                         List.of(
                                 PlantedBug.of(
                                                 "a group is reported without its fsync",
+                                                "there before its restart",
                                                 "JournalWriter",
                                                 "journal.force(listener);",
                                                 "listener.accept(journal.lastPosition());")
@@ -79,11 +94,13 @@ final class WorkloadPlantedBugTest {
                                                 "journal.fsync(); journal.trimBelow(trimBelow);"),
                                 PlantedBug.of(
                                         "a record is dropped on a full disk",
+                                        "has given",
                                         "JournalWriter",
                                         "fullDisk = e;",
                                         "fullDisk = e; queue.poll();"),
                                 PlantedBug.of(
                                         "the node never hears of a snapshot without space",
+                                        "first members do not return",
                                         "SnapshotWork",
                                         "events.onAbandoned();",
                                         ""))));

@@ -37,9 +37,9 @@ public final class BugSearch {
         this.simulations = simulations;
     }
 
-    /** Returns true if a simulation among the broken classes reports a failure with this seed. */
+    /** Returns true if a simulation among the broken classes breaks the rule of the bug with this seed. */
     public boolean isFound(String simulation, PlantedBug bug, long seed) throws ReflectiveOperationException {
-        return simulation(simulation, bug).invoke(null, seed) != null;
+        return bug.isShownBy(simulation(simulation, bug).invoke(null, seed));
     }
 
     /** Returns the first of these seeds with which the bug makes any rule fail. It fails if that seed also fails without the bug. */
@@ -56,7 +56,7 @@ public final class BugSearch {
     }
 
     /**
-     * Fails unless a simulation among the broken classes reports a failure.
+     * Fails unless a simulation among the broken classes breaks the rule of the bug, and passes without the bug.
      *
      * @param simulation the name of its method
      */
@@ -65,17 +65,17 @@ public final class BugSearch {
         String key = RememberedSeeds.key(simulation, bug);
         RememberedSeeds remembered = RememberedSeeds.read();
         OptionalLong known = HUNTS ? OptionalLong.empty() : remembered.seed(key);
-        if (known.isPresent() && run.invoke(null, known.getAsLong()) != null) {
+        if (known.isPresent() && bug.isShownBy(run.invoke(null, known.getAsLong()))) {
             assertPassesWithoutBug(simulation, known.getAsLong());
             return;
         }
         assumeTrue(SEARCHES, "no remembered seed finds '" + key + "'; .ci/soak planted searches for one");
         long seed = 1;
-        while (seed <= SEEDS && run.invoke(null, seed) == null) {
+        while (seed <= SEEDS && !bug.isShownBy(run.invoke(null, seed))) {
             seed++;
         }
         assertThat(seed)
-                .as("'%s' went unnoticed in %d runs of the simulation '%s'", bug, SEEDS, simulation)
+                .as("'%s' did not break '%s' in %d runs of the simulation '%s'", bug, bug.rule(), SEEDS, simulation)
                 .isLessThanOrEqualTo(SEEDS);
         assertPassesWithoutBug(simulation, seed);
         if (REWRITES) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bug that a test puts into the sources.
@@ -15,9 +16,10 @@ import java.util.Map;
  * double would be a second implementation. The original text must occur exactly once, so a change of that code fails the test.
  *
  * @param name describes the wrong behaviour
+ * @param rule the rule that must fail: its id, or words that only its failure contains. Another failure does not count
  * @param edits the changes of the sources
  */
-public record PlantedBug(String name, List<Edit> edits) {
+public record PlantedBug(String name, String rule, List<Edit> edits) {
     /**
      * A change of a class.
      *
@@ -27,14 +29,19 @@ public record PlantedBug(String name, List<Edit> edits) {
      */
     public record Edit(String type, String healthy, String broken) {}
 
-    public static PlantedBug of(String name, String type, String healthy, String broken) {
-        return new PlantedBug(name, List.of(new Edit(type, healthy, broken)));
+    public static PlantedBug of(String name, String rule, String type, String healthy, String broken) {
+        return new PlantedBug(name, rule, List.of(new Edit(type, healthy, broken)));
     }
 
     public PlantedBug and(String type, String healthy, String broken) {
         List<Edit> more = new java.util.ArrayList<>(edits);
         more.add(new Edit(type, healthy, broken));
-        return new PlantedBug(name, List.copyOf(more));
+        return new PlantedBug(name, rule, List.copyOf(more));
+    }
+
+    /** Returns true if this result of a simulation is a failure of the rule. */
+    boolean isShownBy(@Nullable Object failure) {
+        return failure != null && failure.toString().contains(rule);
     }
 
     /**

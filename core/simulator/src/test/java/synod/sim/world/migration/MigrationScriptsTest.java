@@ -30,6 +30,7 @@ import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.session.Sessions;
+import synod.sim.disk.SimDisk;
 import synod.sim.host.HostLimits;
 import synod.sim.host.NetworkFaults;
 import synod.sim.host.SeededMachine;
@@ -189,6 +190,26 @@ final class MigrationScriptsTest implements ServerOwner {
                         .filter(server -> server.usesZab() != toZab)
                         .forEach(server -> server.toNode(node -> node.switcher().begin(Set.of()))),
                 () -> members.stream().allMatch(server -> server.usesZab() == toZab && server.isServing()));
+    }
+
+    @Test
+    void folderFromBeforeTwoSwitchesLearnsTheLastOne() {
+        SimServer returning = servers.get(0);
+        returning.crashHere();
+        SimDisk old = returning.exchange(returning.newDisk());
+        returning.start();
+        awaitAll();
+        switchAll(servers, false);
+        switchAll(servers, true);
+
+        returning.crashHere();
+        returning.exchange(old);
+        returning.start();
+        awaitAll();
+
+        assertThat(returning.lastSwitch())
+                .as("the last switch of the old folder")
+                .isEqualTo(servers.get(1).lastSwitch());
     }
 
     private void changeMembers(SimServer asked, String lines) {

@@ -1,5 +1,6 @@
 package synod.sim.world.mirror;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ public final class MirrorScripts {
             }
             return null;
         } catch (AssertionError | RuntimeException failure) {
-            return failure.toString();
+            // The name of the script says which rule has failed.
+            return failure + "\nat " + Arrays.toString(failure.getStackTrace());
         }
     }
 }
