@@ -88,6 +88,9 @@ final class SimLoop implements LoopHost {
 
     @Override
     public void reload(boolean discardsSnapshots) {
+        if (!process.hasOrderedReload) {
+            throw new ViolationException(server + " reloads without an order of its node");
+        }
         server.owner.count("reopened");
         process.files().close();
         server.reload(this);

@@ -43,6 +43,8 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     final Turns<Node> turns;
     final SimClientPort port;
 
+    boolean hasOrderedReload;
+
     private final Machine machine;
     private final HostLimits limits;
     private final SimLoop loop;
@@ -314,6 +316,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         if (discardSnapshots) {
             throw new ViolationException(server + " has a different state than the majority");
         }
+        hasOrderedReload = true;
         turns.reopen(false);
     }
 

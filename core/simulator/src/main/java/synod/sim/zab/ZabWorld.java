@@ -37,7 +37,7 @@ public final class ZabWorld {
         /** Servers crash during the first election and the first synchronization, and no client writes meanwhile. */
         FIRST_ELECTION(0),
         /** The ensemble switches its protocol again and again, and faults hit the switches. */
-        SWITCHES(9);
+        SWITCHES(18);
 
         private final int seconds;
 

@@ -42,7 +42,7 @@ final class LockPlantedBugTest {
                         "names.remove(node.path()); lastInstance -= lastInstance == node.instance() ? 1 : 0;"),
                 unchecked(
                         "LK4: requests of an ended session stay in the queue",
-                        "after the faults",
+                        "does not get the lock",
                         "NodeLock",
                         "filter(waiters, hold -> hold.session() != session)",
                         "waiters"),
@@ -191,7 +191,7 @@ final class LockPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a client counts its lease from the answer",
-                        "while another holds it",
+                        "a new holder has",
                         SESSION,
                         "lease.extend(sent, ",
                         "lease.extend(process.now(), "),

@@ -37,7 +37,7 @@ final class LoopPlantedBugTest {
                         ""),
                 PlantedBug.of(
                         "a new node inherits the order to reload",
-                        "did not make progress",
+                        "reloads without an order",
                         "Turns",
                         "        isReopening = false;\n",
                         ""),

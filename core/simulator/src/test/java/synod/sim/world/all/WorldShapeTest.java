@@ -58,6 +58,7 @@ final class WorldShapeTest {
 
     @Test
     void unknownPartIsRefused() {
-        assertThatThrownBy(() -> DRAWN.get(0).without(List.of("key"))).hasMessageContaining("choose from switch, keys");
+        assertThatThrownBy(() -> DRAWN.get(0).without(List.of("key")))
+                .hasMessageContaining("choose from switch, zab-faults");
     }
 }
