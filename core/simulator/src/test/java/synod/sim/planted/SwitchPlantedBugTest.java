@@ -38,21 +38,21 @@ final class SwitchPlantedBugTest {
                         "return isRequested;"),
                 PlantedBug.of(
                         "SW7: a server leaves when it has logged the switch",
-                        "rule SW",
+                        "rule SW9 ",
                         "ZabReplica",
                         "switcher.onTick(now);",
                         "switcher.onTick(now); if (!switcher.hasLeft() && ZabSwitcher.logged(core) != null) {"
                                 + " core.undelivered().forEach(open -> effects.deliver(open.zxid(), open)); }"),
                 PlantedBug.of(
                         "SW8: a crash leaves files of both protocols",
-                        "has lost /",
+                        "rule SW9 ",
                         "ProtocolFiles",
                         "ProtocolSwitch last = recover();",
                         "ProtocolSwitch last = recover(); snapshots.list().stream().filter(name ->"
                                 + " name.startsWith(\"snapshot\")).forEach(snapshots::delete);"),
                 PlantedBug.of(
                         "SW8: a server that has left votes in ZAB after a restart",
-                        "refuses the feature level",
+                        "the snapshot cannot be read",
                         "ProtocolFiles",
                         "journal.exists(CURRENT) ? read(CURRENT) : null;",
                         "journal.exists(CURRENT) ? read(CURRENT) : null; journal.delete(CURRENT);"),
@@ -95,7 +95,7 @@ final class SwitchPlantedBugTest {
                         .and("replica.paxos.Proposer", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
                         "SW14: a server leaves the log before a quorum has stored the switch",
-                        "rule SW",
+                        "rule SW9 ",
                         "LogSwitcher",
                         "hasStored(voter) && change.names(voter, diskOf(voter))",
                         "true"),
