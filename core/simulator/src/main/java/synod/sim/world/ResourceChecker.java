@@ -11,6 +11,9 @@ final class ResourceChecker {
     /** Each part of the log may exceed its limit by one message, and elections do not wait for memory. */
     private static final int SPARE_BYTES = 4_096;
 
+    /** The values of one leadership that do not wait for memory: its first one, and new members. A paused node gets many at once. */
+    private static final int LEADERSHIP_BYTES = 256;
+
     /** A turn can pause between its tick and its end, and a tick can leave a second step for the next one. */
     private static final int MAX_OVERDUE_TURNS = 3;
 
@@ -27,6 +30,7 @@ final class ResourceChecker {
     private long bytesOfRecovery;
 
     private final Workloads workloads;
+    private long roundWithinLimit;
     private long overdue;
     private int overdueTurns;
 
@@ -47,7 +51,9 @@ final class ResourceChecker {
             isRecovering = replica.appliedSlot() < slotAtStart;
         }
         long excess = log.memoryBytes() - Math.max(bytesOfRecovery, log.maxMemoryBytes());
-        if (excess > SPARE_BYTES && excess > 2L * workloads.longestValueBytes()) {
+        roundWithinLimit = excess <= 0 ? log.round() : roundWithinLimit;
+        if (excess > SPARE_BYTES + LEADERSHIP_BYTES * Math.max(0, log.round() - roundWithinLimit - 1)
+                && excess > 2L * workloads.longestValueBytes()) {
             throw new ViolationException("the log of " + node + " occupies " + log.memoryBytes()
                     + " bytes, and its limit is " + log.maxMemoryBytes());
         }
