@@ -98,11 +98,11 @@ public final class PaxosLogLoader {
         }
     }
 
-    /** Returns true if no other server can send a snapshot. An ensemble may have grown since it was configured. */
+    /** Returns true if no other server can send a snapshot. An ensemble may have grown since it was configured, or have another voter. */
     private boolean isAlone() {
         VoterList recorded = recordedVoters(null);
         return configured.voters().size() == 1
-                && (recorded == null || recorded.voters().size() == 1);
+                && (recorded == null || recorded.voters().equals(List.of(self)));
     }
 
     /**

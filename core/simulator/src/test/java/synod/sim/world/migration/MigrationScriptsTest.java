@@ -302,4 +302,29 @@ final class MigrationScriptsTest implements ServerOwner {
 
         awaitAll();
     }
+
+    @Test
+    void observerThatWasTheOnlyVoterFetchesASnapshotFromItsSuccessor() {
+        SimServer former = servers.get(0);
+        SimServer successor = servers.get(1);
+        String observers = "server.1=n1:1:2:observer\nserver.2=n2:1:2\n";
+        switchAloneAndGrow();
+        String firstSegment = JournalExtent.segmentAt(1);
+        repeat(
+                "a trim of the journal",
+                () -> {
+                    changeMembers(successor, observers);
+                    changeMembers(successor, observers + "server.3=n3:1:2:observer\n");
+                    former.input(PaxosReplica::onSnapshotWanted);
+                },
+                () -> !former.disk().exists(firstSegment));
+        former.crashHere();
+        former.disk().list().stream()
+                .filter(name -> name.startsWith("snapshot-"))
+                .forEach(former.disk()::remove);
+
+        former.start();
+
+        awaitAll();
+    }
 }
