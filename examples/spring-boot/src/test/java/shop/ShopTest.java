@@ -13,6 +13,7 @@ import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -104,7 +105,7 @@ class ShopTest {
         @SendTo("answers")
         @Transactional(isolation = Isolation.SERIALIZABLE)
         public String transactional(String text) {
-            main.update("INSERT INTO purchase (id, number) VALUES (-1, 0)");
+            main.update("INSERT INTO purchase (id, number) VALUES (gen_random_uuid(), 0)");
             failOnce(text);
             return isolation();
         }
@@ -207,7 +208,7 @@ class ShopTest {
     @Test
     void callbacksAfterTheCommitLoadLazily(@Autowired EntityManager entities) {
         orders.accept(1);
-        Long id = main.queryForObject("SELECT id FROM purchase", Long.class);
+        UUID id = main.queryForObject("SELECT id FROM purchase", UUID.class);
         List<Boolean> seen = new ArrayList<>();
         probes.usual(() -> {
             // The inner transaction comes before the first use of the outer entity manager.
