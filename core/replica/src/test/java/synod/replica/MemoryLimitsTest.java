@@ -210,7 +210,7 @@ final class MemoryLimitsTest {
     void closesAConnectionInsteadOfLosingItsWatches() {
         Ensemble ensemble = ensemble(20_000);
         TestClient client = connect(ensemble, 1);
-        assertThatThrownBy(() -> client.setWatches(0, Collections.nCopies(4_000, "/w"), List.of()))
+        assertThatThrownBy(() -> client.setWatches(0, Collections.nCopies(16_000, "/w"), List.of()))
                 .hasMessageContaining(CloseReason.TOO_MANY_WATCHES.name());
     }
 

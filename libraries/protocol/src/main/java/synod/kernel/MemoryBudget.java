@@ -39,10 +39,21 @@ public record MemoryBudget(long heapBytes, long directBytes) {
     }
 
     /**
-     * Returns the heap that an array of this length occupies. The result is part of the replicated count of the data, so another
-     * formula needs a new feature level.
+     * Returns the heap that a short-lived array of this length occupies. The result is part of the replicated count of the data at
+     * the second feature level, so the formula must not change.
      */
     public static long footprint(long length) {
         return length < REGION_BYTES / 2 ? length : (length + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
+    }
+
+    /**
+     * Returns the heap for each of many arrays of this size, with regions of any size. An array does not cross the end of a region,
+     * so only two of 350 KiB fit into one MiB. Another formula needs a new feature level.
+     */
+    public static long heapOfArray(long bytes) {
+        if (bytes <= REGION_BYTES / 1024) {
+            return bytes;
+        }
+        return bytes <= REGION_BYTES ? REGION_BYTES / (REGION_BYTES / bytes) : Long.highestOneBit(bytes - 1) * 2;
     }
 }

@@ -1,43 +1,107 @@
 package synod.service.zookeeper.watch;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.access.BytesComparator;
 
 /**
- * The set of watched paths. A hash table moves all its entries when it grows, and the event loop waits for that. So the paths are
- * divided among many small tables.
+ * The set of watched paths. The paths themselves form the chains of the hash tables, because the entries of a map would need a
+ * third of a watch's memory.
+ *
+ * <p>A hash table moves all its entries when it grows, and the event loop waits for that. So the paths are divided among many small
+ * tables. A client can choose paths with equal hashes, so a chain has a maximum length, and further paths are in a sorted map.
  */
 final class WatchedPaths {
     private static final int TABLE_BITS = 6;
+    private static final int MIN_CHAINS = 8;
+    private static final int MAX_CHAIN_LENGTH = 12;
 
-    private final List<Map<WatchedPath, WatchedPath>> tables = new ArrayList<>();
+    /** An entry of the sorted map, and its key. */
+    private static final int OVERFLOW_BYTES = 64;
+
+    private final @Nullable WatchedPath[][] tables = new WatchedPath[1 << TABLE_BITS][MIN_CHAINS];
+    private final int[] sizes = new int[1 << TABLE_BITS];
+    private final TreeMap<Bytes, WatchedPath> overflow = new TreeMap<>(BytesComparator.BY_BYTES);
     private int size;
 
-    WatchedPaths() {
-        for (int i = 0; i < 1 << TABLE_BITS; i++) {
-            tables.add(new LinkedHashMap<>());
-        }
-    }
-
-    /** Returns the stored path that equals the key, or null. */
+    /** Returns the stored path with these bytes, or null. */
     @Nullable
-    WatchedPath get(WatchedPath key) {
-        return table(key).get(key);
+    WatchedPath get(byte[] array, int offset, int length, int hash) {
+        @Nullable WatchedPath[] chains = tables[table(hash)];
+        for (WatchedPath path = chains[hash & (chains.length - 1)]; path != null; path = path.next) {
+            if (path.hash == hash && path.is(array, offset, length)) {
+                return path;
+            }
+        }
+        return overflow.isEmpty() ? null : overflow.get(Bytes.wrap(array, offset, length));
     }
 
     /** Adds a path that is not in the set. */
     void add(WatchedPath path) {
-        table(path).put(path, path);
+        int table = table(path.hash);
+        if (sizes[table] >= tables[table].length / 2 * 3) {
+            resize(table, 2 * tables[table].length);
+        }
+        link(table, path);
         size++;
     }
 
+    private void link(int table, WatchedPath path) {
+        @Nullable WatchedPath[] chains = tables[table];
+        int chain = path.hash & (chains.length - 1);
+        int length = 0;
+        for (WatchedPath other = chains[chain]; other != null; other = other.next) {
+            length++;
+        }
+        if (length >= MAX_CHAIN_LENGTH) {
+            path.next = null;
+            overflow.put(path.path(), path);
+        } else {
+            path.next = chains[chain];
+            chains[chain] = path;
+            sizes[table]++;
+        }
+    }
+
+    /** Removes a path that is in the set. */
     void remove(WatchedPath path) {
-        if (table(path).remove(path) != null) {
-            size--;
+        size--;
+        int table = table(path.hash);
+        @Nullable WatchedPath[] chains = tables[table];
+        int chain = path.hash & (chains.length - 1);
+        WatchedPath before = null;
+        WatchedPath at = chains[chain];
+        while (at != null && !at.equals(path)) {
+            before = at;
+            at = at.next;
+        }
+        if (at == null) {
+            overflow.remove(path.path());
+            return;
+        }
+        if (before == null) {
+            chains[chain] = path.next;
+        } else {
+            before.next = path.next;
+        }
+        path.next = null;
+        if (--sizes[table] < chains.length / 2 && chains.length > MIN_CHAINS) {
+            resize(table, chains.length / 2);
+        }
+    }
+
+    private void resize(int table, int length) {
+        @Nullable WatchedPath[] old = tables[table];
+        tables[table] = new WatchedPath[length];
+        sizes[table] = 0;
+        for (WatchedPath first : old) {
+            for (WatchedPath path = first; path != null; ) {
+                WatchedPath next = path.next;
+                link(table, path);
+                path = next;
+            }
         }
     }
 
@@ -45,12 +109,24 @@ final class WatchedPaths {
         return size == 0;
     }
 
-    void forEach(Consumer<WatchedPath> visitor) {
-        tables.forEach(table -> table.values().forEach(visitor));
+    /** Returns the heap that paths with equal hashes need in addition. */
+    long overflowBytes() {
+        return (long) OVERFLOW_BYTES * overflow.size();
     }
 
-    /** Chooses by the high bits, because a table chooses its bucket mostly by the low ones. */
-    private Map<WatchedPath, WatchedPath> table(WatchedPath path) {
-        return tables.get(path.hashCode() >>> (Integer.SIZE - TABLE_BITS));
+    void forEach(Consumer<WatchedPath> visitor) {
+        for (@Nullable WatchedPath[] chains : tables) {
+            for (WatchedPath first : chains) {
+                for (WatchedPath path = first; path != null; path = path.next) {
+                    visitor.accept(path);
+                }
+            }
+        }
+        overflow.values().forEach(visitor);
+    }
+
+    /** Chooses by the high bits, because a table chooses its chain by the low ones. */
+    private static int table(int hash) {
+        return hash >>> (Integer.SIZE - TABLE_BITS);
     }
 }

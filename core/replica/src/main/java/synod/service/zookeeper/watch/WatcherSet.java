@@ -2,24 +2,26 @@ package synod.service.zookeeper.watch;
 
 import java.util.Arrays;
 
-/**
- * The connections that watch one path in one table, in ascending order, with their watch modes. Nine bytes per
- * connection.
- */
+/** The connections that watch one path, in ascending order, with the modes of {@link WatchedPath}. */
 final class WatcherSet {
-    static final int ONE_SHOT = 1;
-    static final int PERSISTENT = 2;
-    static final int RECURSIVE = 4;
+    private static final int FIRST_CAPACITY = 2;
 
-    private static final long[] NO_CONNECTIONS = {};
-    private static final byte[] NO_MODES = {};
+    /** This object and the headers of its arrays. */
+    private static final int OWN_BYTES = 72;
 
-    private long[] connections = NO_CONNECTIONS;
-    private byte[] modes = NO_MODES;
+    private long[] connections = new long[FIRST_CAPACITY];
+    private byte[] modes = new byte[FIRST_CAPACITY];
     private int size;
+    private int dataSize;
+    private int childSize;
 
     int size() {
         return size;
+    }
+
+    /** See {@link WatchedPath#sizeOf}. */
+    int sizeOf(int table) {
+        return table == WatchedPath.DATA ? dataSize : childSize;
     }
 
     long connection(int index) {
@@ -36,54 +38,53 @@ final class WatcherSet {
         return index < 0 ? 0 : modes[index];
     }
 
-    /** Adds modes for a connection. Returns true if it did not watch the path before. */
-    boolean add(long connection, int added) {
+    /** See {@link WatchedPath#put}. */
+    void put(long connection, int newModes) {
         int index = find(connection);
-        if (index >= 0) {
-            modes[index] |= (byte) added;
-            return false;
+        if (index < 0) {
+            index = -1 - index;
+            insert(index, connection);
         }
-        int at = -1 - index;
+        count(modes[index], -1);
+        count(newModes, 1);
+        modes[index] = (byte) newModes;
+        if (newModes == 0) {
+            size--;
+            System.arraycopy(connections, index + 1, connections, index, size - index);
+            System.arraycopy(modes, index + 1, modes, index, size - index);
+            shrink();
+        }
+    }
+
+    private void insert(int at, long connection) {
         if (size == connections.length) {
-            int capacity = size + Math.max(1, size >> 1);
-            connections = Arrays.copyOf(connections, capacity);
-            modes = Arrays.copyOf(modes, capacity);
+            resize(size + (size >> 1));
         }
         System.arraycopy(connections, at, connections, at + 1, size - at);
         System.arraycopy(modes, at, modes, at + 1, size - at);
         connections[at] = connection;
-        modes[at] = (byte) added;
+        modes[at] = 0;
         size++;
-        return true;
     }
 
-    /** Removes modes of a connection. Returns true if this ended its last watch on the path. */
-    boolean remove(long connection, int removed) {
-        int index = find(connection);
-        if (index < 0) {
-            return false;
-        }
-        modes[index] &= (byte) ~removed;
-        if (modes[index] != 0) {
-            return false;
-        }
-        size--;
-        System.arraycopy(connections, index + 1, connections, index, size - index);
-        System.arraycopy(modes, index + 1, modes, index, size - index);
-        shrink();
-        return true;
+    private void count(int ofConnection, int sign) {
+        dataSize += (ofConnection & WatchedPath.DATA) == 0 ? 0 : sign;
+        childSize += (ofConnection & WatchedPath.CHILDREN) == 0 ? 0 : sign;
     }
 
-    /** Removes the one-shot mode from all connections. Adds those without another mode to {@code gone}. */
-    void consume(LongList gone) {
+    /** See {@link WatchedPath#consume}. */
+    void consume(int mode, LongList gone) {
         int kept = 0;
+        dataSize = 0;
+        childSize = 0;
         for (int i = 0; i < size; i++) {
-            int left = modes[i] & ~ONE_SHOT;
+            int left = modes[i] & ~mode;
             if (left == 0) {
                 gone.add(connections[i]);
             } else {
                 connections[kept] = connections[i];
                 modes[kept] = (byte) left;
+                count(left, 1);
                 kept++;
             }
         }
@@ -92,14 +93,18 @@ final class WatcherSet {
     }
 
     private void shrink() {
-        if (size == 0) {
-            connections = NO_CONNECTIONS;
-            modes = NO_MODES;
-        } else if (size < connections.length / 4) {
-            int capacity = 2 * size;
-            connections = Arrays.copyOf(connections, capacity);
-            modes = Arrays.copyOf(modes, capacity);
+        if (size < connections.length / 4) {
+            resize(Math.max(FIRST_CAPACITY, 2 * size));
         }
+    }
+
+    private void resize(int capacity) {
+        connections = Arrays.copyOf(connections, capacity);
+        modes = Arrays.copyOf(modes, capacity);
+    }
+
+    long memoryBytes() {
+        return OWN_BYTES + (Long.BYTES + 1L) * connections.length;
     }
 
     private int find(long connection) {

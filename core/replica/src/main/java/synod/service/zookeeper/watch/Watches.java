@@ -1,12 +1,15 @@
 package synod.service.zookeeper.watch;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.MemoryBudget;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -21,19 +24,20 @@ import synod.tree.WatchKind;
  *
  * <p>As in ZooKeeper, there are two tables. Data watches react to changes of a znode, child watches to changes of its
  * children. A connection receives one event per change and table, even if several of its watches match. Connections
- * receive events in ascending order. A watch needs nine bytes at the path and a reference in the list of the
- * connection.
+ * receive events in ascending order.
  */
 public final class Watches {
-    /** The objects of a watched path, without its bytes. */
-    private static final int PATH_BYTES = 208;
+    /** The object of a watched path, its place in a table, and the header of its array. */
+    private static final int PATH_BYTES = 64;
 
-    /** The entries that connect a path and a connection, with the unused parts of their arrays. */
-    private static final int PAIR_BYTES = 24;
+    /** The place of a path in the list of a connection, with a part of the list's unused and stale entries. */
+    private static final int PAIR_BYTES = 12;
+
+    /** A connection whose watches have needed more than this is remembered when its last watch ends. */
+    private static final int SMALL_PEAK_BYTES = 1 << 10;
 
     private final WatchedPaths paths = new WatchedPaths();
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
-    private final WatchedPath probe = new WatchedPath(new byte[0]);
     private final LongList told = new LongList();
     private final LongList others = new LongList();
     private final LongList gone = new LongList();
@@ -41,8 +45,7 @@ public final class Watches {
     private int dataPaths;
     private int childWatches;
     private int recursiveWatches;
-    private long cleanUps;
-    private long pathBytes;
+    private long bytes;
 
     /**
      * Adds a watch. Adding the same watch twice has no effect.
@@ -55,33 +58,21 @@ public final class Watches {
         }
         WatchedPath watched = find(path.array(), path.offset(), path.length());
         if (watched == null) {
-            watched = probe.kept();
+            watched = new WatchedPath(path.toArray(), Paths.hash(path.array(), path.offset(), path.length()));
             paths.add(watched);
-            pathBytes += PATH_BYTES + watched.length();
+            bytes += pathBytes(path.length());
         }
-        if (!watched.isWatchedBy(connection)) {
+        int before = watched.modesOf(connection);
+        if (before == 0) {
             watchers.computeIfAbsent(connection, id -> new Watcher()).add(watched);
         }
-        int inData = dataModes(kind);
-        int inChildren = childModes(kind);
-        if (inData == WatcherSet.RECURSIVE && (watched.data.modesOf(connection) & WatcherSet.RECURSIVE) == 0) {
-            recursiveWatches++;
-        }
-        if (inData != 0 && watched.data.add(connection, inData)) {
-            dataWatches++;
-            dataPaths += watched.data.size() == 1 ? 1 : 0;
-        }
-        if (inChildren != 0 && watched.children.add(connection, inChildren)) {
-            childWatches++;
-        }
+        put(watched, connection, before, before | modes(kind));
     }
 
     /** Returns true if the connection has such a watch on exactly this path. */
     public boolean contains(WatchKind kind, Bytes path, long connection) {
         WatchedPath watched = find(path.array(), path.offset(), path.length());
-        return watched != null
-                && ((watched.data.modesOf(connection) & dataModes(kind)) != 0
-                        || (watched.children.modesOf(connection) & childModes(kind)) != 0);
+        return watched != null && (watched.modesOf(connection) & modes(kind)) != 0;
     }
 
     /**
@@ -98,11 +89,11 @@ public final class Watches {
             addRecursive(path);
         }
         WatchedPath watched = find(path.array(), path.offset(), path.length());
-        int events = told.size() + (watched == null ? 0 : watched.data.size());
+        int events = told.size() + (watched == null ? 0 : watched.sizeOf(WatchedPath.DATA));
         if (changesParent && childWatches > 0 && path.length() > 1) {
             Bytes parent = Paths.parent(path);
             WatchedPath above = find(parent.array(), parent.offset(), parent.length());
-            events += above == null ? 0 : above.children.size();
+            events += above == null ? 0 : above.sizeOf(WatchedPath.CHILDREN);
         }
         return events;
     }
@@ -113,12 +104,11 @@ public final class Watches {
         if (watched == null) {
             return false;
         }
-        int inData = watched.data.modesOf(connection) & dataModes(kind);
-        int inChildren = watched.children.modesOf(connection) & childModes(kind);
-        if (inData == 0 && inChildren == 0) {
+        int before = watched.modesOf(connection);
+        if ((before & modes(kind)) == 0) {
             return false;
         }
-        take(watched, connection, inData, inChildren);
+        put(watched, connection, before, before & ~modes(kind));
         settle(watched, connection);
         forgetUnwatched(watched);
         return true;
@@ -136,41 +126,36 @@ public final class Watches {
                 // This entry may be stale: the path may have been removed and added again as another object.
                 continue;
             }
-            take(watched, connection, watched.data.modesOf(connection), watched.children.modesOf(connection));
+            put(watched, connection, watched.modesOf(connection), 0);
             forgetUnwatched(watched);
         }
     }
 
-    private static int dataModes(WatchKind kind) {
+    private static int modes(WatchKind kind) {
         return switch (kind) {
-            case CHILDREN -> 0;
-            case DATA -> WatcherSet.ONE_SHOT;
-            case ANY -> WatcherSet.ONE_SHOT | WatcherSet.PERSISTENT | WatcherSet.RECURSIVE;
-            case PERSISTENT -> WatcherSet.PERSISTENT;
-            case PERSISTENT_RECURSIVE -> WatcherSet.RECURSIVE;
+            case CHILDREN -> WatchedPath.CHILDREN_ONCE;
+            case DATA -> WatchedPath.DATA_ONCE;
+            case ANY -> WatchedPath.DATA | WatchedPath.CHILDREN;
+            case PERSISTENT -> WatchedPath.DATA_PERSISTENT | WatchedPath.CHILDREN_PERSISTENT;
+            case PERSISTENT_RECURSIVE -> WatchedPath.RECURSIVE;
         };
     }
 
-    private static int childModes(WatchKind kind) {
-        return switch (kind) {
-            case CHILDREN -> WatcherSet.ONE_SHOT;
-            case DATA, PERSISTENT_RECURSIVE -> 0;
-            case ANY -> WatcherSet.ONE_SHOT | WatcherSet.PERSISTENT;
-            case PERSISTENT -> WatcherSet.PERSISTENT;
-        };
+    private void put(WatchedPath watched, long connection, int before, int after) {
+        recursiveWatches +=
+                Integer.signum(after & WatchedPath.RECURSIVE) - Integer.signum(before & WatchedPath.RECURSIVE);
+        count(watched, -1);
+        watched.put(connection, after);
+        count(watched, 1);
     }
 
-    private void take(WatchedPath watched, long connection, int inData, int inChildren) {
-        if ((inData & WatcherSet.RECURSIVE) != 0) {
-            recursiveWatches--;
-        }
-        if (inData != 0 && watched.data.remove(connection, inData)) {
-            dataWatches--;
-            dataPaths -= watched.data.size() == 0 ? 1 : 0;
-        }
-        if (inChildren != 0 && watched.children.remove(connection, inChildren)) {
-            childWatches--;
-        }
+    /** Takes the watches of a path out of the sums before a change, with the sign -1, and adds them after it, with 1. */
+    private void count(WatchedPath watched, int sign) {
+        int inData = watched.sizeOf(WatchedPath.DATA);
+        dataWatches += sign * inData;
+        dataPaths += sign * Integer.signum(inData);
+        childWatches += sign * watched.sizeOf(WatchedPath.CHILDREN);
+        bytes += sign * (watched.setBytes() + (long) PAIR_BYTES * watched.size());
     }
 
     /** Updates the list of a connection after it lost watches on a path. */
@@ -180,31 +165,48 @@ public final class Watches {
             return;
         }
         watcher.bytes -= cost(watched.length());
-        if (watcher.lose(connection, cleanUps + 1)) {
-            cleanUps++;
-        }
-        if (watcher.live == 0) {
+        watcher.lose(connection);
+        if (watcher.live == 0 && watcher.peakBytes <= SMALL_PEAK_BYTES) {
             watchers.remove(connection);
         }
     }
 
     private void forgetUnwatched(WatchedPath watched) {
-        if (watched.isUnwatched()) {
+        if (watched.size() == 0) {
             paths.remove(watched);
-            pathBytes -= PATH_BYTES + watched.length();
+            bytes -= pathBytes(watched.length()) + watched.setBytes();
             // The lists of connections may still refer to it.
-            watched.forgetPath();
+            watched.forget();
         }
     }
 
-    /** Returns the most memory that one more watch on a path of this length needs. */
+    private static long pathBytes(int length) {
+        return PATH_BYTES + MemoryBudget.heapOfArray((length + 7L) & -8);
+    }
+
+    /** Returns the memory of a watch on a path of this length that no other connection watches. */
     public static long cost(int pathLength) {
-        return (long) PATH_BYTES + 2 * PAIR_BYTES + pathLength;
+        return pathBytes(pathLength) + PAIR_BYTES;
     }
 
     /** Returns an estimate of the heap that all watches need. */
     public long memoryBytes() {
-        return pathBytes + (long) PAIR_BYTES * size();
+        return bytes + paths.overflowBytes();
+    }
+
+    /** Returns the highest value that {@link #memoryBytesOf} has had for a connection. Small values can be forgotten. */
+    public long peakBytesOf(long connection) {
+        Watcher watcher = watchers.get(connection);
+        return watcher == null ? 0 : watcher.peakBytes;
+    }
+
+    /**
+     * Returns the connection whose watches need the most memory.
+     *
+     * @throws java.util.NoSuchElementException if there are no watches
+     */
+    public long largestConnection() {
+        return Collections.max(watchers.keySet(), Comparator.comparingLong(this::memoryBytesOf));
     }
 
     /** Returns the sum of the {@link #cost} of the paths that a connection watches. */
@@ -265,17 +267,13 @@ public final class Watches {
         told.clear();
         WatchedPath watched = find(path.array(), path.offset(), path.length());
         if (watched != null) {
-            for (int i = 0; i < watched.data.size(); i++) {
-                told.add(watched.data.connection(i));
-            }
+            collect(watched, WatchedPath.DATA, WatchedPath.DATA, told);
         }
         if (recursiveWatches > 0 && addRecursive(path)) {
             told.sortDistinct();
         }
         if (watched != null) {
-            int ended = consume(watched, watched.data);
-            dataWatches -= ended;
-            dataPaths -= ended > 0 && watched.data.size() == 0 ? 1 : 0;
+            consume(watched, WatchedPath.DATA, WatchedPath.DATA_ONCE);
         }
         for (int i = 0; i < told.size(); i++) {
             long connection = told.get(i);
@@ -297,8 +295,7 @@ public final class Watches {
         int hash = Paths.hashSeed();
         for (int at = from; at < end; at++) {
             if (array[at] == '/' && at > from) {
-                probe.point(array, from, at - from, Paths.spread(hash));
-                addRecursive(paths.get(probe));
+                addRecursive(paths.get(array, from, at - from, Paths.spread(hash)));
             }
             hash = Paths.hashStep(hash, array[at]);
         }
@@ -307,10 +304,16 @@ public final class Watches {
 
     private void addRecursive(@Nullable WatchedPath ancestor) {
         if (ancestor != null) {
-            for (int i = 0; i < ancestor.data.size(); i++) {
-                if ((ancestor.data.modes(i) & WatcherSet.RECURSIVE) != 0) {
-                    told.add(ancestor.data.connection(i));
-                }
+            collect(ancestor, WatchedPath.DATA, WatchedPath.RECURSIVE, told);
+        }
+    }
+
+    /** Adds the connections that have one of these modes of a table to a list. */
+    private static void collect(WatchedPath watched, int table, int modes, LongList list) {
+        int size = watched.sizeOf(table) == 0 ? 0 : watched.size();
+        for (int i = 0; i < size; i++) {
+            if ((watched.modes(i) & modes) != 0) {
+                list.add(watched.connection(i));
             }
         }
     }
@@ -328,34 +331,33 @@ public final class Watches {
             WatchFilter filter,
             WatchSink sink) {
         WatchedPath watched = find(path.array(), path.offset(), path.length());
-        if (watched == null || watched.children.size() == 0) {
+        if (watched == null) {
             return;
         }
         others.clear();
-        for (int i = 0; i < watched.children.size(); i++) {
-            long connection = watched.children.connection(i);
-            if (!onlyOthers || !told.containsSorted(connection)) {
-                others.add(connection);
-            }
-        }
-        childWatches -= consume(watched, watched.children);
+        collect(watched, WatchedPath.CHILDREN, WatchedPath.CHILDREN, others);
+        consume(watched, WatchedPath.CHILDREN, WatchedPath.CHILDREN_ONCE);
         for (int i = 0; i < others.size(); i++) {
             long connection = others.get(i);
-            if (filter.mayRead(connection, acl)) {
+            if ((!onlyOthers || !told.containsSorted(connection)) && filter.mayRead(connection, acl)) {
                 sink.onEvent(connection, type, path, zxid);
             }
         }
     }
 
-    /** Removes the one-shot watches. Returns the number of connections without another watch on the path. */
-    private int consume(WatchedPath watched, WatcherSet set) {
+    /** Removes the one-shot watches of a table. */
+    private void consume(WatchedPath watched, int table, int oneShot) {
+        if (watched.sizeOf(table) == 0) {
+            return;
+        }
         gone.clear();
-        set.consume(gone);
+        count(watched, -1);
+        watched.consume(oneShot, gone);
+        count(watched, 1);
         for (int i = 0; i < gone.size(); i++) {
             settle(watched, gone.get(i));
         }
         forgetUnwatched(watched);
-        return gone.size();
     }
 
     /**
@@ -421,8 +423,10 @@ public final class Watches {
     public void eachByPath(Visitor visitor) {
         paths.forEach(watched -> {
             Bytes path = watched.path();
-            for (int i = 0; i < watched.data.size(); i++) {
-                visitor.onWatch(path, watched.data.connection(i));
+            for (int i = 0; i < watched.size(); i++) {
+                if ((watched.modes(i) & WatchedPath.DATA) != 0) {
+                    visitor.onWatch(path, watched.connection(i));
+                }
             }
         });
     }
@@ -432,9 +436,9 @@ public final class Watches {
         for (Map.Entry<Long, Watcher> entry : watchers.entrySet()) {
             Watcher watcher = entry.getValue();
             long connection = entry.getKey();
-            watcher.cleanUp(connection, ++cleanUps);
+            watcher.cleanUp(connection);
             for (int i = 0; i < watcher.size; i++) {
-                if (watcher.paths[i].data.modesOf(connection) != 0) {
+                if ((watcher.paths[i].modesOf(connection) & WatchedPath.DATA) != 0) {
                     visitor.onWatch(watcher.paths[i].path(), connection);
                 }
             }
@@ -442,8 +446,7 @@ public final class Watches {
     }
 
     private @Nullable WatchedPath find(byte[] array, int offset, int length) {
-        probe.point(array, offset, length);
-        return paths.get(probe);
+        return paths.get(array, offset, length, Paths.hash(array, offset, length));
     }
 
     /** Sizes of the table of data watches. */
@@ -458,7 +461,7 @@ public final class Watches {
 
     /**
      * The paths that a connection watches. Removing a one-shot watch does not search the list. Its path stays there
-     * until half of the list is stale, and may then be in the list twice.
+     * until a ninth of the list is stale, and may then be in the list twice.
      */
     private static final class Watcher {
         private static final int FIRST_CAPACITY = 2;
@@ -468,6 +471,7 @@ public final class Watches {
         private int size;
         private int live;
         private long bytes;
+        private long peakBytes;
 
         void add(WatchedPath path) {
             if (size == paths.length) {
@@ -476,26 +480,28 @@ public final class Watches {
             paths[size++] = path;
             live++;
             bytes += cost(path.length());
+            peakBytes = Math.max(peakBytes, bytes);
         }
 
-        /** Counts one path less. Returns true if the list was cleaned up, with this number. */
-        boolean lose(long connection, long cleanUp) {
+        /** Counts one path less. */
+        void lose(long connection) {
             live--;
-            if (size <= 2 * live + TOLERATED) {
-                return false;
+            if (size > live + live / 8 + TOLERATED) {
+                cleanUp(connection);
             }
-            cleanUp(connection, cleanUp);
-            return true;
         }
 
-        void cleanUp(long connection, long number) {
+        void cleanUp(long connection) {
             int kept = 0;
             for (int i = 0; i < size; i++) {
                 WatchedPath path = paths[i];
-                if (path.mark != number && path.isWatchedBy(connection)) {
-                    path.mark = number;
+                if (!path.isMarked && path.isWatchedBy(connection)) {
+                    path.isMarked = true;
                     paths[kept++] = path;
                 }
+            }
+            for (int i = 0; i < kept; i++) {
+                paths[i].isMarked = false;
             }
             size = kept;
             paths = Arrays.copyOf(paths, Math.max(FIRST_CAPACITY, size));
@@ -503,7 +509,7 @@ public final class Watches {
 
         boolean hasData(long connection) {
             for (int i = 0; i < size; i++) {
-                if (paths[i].data.modesOf(connection) != 0) {
+                if ((paths[i].modesOf(connection) & WatchedPath.DATA) != 0) {
                     return true;
                 }
             }
