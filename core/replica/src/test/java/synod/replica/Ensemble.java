@@ -26,6 +26,7 @@ import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.SaslStep;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.snapshot.SnapshotInfo;
@@ -57,6 +58,9 @@ final class Ensemble {
 
     /** The length of all messages that were sent over links with a limited speed. */
     long sentBytes;
+
+    /** The time for each step of work; 0 if work takes no time. Otherwise messages leave only when their node flushes them. */
+    long nanosPerStep;
 
     JournalSettings journalSettings = JournalSettings.tiny();
 
@@ -236,6 +240,11 @@ final class Ensemble {
         /** Peers for which this node asked for a new connection. */
         final List<NodeId> relinked = new ArrayList<>();
 
+        /** The work of the longest turn. */
+        long longestTurnSteps;
+
+        private long turnBeginSteps;
+        private final List<InFlight> unflushed = new ArrayList<>();
         private @Nullable PaxosReplica replica;
         private @Nullable NodeStorage storage;
 
@@ -340,6 +349,7 @@ final class Ensemble {
                 pending.addAll(snapshotAnswers);
                 snapshotAnswers.clear();
             }
+            turnBeginSteps = work().steps();
             current.advance(now, now / MILLISECOND);
             List<Runnable> inputs = List.copyOf(pending);
             pending.clear();
@@ -353,11 +363,33 @@ final class Ensemble {
                 current.onTick(random.nextLong());
             }
             current.endOfBatch(now);
+            if (replica == current) {
+                flushPeers();
+                longestTurnSteps = Math.max(longestTurnSteps, work().steps() - turnBeginSteps);
+                pausedUntil = Math.max(pausedUntil, now + workNanos());
+            }
             if (storage != null && replica == current && now >= diskStalledUntil) {
                 storage.journal().fsync();
                 long durable = storage.journal().syncedPosition();
                 pending.add(() -> replica().onDurable(durable));
             }
+        }
+
+        WorkMeter work() {
+            return replica().front().state().tree().work();
+        }
+
+        private long workNanos() {
+            return (work().steps() - turnBeginSteps) * nanosPerStep;
+        }
+
+        @Override
+        public void flushPeers() {
+            for (InFlight next : unflushed) {
+                long late = workNanos();
+                network.addLast(new InFlight(next.beginAt + late, next.at + late, id, next.to, next.message));
+            }
+            unflushed.clear();
         }
 
         private NodeStorage storage() {
@@ -384,7 +416,7 @@ final class Ensemble {
                 endAt = beginAt + encoded.length() / bytesPerMilli * MILLISECOND;
                 linkFreeAt.put(to, endAt);
             }
-            network.addLast(new InFlight(beginAt, endAt, id, to, message));
+            (nanosPerStep == 0 ? network : unflushed).add(new InFlight(beginAt, endAt, id, to, message));
         }
 
         @Override

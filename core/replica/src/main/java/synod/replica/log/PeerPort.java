@@ -8,6 +8,9 @@ public interface PeerPort {
     /** Sends a message to a peer. It is dropped if there is no link. Every record that it depends on is durable. */
     void send(NodeId to, PeerMessage message);
 
+    /** Lets the messages so far leave now instead of at the end of the turn. It gives the node no input. */
+    default void flushPeers() {}
+
     /** Closes the link to a peer, if there is one. A new one is made at once. */
     void relink(NodeId peer);
 }

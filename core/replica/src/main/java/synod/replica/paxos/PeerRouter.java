@@ -46,6 +46,7 @@ final class PeerRouter {
         this.divergence = parts.divergence();
         this.levels = parts.proposer().levels();
         this.switcher = parts.proposer().switcher();
+        front.state().tree().work().onLongStep(this::showLife);
     }
 
     void onMessage(long now, NodeId from, PeerMessage message) {
@@ -62,7 +63,7 @@ final class PeerRouter {
                 }
             }
             case FINISH_UPGRADE -> levels.request();
-            case TOUCHES -> front.clients().onTouched(((PeerMessage.Touches) message).sessions());
+            case TOUCHES -> onTouches(now, from, ((PeerMessage.Touches) message).sessions());
             case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token());
             case BARRIER_REPLY -> {
                 PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
@@ -90,6 +91,24 @@ final class PeerRouter {
                 }
             }
             case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message);
+        }
+    }
+
+    /**
+     * Shows the peers that this server runs, during a step that cannot be divided, such as the end of a session with many ephemerals.
+     * The core may be in the middle of a step too, so it cannot send a heartbeat. The sign is an empty list of sessions, which all
+     * releases can read.
+     */
+    private void showLife() {
+        levels.linked().keySet().forEach(peer -> ports.send(peer, new PeerMessage.Touches(new long[0])));
+        ports.flushPeers();
+    }
+
+    private void onTouches(long now, NodeId from, long[] sessions) {
+        if (sessions.length == 0) {
+            log.onReceiving(now, from);
+        } else {
+            front.clients().onTouched(sessions);
         }
     }
 

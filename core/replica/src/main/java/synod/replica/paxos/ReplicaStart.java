@@ -235,6 +235,7 @@ public final class ReplicaStart implements DiskReader {
         /** Fills {@link #sides}, and returns the first of them. */
         private ZooKeeperFront startServices() {
             ZooKeeperClients clients = services.startZooKeeper(commandLog(Service.ZOOKEEPER), ports, start);
+            services.zookeeper().tree().work().limitTurns(settings.flow().maxTurnUnits());
             FlowHost host = new FlowHost(self, log, applier, outgoing, ports, ports);
             Admission admission = new Admission(settings.flow(), clients, host, start.now());
             sides.add(Service.ZOOKEEPER, admission);

@@ -45,8 +45,8 @@ final class MemoryPlantedBugTest {
                         "a read waits for room while a later write is applied",
                         "got a reply with xid",
                         "RequestRouter",
-                        "if (!isNextWriteDue && !hasRoom(connection, next.request())) {",
-                        "if (!hasRoom(connection, next.request())) {"),
+                        "if (!isNextWriteDue && !hasRoom(connection, next.request(), answered++)) {",
+                        "if (!hasRoom(connection, next.request(), answered++)) {"),
                 PlantedBug.of(
                         "a read passes a blocked write",
                         "got a reply with xid",

@@ -62,7 +62,7 @@ final class SessionKeys {
             SessionRules.DEFAULT_KEPT_CHANGES,
             0,
             1 << 24,
-            "number of recent changes that the server keeps in memory, about 90 bytes each. Persistent watches"
+            "number of recent changes that the server keeps in memory, about 100 bytes each. Persistent watches"
                     + " get them after a reconnect. 0: none");
 
     static final List<Key<?>> KEYS = List.of(

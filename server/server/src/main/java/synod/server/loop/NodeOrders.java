@@ -276,6 +276,13 @@ final class NodeOrders implements Ports, ZabPorts {
     }
 
     @Override
+    public void flushPeers() {
+        if (peers != null) {
+            peers.flush();
+        }
+    }
+
+    @Override
     public void relink(NodeId peer) {
         record("relink", peer, 0, 0);
         if (peers != null) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ClientView;
 import synod.service.zookeeper.watch.Watches;
@@ -20,9 +21,16 @@ final class ClientTable {
     private final Watches watches = new Watches();
     private final LongMap<ClientState> connections = new LongMap<>();
     private final LongMap<ClientState> bySession = new LongMap<>();
+    private final WorkMeter work;
     private int joining;
 
-    ClientTable(ClientPort port, Replies replies, Backpressure backpressure, Authentication authentication) {
+    ClientTable(
+            ClientPort port,
+            Replies replies,
+            Backpressure backpressure,
+            Authentication authentication,
+            WorkMeter work) {
+        this.work = work;
         this.authentication = authentication;
         this.port = port;
         this.replies = replies;
@@ -169,6 +177,7 @@ final class ClientTable {
         if (connection.session != 0 && bySession.find(connection.session) == connection) {
             bySession.remove(connection.session);
         }
+        work.add((long) WorkMeter.LOOKUP * (1 + watches.countOf(connection.id)));
         watches.removeConnection(connection.id);
         authentication.onGone(connection);
         backpressure.add(-connection.outstanding());

@@ -2,6 +2,7 @@ package synod.service.zookeeper.clients;
 
 import java.util.List;
 import synod.kernel.Bytes;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
@@ -12,6 +13,7 @@ import synod.service.zookeeper.watch.WatchSink;
 import synod.service.zookeeper.watch.Watches;
 import synod.tree.Acl;
 import synod.tree.EventType;
+import synod.tree.RearmedWatches;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyEncoder;
 
@@ -21,6 +23,8 @@ import synod.wire.zookeeper.ReplyEncoder;
 final class ClientWatches {
     /** The kept changes refer to the ACLs of their time, also to those that no znode has any more. */
     private static final long MAX_DROPPED_ACL_BYTES = 4 << 20;
+
+    private static final int EVENT_STEPS = 4;
 
     private final Tree tree;
     private final ServerContext server;
@@ -60,7 +64,10 @@ final class ClientWatches {
             }
             past.add(changes);
             if (!watches.isEmpty()) {
-                watches.trigger(changes, filter, sink);
+                for (int i = 0; i < changes.size(); i++) {
+                    tree.work().add(WorkMeter.LOOKUP, changes.path(i).length());
+                    watches.trigger(changes, i, i + 1, filter, sink);
+                }
                 server.meter.endWatchEvents();
             }
         }
@@ -72,8 +79,18 @@ final class ClientWatches {
      */
     void setAgain(ClientState connection, ClientRequest.SetWatches set) {
         WatchSink missed = (id, type, path, zxid) -> ReplyEncoder.event(replies.to(connection), type, path, zxid);
+        tree.work().add((long) WorkMeter.LOOKUP * count(set.lists()));
         MissedEvents.tell(tree, past, connection.id, set.relativeZxid(), set.lists(), filter, missed);
         watches.rearm(tree, connection.id, set.relativeZxid(), set.lists(), filter, missed);
+    }
+
+    /** Returns the number of watches in the lists. */
+    static int count(RearmedWatches lists) {
+        return lists.data().size()
+                + lists.exists().size()
+                + lists.children().size()
+                + lists.persistent().size()
+                + lists.persistentRecursive().size();
     }
 
     /** Forgets the kept changes, because the state has jumped to this zxid. */
@@ -90,7 +107,9 @@ final class ClientWatches {
         }
     }
 
+    /** Runs for each event, also for those that the client may not get. */
     private boolean mayRead(long id, List<Acl> acl) {
+        tree.work().add(EVENT_STEPS);
         ClientState connection = clients.find(id);
         return connection != null && AccessControl.allows(acl, Acl.READ, connection.identities());
     }

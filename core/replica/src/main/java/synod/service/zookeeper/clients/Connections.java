@@ -16,7 +16,12 @@ record Connections(
         Replies replies = new Replies(server.held);
         Backpressure backpressure = new Backpressure(settings, server.held);
         return new Connections(
-                new ClientTable(server.held, replies, backpressure, authentication),
+                new ClientTable(
+                        server.held,
+                        replies,
+                        backpressure,
+                        authentication,
+                        server.state.tree().work()),
                 replies,
                 backpressure,
                 authentication,

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReplyBacklog;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientNote;
@@ -16,7 +17,10 @@ import synod.service.zookeeper.HeldReplies;
 import synod.wire.zookeeper.ClientRequest;
 
 /**
- * Limits the replies and watch events that clients have not read yet.
+ * Limits the replies and watch events that clients have not read yet, and the work that reads add to a turn.
+ *
+ * <p>If a turn has used its budget, large reads of all connections take turns, and small ones go on. It does not matter what has
+ * released a read: its arrival, a read barrier, or the answer to a write.
  *
  * <p>A read waits while its own connection has enough to send. From three quarters of the limit on, large reads of all connections
  * take turns, and small ones go on. Watch events cannot wait, so a connection is closed in three cases: it has stopped reading while
@@ -25,8 +29,8 @@ import synod.wire.zookeeper.ClientRequest;
 final class ReplyBudget {
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** Large replies take long, and other clients wait for the end of the batch. */
-    private static final int SERVED_AT_ONCE = 4;
+    /** A turn without budget answers this many small reads of a connection that have waited. */
+    private static final int SMALL_READS = 16;
 
     private static final long POLL_NANOS = 5_000_000L;
     private static final long CHECK_NANOS = 250_000_000L;
@@ -43,6 +47,7 @@ final class ReplyBudget {
     private final ReplyBacklog backlog;
     private final ClientTable clients;
     private final ReplySizes sizes;
+    private final WorkMeter work;
     private final ArrayDeque<ClientState> waiting = new ArrayDeque<>();
 
     /** The connections whose reads wait until a semi-synchronous mirror has their earlier writes. */
@@ -56,7 +61,9 @@ final class ReplyBudget {
 
     private long checkedNanos;
 
-    ReplyBudget(ClientLimits limits, HeldReplies port, ClientTable clients, ReplySizes sizes, long now) {
+    ReplyBudget(
+            ClientLimits limits, HeldReplies port, ClientTable clients, ReplySizes sizes, WorkMeter work, long now) {
+        this.work = work;
         this.limit = limits.replyBytes();
         this.smallBytes = Math.min(SMALL_BYTES, limit / 16);
         this.port = port;
@@ -66,20 +73,25 @@ final class ReplyBudget {
         this.checkedNanos = now;
     }
 
-    /** Returns true if a read may be answered now. Otherwise {@link #serve}, or the input that the connection is writable, follows. */
-    boolean admits(ClientState connection, ClientRequest request) {
+    /**
+     * Returns true if a read may be answered now. Otherwise {@link #serve}, or the input that the connection is writable, follows.
+     *
+     * @param before the number of waiting reads of this connection that were answered just before
+     */
+    boolean admits(ClientState connection, ClientRequest request, int before) {
         if (port.holds(connection.id) && !port.hasRoomFor(sizes.of(connection, request))) {
             // Otherwise one reader could fill the memory of the held replies, which ends semi-sync for all.
             behindMirror.put(connection.id, connection);
             return false;
         }
-        if (backlog.bytes() < smallBytes) {
+        boolean isOthersTurn = !waiting.isEmpty() || work.isSpent();
+        if (backlog.bytes() < smallBytes && !isOthersTurn) {
             return true;
         }
-        if (!backlog.isWritable(connection.id)) {
+        if (backlog.bytes() >= smallBytes && !backlog.isWritable(connection.id)) {
             return false;
         }
-        if ((waiting.isEmpty() && !isScarce()) || sizes.of(connection, request) <= smallBytes) {
+        if (!(isOthersTurn || isScarce()) || isSmall(connection, request, before)) {
             return true;
         }
         if (connection == served) {
@@ -93,18 +105,25 @@ final class ReplyBudget {
         return false;
     }
 
+    private boolean isSmall(ClientState connection, ClientRequest request, int before) {
+        return (before < SMALL_READS || !work.isSpent())
+                && !sizes.isLarge(connection, request)
+                && sizes.of(connection, request) <= smallBytes;
+    }
+
     private boolean isScarce() {
         return backlog.bytes() >= limit - limit / 4;
     }
 
-    /** Lets the waiting connections go on, one large reply each, while there is room. */
+    /** Lets the waiting connections go on, one large reply each, while there is room. The first needs no budget, so writes cannot starve them. */
     void serve(Consumer<ClientState> proceed) {
         if (!behindMirror.isEmpty()) {
             List<ClientState> again = new ArrayList<>(behindMirror.values());
             behindMirror.clear();
             again.forEach(proceed);
         }
-        for (int left = Math.min(SERVED_AT_ONCE, waiting.size()); left > 0 && !isScarce(); left--) {
+        int count = waiting.size();
+        for (int i = 0; i < count && !isScarce() && (i == 0 || !work.isSpent()); i++) {
             ClientState next = waiting.removeFirst();
             next.awaitsTurn = false;
             served = next;
@@ -130,7 +149,7 @@ final class ReplyBudget {
             return;
         }
         checkedNanos = now;
-        if (!isWatchful() && holders.size() == 0) {
+        if (!isWatchful() && holders.size() == 0 && waiting.isEmpty()) {
             return;
         }
         LongMap<Holder> before = holders;
@@ -183,12 +202,13 @@ final class ReplyBudget {
         port.note(new ClientNote.LimitReached(ClientLimit.UNREAD_REPLIES, connection.address(), limit));
     }
 
-    /** Forgets the connections that were closed in this batch of inputs. */
+    /** Forgets the connections that were closed in this batch of inputs, and renews the budget. */
     void endOfBatch() {
         for (int i = 0; i < dropped.size(); i++) {
             clients.close(dropped.get(i), CloseReason.NOT_READING);
         }
         dropped.clear();
+        work.endTurn();
     }
 
     /** Returns the time of the next {@link #serve} or {@link #check}. No input reports that the sum of all bytes has fallen. */

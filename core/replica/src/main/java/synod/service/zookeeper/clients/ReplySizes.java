@@ -2,6 +2,7 @@ package synod.service.zookeeper.clients;
 
 import java.util.List;
 import synod.kernel.Bytes;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.keeper.Listings;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -28,6 +29,36 @@ final class ReplySizes {
         this.tree = tree;
         this.listings = new Listings(tree, longestBytes);
         this.longestBytes = longestBytes;
+    }
+
+    /** Returns true if a read visits so much that even its measuring must wait for room in a turn. */
+    boolean isLarge(ClientState connection, ClientRequest request) {
+        return steps(connection, request) > tree.work().smallSteps();
+    }
+
+    /** Estimates the work of a read from the counters of its znodes, and visits no children. */
+    private long steps(ClientState connection, ClientRequest request) {
+        if (request instanceof ClientRequest.GetChildren || request instanceof ClientRequest.ListChildren) {
+            return tree.find(((ClientRequest.Read) request).path(), znode) ? znode.numChildren() : 0;
+        } else if (request instanceof ClientRequest.ListDescendants list) {
+            return tree.find(list.path(), znode)
+                    ? WorkMeter.DESCENDANT * Math.min(Integer.toUnsignedLong(list.limit()), znode.descendants())
+                    : 0;
+        } else if (request instanceof ClientRequest.GetEphemerals) {
+            return tree.ephemeralsOf(connection.session);
+        } else if (request instanceof ClientRequest.SetWatches set) {
+            // Persistent watches also need a search for their missed events.
+            boolean searches = !set.lists().persistent().isEmpty()
+                    || !set.lists().persistentRecursive().isEmpty();
+            return searches ? tree.work().smallSteps() + 1 : (long) WorkMeter.LOOKUP * ClientWatches.count(set.lists());
+        } else if (request instanceof ClientRequest.MultiRead multi) {
+            long sum = 0;
+            for (int i = 0; i < multi.reads().size() && sum <= tree.work().smallSteps(); i++) {
+                sum += WorkMeter.LOOKUP + steps(connection, multi.reads().get(i));
+            }
+            return sum;
+        }
+        return 0;
     }
 
     /** Returns the bound for the present tree. */

@@ -11,6 +11,7 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReadBarrier;
 import synod.service.mirror.state.MirrorState;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.SourceSyncs;
 import synod.service.zookeeper.WriteLimit;
@@ -362,13 +363,15 @@ final class RequestRouter {
     private void defer(ClientState connection, int xid, ClientRequest request) {
         boolean needsBarrier = !connection.isReadOnly && reads.needsBarrier(request);
         boolean isNext = !needsBarrier && !connection.hasDeferred() && connection.answered == connection.submitted;
-        if (isNext && hasRoom(connection, request)) {
+        if (isNext && hasRoom(connection, request, 0)) {
             answer(connection, xid, request);
             return;
         }
         ReadBarrier barrier = needsBarrier ? server.log.awaitRead(connection.id) : null;
-        // Later writes wait anyway if the replies are long, so these need not be measured.
-        long replyBytes = blocked.awaitsReads(connection)
+        // Later writes wait anyway if the replies are long, so these need not be measured. They also wait for large
+        // reads, which then
+        // never have to pass the budget of a turn.
+        long replyBytes = blocked.awaitsReads(connection) || reads.sizes().isLarge(connection, request)
                 ? blocked.uncheckedBytes() + 1
                 : Math.max(connection.longestWriteBytes, reads.sizes().of(connection, request));
         connection.defer(new PendingRequests.Deferred(connection.submitted, xid, request, barrier, replyBytes));
@@ -376,8 +379,8 @@ final class RequestRouter {
     }
 
     /** Returns true if there is room for the reply to the next request. Otherwise the connection is not read until there is. */
-    private boolean hasRoom(ClientState connection, ClientRequest request) {
-        connection.awaitsRoom = !budget.admits(connection, request);
+    private boolean hasRoom(ClientState connection, ClientRequest request, int before) {
+        connection.awaitsRoom = !budget.admits(connection, request, before);
         if (connection.awaitsRoom) {
             backpressure.stop(connection);
         }
@@ -410,6 +413,7 @@ final class RequestRouter {
      *     wait for room either, because they must not see that write.
      */
     void proceed(ClientState connection, boolean isNextWriteDue) {
+        int answered = 0;
         for (PendingRequests.Deferred next = connection.firstDeferred();
                 next != null;
                 next = connection.firstDeferred()) {
@@ -418,7 +422,7 @@ final class RequestRouter {
             if (next.writesBefore() > connection.answered || !isPassed) {
                 return;
             }
-            if (!isNextWriteDue && !hasRoom(connection, next.request())) {
+            if (!isNextWriteDue && !hasRoom(connection, next.request(), answered++)) {
                 return;
             }
             connection.awaitsRoom = false;
@@ -443,7 +447,9 @@ final class RequestRouter {
         } else if (!reads.admits(connection, request)) {
             clients.close(connection, CloseReason.TOO_MANY_WATCHES);
         } else {
+            int before = out.length();
             reads.answer(connection, out, xid, state.zxid(), request);
+            state.tree().work().add(WorkMeter.LOOKUP, Math.max(0, out.length() - before));
             replies.onAnswered(connection);
         }
     }

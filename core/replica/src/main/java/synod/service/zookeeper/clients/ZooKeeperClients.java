@@ -84,7 +84,13 @@ public final class ZooKeeperClients implements ClientSide {
                 state.zxid(),
                 settings.sessions().keptChanges());
         Reads reads = new Reads(server, watches, authentication);
-        this.budget = new ReplyBudget(settings.limits(), server.held, clients, reads.sizes(), now);
+        this.budget = new ReplyBudget(
+                settings.limits(),
+                server.held,
+                clients,
+                reads.sizes(),
+                state.tree().work(),
+                now);
         this.blocked = new BlockedRequests(settings.limits(), log, backpressure, this::onFrame);
         replies.whenWritten(budget::onWritten);
         server.held.whenReleased(budget::onWritten);

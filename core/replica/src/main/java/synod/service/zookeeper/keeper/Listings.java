@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -110,6 +111,7 @@ public final class Listings {
         while (goesOn && !parents.isEmpty()) {
             Bytes prefix = parents.removeFirst();
             Predicate<Znode> visit = each -> {
+                tree.work().add(WorkMeter.DESCENDANT, prefix.length());
                 bytes += Integer.BYTES + prefix.length() + 1 + each.name().length();
                 if (AccessControl.allows(each.acl(), Acl.READ, identities)) {
                     Bytes path = join(prefix, each.name());

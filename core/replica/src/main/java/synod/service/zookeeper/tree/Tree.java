@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.tree.storage.AclTable;
 import synod.service.zookeeper.tree.storage.Directory;
@@ -40,6 +41,7 @@ public final class Tree {
     private static final int ROOT_SIZE = 1;
 
     final Directory root;
+    private final WorkMeter work = new WorkMeter();
     final AclTable acls = new AclTable();
     final Ephemerals ephemerals = new Ephemerals();
     private final ExpiringZnodes lapsing = new ExpiringZnodes();
@@ -51,7 +53,6 @@ public final class Tree {
     private final RequestValidator rules;
     private final TxnBuilder transactions;
     private final TreeRows rows;
-    private final OutstandingChanges nothingPending = new OutstandingChanges(this);
     private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
 
     @Nullable
@@ -205,7 +206,7 @@ public final class Tree {
             case CREATE -> {
                 begin(zxid, nowMillis);
                 Request.Create create = (Request.Create) request;
-                ErrorCode code = rules.create(create, caller, nothingPending);
+                ErrorCode code = rules.create(create, caller, transactions.nothingPending);
                 yield code == ErrorCode.OK
                         ? createHere(
                                 zxid,
@@ -222,7 +223,7 @@ public final class Tree {
             case SET_DATA -> {
                 begin(zxid, nowMillis);
                 Request.SetData set = (Request.SetData) request;
-                ErrorCode code = rules.setData(set, caller, nothingPending);
+                ErrorCode code = rules.setData(set, caller, transactions.nothingPending);
                 yield code == ErrorCode.OK
                         ? new Reply.DataSet(
                                 setDataHere(zxid, nowMillis, set.path(), set.data(), rules.newVersion, changes))
@@ -231,24 +232,25 @@ public final class Tree {
             case DELETE -> {
                 begin(zxid, nowMillis);
                 Request.Delete delete = (Request.Delete) request;
-                ErrorCode code = rules.delete(delete, caller, nothingPending);
+                ErrorCode code = rules.delete(delete, caller, transactions.nothingPending);
                 yield code == ErrorCode.OK ? deleteHere(zxid, delete.path(), changes) : failHere(code);
             }
             case SET_ACL, CHECK, MULTI, CREATE_IF_MISSING, TRY_DELETE, DELETE_RECURSIVE, CHECK_MISSING, CHECK_STAT ->
-                apply(prepare(nothingPending, request, caller, zxid, nowMillis), changes);
+                apply(prepare(transactions.nothingPending, request, caller, zxid, nowMillis), changes);
         };
     }
 
     /** Returns the result that a check would have as the only part of a multi. Changes nothing. */
     public ErrorCode check(Request check, Caller caller) {
-        return transactions.preparePart(nothingPending, check, caller, lastZxid, 0) instanceof Txn.Failed failed
+        return transactions.preparePart(transactions.nothingPending, check, caller, lastZxid, 0)
+                        instanceof Txn.Failed failed
                 ? failed.code()
                 : ErrorCode.OK;
     }
 
     /** Deletes the ephemerals of an ended session at this zxid. */
     public Reply closeSession(long session, long zxid, long nowMillis, Changes changes) {
-        return apply(prepareCloseSession(nothingPending, session, zxid, nowMillis), changes);
+        return apply(prepareCloseSession(transactions.nothingPending, session, zxid, nowMillis), changes);
     }
 
     void begin(long zxid, long timeMillis) {
@@ -463,6 +465,7 @@ public final class Tree {
     }
 
     private void foldPath(ChangeKind kind, Bytes path) {
+        work.add(WorkMeter.CHANGE, path.length());
         digest = Hash64.fold(digest ^ kind.tag, path.array(), path.offset(), path.length());
     }
 
@@ -481,6 +484,7 @@ public final class Tree {
 
     /** Points {@code node} to the znode at this path. Returns false if there is none. The empty path means the root. */
     public boolean find(Bytes path, Znode node) {
+        work.add(WorkMeter.LOOKUP, path.length());
         if (!walk.to(path.length() == 0 ? Paths.ROOT : path)) {
             return false;
         }
@@ -491,6 +495,11 @@ public final class Tree {
     /** Returns true if a test accepts the access lists of all existing znodes from the root of a subtree down to a path in it. */
     public boolean allAclsMatch(Bytes subtree, Bytes path, Predicate<List<Acl>> test) {
         return walk.allMatch(path, subtree.length(), record -> test.test(acl(record)));
+    }
+
+    /** Returns the work that this tree and its clients have caused on this server. */
+    public WorkMeter work() {
+        return work;
     }
 
     /** Returns the rules for {@code /zookeeper/config}. */
@@ -570,7 +579,7 @@ public final class Tree {
 
     /** Returns the paths of a session's ephemerals that begin with a prefix, ascending. An empty prefix matches all. */
     public List<Bytes> ephemerals(long session, Bytes prefix) {
-        return ephemerals.paths(session, prefix);
+        return ephemerals.paths(session, prefix, work);
     }
 
     /** Returns the next path of a container or TTL znode after this path, by bytes; null if there is none. */

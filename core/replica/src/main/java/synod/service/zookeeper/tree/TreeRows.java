@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.tree.storage.Directory;
 import synod.service.zookeeper.tree.storage.Page;
 import synod.service.zookeeper.tree.storage.PathCursor;
@@ -59,6 +60,7 @@ public final class TreeRows {
 
     /** Returns a znode as a row of the kind {@code PUT}, or null. */
     public @Nullable ZnodeRow find(Bytes path) {
+        tree.work().add(WorkMeter.LOOKUP, path.length());
         return walk.to(path)
                 ? ZnodeRow.of(ZnodeRow.Kind.PUT, path, walk.record(), walk.childCount(), tree.acl(walk.record()))
                 : null;
@@ -90,6 +92,7 @@ public final class TreeRows {
      * @param descends false to skip the descendants of {@code after}
      */
     public @Nullable Bytes next(Bytes after, boolean descends) {
+        tree.work().add(2 * WorkMeter.LOOKUP, after.length());
         Bytes next = descends && walk.to(after) ? childAt(after, 0, 0) : null;
         for (Bytes path = after; next == null && path.length() > 1; path = Paths.parent(path)) {
             if (walk.toParent(path)) {

@@ -14,7 +14,11 @@ final class TxnBuilder {
 
     private final SubtreeDeletion subtrees;
 
+    /** The argument for a request that is applied at once. */
+    final OutstandingChanges nothingPending;
+
     TxnBuilder(Tree tree, RequestValidator rules) {
+        this.nothingPending = new OutstandingChanges(tree);
         this.rules = rules;
         this.subtrees = new SubtreeDeletion(tree, rules);
     }

@@ -158,7 +158,7 @@ public final class Znode implements ReadableZnode {
             return;
         }
         for (int i = 0; i < directory.pageCount(); i++) {
-            Page page = directory.page(i);
+            Page page = countedPage(directory, i);
             for (int j = 0; j < page.used; j++) {
                 byte[] child = Page.record(page.entries[j]);
                 sink.onName(child, ZnodeRecord.nameAt(child), ZnodeRecord.nameLength(child));
@@ -183,7 +183,7 @@ public final class Znode implements ReadableZnode {
      */
     public boolean allChildren(Znode child, Predicate<Znode> test) {
         for (int i = 0; directory != null && i < directory.pageCount(); i++) {
-            Page page = directory.page(i);
+            Page page = countedPage(directory, i);
             for (int j = 0; j < page.used; j++) {
                 Object entry = page.entries[j];
                 child.tree = tree;
@@ -195,6 +195,12 @@ public final class Znode implements ReadableZnode {
             }
         }
         return true;
+    }
+
+    private Page countedPage(Directory parent, int index) {
+        Page page = parent.page(index);
+        java.util.Objects.requireNonNull(tree).work().add(page.used);
+        return page;
     }
 
     /** Returns a path as text for messages. */

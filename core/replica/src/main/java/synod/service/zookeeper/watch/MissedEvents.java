@@ -2,6 +2,7 @@ package synod.service.zookeeper.watch;
 
 import java.util.List;
 import synod.kernel.Bytes;
+import synod.service.work.WorkMeter;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -20,8 +21,6 @@ import synod.tree.WatchKind;
 public final class MissedEvents {
     /** The maximum number of events. For more, it is cheaper for the client to read again. */
     public static final int MOST_EVENTS = 1000;
-
-    private static final int AT_ONCE = 64;
 
     private final Tree tree;
     private final long connection;
@@ -61,8 +60,9 @@ public final class MissedEvents {
         Watches again = new Watches();
         persistent.forEach(path -> again.add(WatchKind.PERSISTENT, path, connection));
         recursive.forEach(path -> again.add(WatchKind.PERSISTENT_RECURSIVE, path, connection));
-        if (since >= past.floor() && count(past, since, again) <= MOST_EVENTS) {
-            replay(past, past.firstAfter(since), past.size(), again, sink);
+        Changes missed = new Changes();
+        if (since >= past.floor() && collect(past, since, persistent, recursive, again, missed) <= MOST_EVENTS) {
+            again.trigger(missed, filter, sink);
         } else {
             Znode node = new Znode();
             persistent.forEach(path -> compare(path, node, since));
@@ -70,26 +70,29 @@ public final class MissedEvents {
         }
     }
 
-    /** Returns the number of missed events. Stops counting when there are too many. */
-    private int count(RecentChanges past, long since, Watches again) {
+    /** Adds the changes with events to {@code missed}, and returns the number of events. Stops when there are too many. */
+    private int collect(
+            RecentChanges past,
+            long since,
+            List<Bytes> persistent,
+            List<Bytes> recursive,
+            Watches again,
+            Changes missed) {
         int[] count = {0};
         WatchSink counter = (id, type, path, zxid) -> count[0]++;
-        int from = past.firstAfter(since);
-        while (from < past.size() && count[0] <= MOST_EVENTS) {
-            int to = Math.min(past.size(), from + AT_ONCE);
-            replay(past, from, to, again, counter);
-            from = to;
-        }
+        Changes one = new Changes();
+        past.search().search(past.firstAfter(since), persistent, recursive, tree.work(), index -> {
+            int before = count[0];
+            tree.work().add(WorkMeter.LOOKUP);
+            one.clear();
+            past.copy(index, one);
+            again.trigger(one, filter, counter);
+            if (count[0] > before) {
+                past.copy(index, missed);
+            }
+            return count[0] <= MOST_EVENTS;
+        });
         return count[0];
-    }
-
-    private void replay(RecentChanges past, int from, int to, Watches again, WatchSink told) {
-        Changes changes = new Changes();
-        for (int i = from; i < to; i++) {
-            changes.clear();
-            past.copy(i, changes);
-            again.trigger(changes, filter, told);
-        }
     }
 
     private void compare(Bytes path, Znode node, long since) {

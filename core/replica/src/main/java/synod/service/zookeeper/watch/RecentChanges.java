@@ -45,6 +45,11 @@ public final class RecentChanges {
 
     private long floor;
 
+    /** The number of changes that were ever added. */
+    private long added;
+
+    private final ChangeSearch search;
+
     /**
      * Creates an empty list.
      *
@@ -61,6 +66,7 @@ public final class RecentChanges {
         this.acls = newLists(capacity);
         this.parentAcls = newLists(capacity);
         this.paths = new byte[capacity * PATH_BYTES];
+        this.search = new ChangeSearch(this, mostChanges);
     }
 
     @SuppressWarnings({"rawtypes", "unchecked"})
@@ -88,7 +94,12 @@ public final class RecentChanges {
         if (mostChanges == 0) {
             return;
         }
-        for (int i = 0; i < changes.size(); i++) {
+        // The earlier changes of a huge transaction would only be replaced.
+        int first = Math.max(0, changes.size() - mostChanges);
+        if (first > 0) {
+            clear(changes.zxid(first - 1));
+        }
+        for (int i = first; i < changes.size(); i++) {
             Bytes path = changes.path(i);
             long zxid = changes.zxid(i);
             if (!makeRoom(path.length())) {
@@ -105,6 +116,7 @@ public final class RecentChanges {
             System.arraycopy(path.array(), path.offset(), paths, end, path.length());
             end += path.length();
             size++;
+            added++;
         }
     }
 
@@ -221,14 +233,24 @@ public final class RecentChanges {
         return low;
     }
 
+    ChangeSearch search() {
+        return search;
+    }
+
+    /** Returns a number of the change with this index that stays the same when older changes are removed. */
+    long serial(int number) {
+        return added - size + number;
+    }
+
+    /** Returns the path of the change with this index. It is valid until the next change is added. */
+    Bytes path(int number) {
+        int at = slot(number);
+        return Bytes.wrap(paths, starts[at], length(at));
+    }
+
     /** Adds the change with this index to a list. Its path is valid until the next change is added here. */
     void copy(int number, Changes to) {
         int at = slot(number);
-        to.add(
-                EventType.of(typesAndLengths[at] >>> LENGTH_BITS),
-                Bytes.wrap(paths, starts[at], length(at)),
-                zxids[at],
-                acls[at],
-                parentAcls[at]);
+        to.add(EventType.of(typesAndLengths[at] >>> LENGTH_BITS), path(number), zxids[at], acls[at], parentAcls[at]);
     }
 }

@@ -246,7 +246,12 @@ public final class Watches {
 
     /** Sends the events for these changes, in order. {@code sink} must not change the watches. */
     public void trigger(Changes changes, WatchFilter filter, WatchSink sink) {
-        for (int i = 0; i < changes.size() && !isEmpty(); i++) {
+        trigger(changes, 0, changes.size(), filter, sink);
+    }
+
+    /** Sends the events for the changes from one index up to another, which is left out. */
+    public void trigger(Changes changes, int from, int to, WatchFilter filter, WatchSink sink) {
+        for (int i = from; i < to && !isEmpty(); i++) {
             EventType type = changes.type(i);
             Bytes path = changes.path(i);
             long zxid = changes.zxid(i);

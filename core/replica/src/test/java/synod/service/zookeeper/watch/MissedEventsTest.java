@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.access.Caller;
@@ -12,9 +13,11 @@ import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Twin;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
+import synod.tree.EventType;
 import synod.tree.Paths;
 import synod.tree.RearmedWatches;
 import synod.tree.Request;
+import synod.tree.WatchKind;
 
 /** Tests the events that a client missed and receives when it sets its persistent watches again. */
 final class MissedEventsTest {
@@ -143,6 +146,52 @@ final class MissedEventsTest {
         assertThat(missed(seen, List.of("/b"), List.of()))
                 .as("what others watch does not count")
                 .isEmpty();
+    }
+
+    private static String randomPath(Random random) {
+        StringBuilder path = new StringBuilder();
+        for (int depth = random.nextInt(4); depth > 0; depth--) {
+            path.append('/').append(random.nextInt(12));
+        }
+        return path.isEmpty() ? "/" : path.toString();
+    }
+
+    @Test
+    void theSearchFindsWhatAReplayOfAllChangesFinds() {
+        Random random = new Random(1);
+        past = new RecentChanges(0, 450);
+        int events = 0;
+        for (int round = 0; round < 300; round++) {
+            for (int i = random.nextInt(150); i > 0; i--) {
+                String path = randomPath(random);
+                EventType type = path.equals("/") ? EventType.DATA_CHANGED : EventType.of(1 + random.nextInt(3));
+                changes.clear();
+                changes.add(type, Paths.of(path), ++zxid, Acl.OPEN, type == EventType.DATA_CHANGED ? null : Acl.OPEN);
+                past.add(changes);
+            }
+            if (random.nextInt(30) == 0) {
+                past.clear(zxid);
+            }
+            String plain = randomPath(random);
+            String recursive = randomPath(random);
+            long since = past.floor() + random.nextLong(1 + zxid - past.floor());
+            Watches all = new Watches();
+            all.add(WatchKind.PERSISTENT, Paths.of(plain), ME);
+            all.add(WatchKind.PERSISTENT_RECURSIVE, Paths.of(recursive), ME);
+            changes.clear();
+            for (int i = past.firstAfter(since); i < past.size(); i++) {
+                past.copy(i, changes);
+            }
+            List<String> expected = new ArrayList<>();
+            all.trigger(
+                    changes,
+                    WatchFilter.NONE,
+                    (id, type, path, at) -> expected.add(type + " " + Twin.text(path) + " " + at));
+
+            assertThat(missed(since, List.of(plain), List.of(recursive))).isEqualTo(expected);
+            events += expected.size();
+        }
+        assertThat(events).isGreaterThan(1_000);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import synod.kernel.Bytes;
+import synod.service.work.WorkMeter;
 
 /**
  * An index of the ephemerals of each session, by path. The znodes contain the same information; the index is faster.
@@ -51,7 +52,7 @@ public final class Ephemerals {
     }
 
     /** Returns the paths of a session that begin with a prefix, in ascending order of their bytes. */
-    public List<Bytes> paths(long session, Bytes prefix) {
+    public List<Bytes> paths(long session, Bytes prefix, WorkMeter work) {
         TreeSet<byte[]> paths = bySession.get(session);
         if (paths == null) {
             return List.of();
@@ -69,6 +70,7 @@ public final class Ephemerals {
             if (!begins) {
                 break;
             }
+            work.add(2);
             found.add(Bytes.wrap(path));
         }
         found.removeIf(isForeign);
