@@ -6,13 +6,14 @@ import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 
 /**
- * Detects the loss of the leader with a timeout. A wrong suspicion costs time, but never safety. On slow machines or
- * networks, repeated wrong suspicions could prevent all progress. So the timeout doubles, up to a limit, after a wrong
- * suspicion, a short leadership or a lost election. It halves again after a stable time. A broken connection to the
- * leader is certain, so the node acts on it at once.
+ * Detects the loss of the leader. A wrong suspicion costs time, but never safety.
  *
- * <p>The timeout grows at most to four election timeouts. A larger default would delay the reaction to each real failure. The cost is
- * that several changes of the leader in a short time, also planned ones, make followers slower to notice the next failure.
+ * <p>A broken connection is strong evidence, so the node acts on it at once. Silence is weak evidence: it also comes from a pause, a
+ * busy link or jitter. So the node tolerates a long silence, and at least twice the longest recent gap between the leader's messages.
+ * An election gets the time of two measured rounds on top of its timeout, because both of its phases wait for links and disks.
+ *
+ * <p>The timeout doubles, up to a limit, after a wrong suspicion, a short leadership or a lost election, and no shorter silence counts
+ * then. It halves again after a stable time. A higher limit would delay the reaction to each real failure.
  */
 final class FailureDetector {
     /** Maximum number of doublings. It keeps the time without a leader within seconds. */
@@ -29,6 +30,8 @@ final class FailureDetector {
 
     private final PaxosSettings settings;
     private final TickRandom random;
+    private final RoundTimer rounds;
+    private final RecentPeak gaps;
 
     /** Additional waiting time, so that voters with a higher priority start their elections first. */
     private final long priorityDelayNanos;
@@ -70,14 +73,47 @@ final class FailureDetector {
     FailureDetector(PaxosSettings settings, TickRandom random, int rank, long now) {
         this.settings = settings;
         this.random = random;
+        this.rounds = new RoundTimer(settings, now);
+        this.gaps = new RecentPeak(settings, now);
         this.priorityDelayNanos = rank * (settings.electionTimeoutNanos() / 2);
         this.lastHeard = now;
         this.doublingsChangedAt = now;
         this.deadline = now + startTimeout();
     }
 
+    /** Returns the time that an election may take. */
     private long timeoutNanos() {
-        return settings.electionTimeoutNanos() << doublings;
+        return limited((settings.electionTimeoutNanos() << doublings) + 2 * rounds.nanos());
+    }
+
+    /** Returns the time for which a peer or a disk may give no sign before it counts as failed. */
+    long silenceNanos() {
+        long shortest = Math.max(settings.silenceNanos(), settings.electionTimeoutNanos() << doublings);
+        return limited(Math.max(shortest, 2 * gaps.nanos()));
+    }
+
+    private long limited(long nanos) {
+        return Math.min(nanos, settings.longestSilenceNanos());
+    }
+
+    /** Returns the time from a proposal until it is chosen, in the slowest recent case. */
+    long roundNanos() {
+        return rounds.nanos();
+    }
+
+    /** Measures the rounds. Due after each event. */
+    void onLog(long now, long lastAccepted, long chosenUpTo) {
+        rounds.observe(now, leader == null ? Ballot.ZERO : ballot, lastAccepted, chosenUpTo);
+    }
+
+    /** Returns true if this node has heard a leader within an election timeout. */
+    boolean hearsLeader(long now) {
+        return leader != null && now - lastHeard < settings.electionTimeoutNanos();
+    }
+
+    /** Returns true if a candidate that has this node's promise is at work. */
+    boolean hearsCandidate(long now) {
+        return candidate != null && now - candidateHeardAt < timeoutNanos();
     }
 
     /** Returns a short timeout for the start: if there is a leader, its heartbeat arrives soon. */
@@ -87,9 +123,11 @@ final class FailureDetector {
     }
 
     private long randomTimeout() {
-        return timeoutNanos()
-                + random.below(settings.electionTimeoutNanos() << Math.min(1, doublings))
-                + priorityDelayNanos;
+        return randomized(timeoutNanos());
+    }
+
+    private long randomized(long nanos) {
+        return nanos + random.below(settings.electionTimeoutNanos() << Math.min(1, doublings)) + priorityDelayNanos;
     }
 
     @Nullable
@@ -108,10 +146,10 @@ final class FailureDetector {
 
     /** Returns true if this node knows no leader and no running election, other than possibly those of {@code asker}. */
     boolean isLeaderMissing(long now, NodeId asker) {
-        if (candidate != null && !candidate.equals(asker) && now - candidateHeardAt < timeoutNanos()) {
+        if (hearsCandidate(now) && !asker.equals(candidate)) {
             return false;
         }
-        return leader == null || leader.equals(asker) || isLinkDown || now - lastHeard >= timeoutNanos();
+        return leader == null || leader.equals(asker) || isLinkDown || now - lastHeard >= silenceNanos();
     }
 
     /** Handles a message of a leader. Its ballot is not below the promise, nor below that of an earlier leader. */
@@ -122,7 +160,7 @@ final class FailureDetector {
         candidate = null;
         expiredCampaigns = 0;
         hasDelayed = false;
-        deadline = now + randomTimeout();
+        deadline = now + randomized(silenceNanos());
         if (!from.equals(leader) || !leaderBallot.equals(ballot)) {
             leader = from;
             ballot = leaderBallot;
@@ -137,6 +175,10 @@ final class FailureDetector {
     /** Adapts the timeout when a leader is heard. */
     private void adaptTimeout(long now, Ballot leaderBallot) {
         boolean isNew = !leaderBallot.equals(ballot);
+        // A longer gap has ended in a suspicion, or this node did not run.
+        if (!isNew && now - lastHeard < silenceNanos()) {
+            gaps.add(now, now - lastHeard);
+        }
         boolean wasWrong = !isNew && hasSuspected;
         boolean isShort = isNew
                 && leadershipSince != Long.MIN_VALUE
@@ -169,6 +211,11 @@ final class FailureDetector {
             out.note(new ConsensusNote.LeaderChanged(null, ballot));
         }
         deadline = now + randomTimeout();
+    }
+
+    /** Lets the followers of this node elect one of them, because it has stepped down in their favour. */
+    void standBack(long now) {
+        deadline = now + randomized(silenceNanos());
     }
 
     /** Reports that no value can be chosen now, as far as this node knows. */
@@ -218,13 +265,13 @@ final class FailureDetector {
             return false;
         }
         lastHeard = now;
-        deadline = now + randomTimeout();
+        deadline = now + randomized(silenceNanos());
         return true;
     }
 
     /** Returns the time that the next candidacy of this node waits for an answer. Slow voters get longer each time. */
     long campaignTimeoutNanos() {
-        return settings.electionTimeoutNanos() << Math.min(expiredCampaigns, MAX_CAMPAIGN_DOUBLINGS);
+        return (settings.electionTimeoutNanos() << Math.min(expiredCampaigns, MAX_CAMPAIGN_DOUBLINGS)) + rounds.nanos();
     }
 
     /** Handles a candidacy that got too few answers in its time. */

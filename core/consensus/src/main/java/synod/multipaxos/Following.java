@@ -6,15 +6,18 @@ import synod.kernel.NodeId;
 /** Tracks the signs that voters follow a leader. Unlike an answered round of heartbeats, such a sign says nothing about a lease. */
 final class Following {
     private final MembershipIndex members;
-    private final long timeoutNanos;
+    private final PaxosSettings settings;
     private final PauseDetector pauses;
 
     /** Time at which each voter last showed that it follows this leader, by index. */
     private final long[] followedAt;
 
+    /** The voters whose connections have broken since then. */
+    private long disconnected;
+
     Following(MembershipIndex members, PaxosSettings settings, long now) {
         this.members = members;
-        this.timeoutNanos = settings.quorumTimeoutNanos();
+        this.settings = settings;
         this.pauses = new PauseDetector(settings.electionTimeoutNanos(), now);
         this.followedAt = new long[members.voters().size()];
         Arrays.fill(followedAt, now);
@@ -22,6 +25,11 @@ final class Following {
 
     void onFollowed(long now, NodeId voter) {
         followedAt[members.indexOf(voter)] = now;
+        disconnected &= ~members.bit(voter);
+    }
+
+    void onLinkDown(NodeId voter) {
+        disconnected |= members.bit(voter);
     }
 
     /** Notes that this node runs. */
@@ -31,15 +39,25 @@ final class Following {
 
     /** Returns true if this node has run long enough to have heard every voter that it can reach. */
     boolean hasListened(long now) {
-        return pauses.hasRunSince(now - timeoutNanos);
+        return pauses.hasRunSince(now - settings.quorumTimeoutNanos());
     }
 
     /** Returns true if no accept quorum has followed for too long, while this node was running. This node always follows. */
     boolean isQuorumLost(long now) {
+        return hasListened(now) && !hasQuorum(now, settings.longestSilenceNanos(), settings.quorumTimeoutNanos());
+    }
+
+    /** Returns true if an accept quorum has followed within an election timeout. */
+    boolean hearsQuorum(long now) {
+        return hasQuorum(now, settings.electionTimeoutNanos(), settings.electionTimeoutNanos());
+    }
+
+    private boolean hasQuorum(long now, long connectedNanos, long disconnectedNanos) {
         long set = members.bit(members.self());
         for (int i = 0; i < followedAt.length; i++) {
-            set |= followedAt[i] > now - timeoutNanos ? 1L << i : 0;
+            long allowedNanos = (disconnected & 1L << i) == 0 ? connectedNanos : disconnectedNanos;
+            set |= now - followedAt[i] < allowedNanos ? 1L << i : 0;
         }
-        return hasListened(now) && !members.quorums().isAcceptQuorum(set);
+        return members.quorums().isAcceptQuorum(set);
     }
 }

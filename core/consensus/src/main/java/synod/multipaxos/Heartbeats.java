@@ -2,7 +2,9 @@ package synod.multipaxos;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.Member;
@@ -72,6 +74,9 @@ final class Heartbeats {
 
     private final Following following;
 
+    /** The time from a heartbeat to the answer of each voter, by index. */
+    private final List<RecentPeak> roundTrips;
+
     Heartbeats(MembershipIndex members, PaxosSettings settings, Acceptor acceptor, Ballot ballot, long now) {
         this.members = members;
         this.settings = settings;
@@ -85,6 +90,9 @@ final class Heartbeats {
         this.confirmedSentAt = now;
         this.dueAt = now;
         this.following = new Following(members, settings, now);
+        this.roundTrips = members.voters().stream()
+                .map(voter -> new RecentPeak(settings, now))
+                .toList();
     }
 
     long dueAt() {
@@ -106,9 +114,15 @@ final class Heartbeats {
      */
     @Nullable
     NodeId bestSuccessor(long now, Membership membership) {
+        return bestSuccessor(now, membership, voter -> true);
+    }
+
+    /** Returns the most suitable next leader among the voters that meet a condition, or null. */
+    @Nullable
+    NodeId bestSuccessor(long now, Membership membership, Predicate<NodeId> condition) {
         Member best = null;
         for (Member voter : membership.voters()) {
-            if (isAnswering(now, voter.id()) && (best == null || isBetter(voter, best))) {
+            if (isAnswering(now, voter.id()) && condition.test(voter.id()) && (best == null || isBetter(voter, best))) {
                 best = voter;
             }
         }
@@ -156,14 +170,19 @@ final class Heartbeats {
         return last == null || !isAnswering(now, observer) ? 0 : last.ack.diskId();
     }
 
-    /** Returns true if another member has answered a heartbeat of the last election timeout. */
+    /** Returns true if another member has answered a heartbeat within the last election timeout. */
     boolean isAnswering(long now, NodeId member) {
         if (!members.isVoter(member)) {
             ObserverAck last = observers.get(member);
             return last != null && now - last.at < settings.electionTimeoutNanos();
         }
         long sentAt = answeredSentAt(member);
-        return sentAt != Long.MIN_VALUE && now - sentAt < settings.electionTimeoutNanos();
+        return sentAt != Long.MIN_VALUE && now - sentAt < settings.electionTimeoutNanos() + roundTripNanos(member);
+    }
+
+    /** Returns the longest recent time from a heartbeat to the answer of a voter. */
+    long roundTripNanos(NodeId voter) {
+        return roundTrips.get(members.indexOf(voter)).nanos();
     }
 
     /** Notes that this node has a membership on its disk. */
@@ -230,6 +249,7 @@ final class Heartbeats {
         if (ack.round() > ackedRound[index] && round - ack.round() < MAX_ROUNDS) {
             ackedRound[index] = ack.round();
             ackedSentAt[index] = sentAt[(int) (ack.round() % MAX_ROUNDS)];
+            roundTrips.get(index).add(now, now - ackedSentAt[index]);
             count(now, out);
         }
     }
@@ -290,7 +310,26 @@ final class Heartbeats {
      * on a link whose round trip is longer than a lease.
      */
     boolean isFollowed(long now) {
-        return !isReleased && hasLease && now - confirmedAt < settings.usableLeaseNanos();
+        return !isReleased && hasLease && now - confirmedAt < settings.usableLeaseNanos() + quorumRoundTripNanos();
+    }
+
+    /** Returns the round trip in which an accept quorum answers. Jitter delays an answer by at most as much. */
+    private long quorumRoundTripNanos() {
+        long shortest = Long.MAX_VALUE;
+        for (int i = 0; i < roundTrips.size(); i++) {
+            long nanos = roundTrips.get(i).nanos();
+            long set = members.bit(members.self());
+            for (int j = 0; j < roundTrips.size(); j++) {
+                set |= ackedRound[j] != 0 && roundTrips.get(j).nanos() <= nanos ? 1L << j : 0;
+            }
+            shortest = members.quorums().isAcceptQuorum(set) ? Math.min(shortest, nanos) : shortest;
+        }
+        return shortest == Long.MAX_VALUE ? 0 : shortest;
+    }
+
+    /** Returns the signs that the voters follow this leader. */
+    Following following() {
+        return following;
     }
 
     /** Gives up the lease for good. Afterwards other nodes need not wait for it. */

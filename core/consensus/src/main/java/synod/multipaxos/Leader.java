@@ -86,7 +86,7 @@ final class Leader {
         this.sender = new ProposalSender(members, settings, acceptor, learner, window, ballot);
         this.pace = new FollowerPace(settings, members.voters().size(), window.next());
         this.generations = new long[members.voters().size()];
-        this.disk = new LeaderDisk(settings, learner.chosenUpTo(), now);
+        this.disk = new LeaderDisk(settings, generations.length, learner.chosenUpTo(), now);
         this.membershipSlot = members.slot();
         MembershipRule.ONE_MEMBERSHIP_PER_SLOT.require(learner.chosenUpTo() >= membershipSlot, membershipSlot);
         MembershipRule.HIGHER_BALLOT.require(ballot.isAbove(members.ballot()), membershipSlot);
@@ -107,6 +107,11 @@ final class Leader {
 
     boolean isFollowed(long now) {
         return isEstablished && heartbeats.isFollowed(now);
+    }
+
+    /** Returns true if signs of an accept quorum keep arriving. */
+    boolean hearsQuorum(long now) {
+        return heartbeats.following().hearsQuorum(now);
     }
 
     boolean hasRoom() {
@@ -295,6 +300,7 @@ final class Leader {
         }
         int index = members.indexOf(from);
         sender.onAccepted(index);
+        disk.onAccepted(index, accepted.lastSlot());
         heartbeats.onHeard(now, from);
         heartbeats.onFollowed(now, from);
         if (from.equals(members.self())) {
@@ -435,19 +441,20 @@ final class Leader {
 
     /** Does what is due. Returns the reason to stop leading, or null. */
     @Nullable
-    StepDownReason onTick(long now, Effects<Message, Record, Value> out) {
+    StepDownReason onTick(long now, FailureDetector detector, Effects<Message, Record, Value> out) {
         pace.onTick(now);
         heartbeats.onTick(now);
         if (heartbeats.isQuorumLost(now)) {
             return StepDownReason.QUORUM_LOST;
         }
         // If slots are chosen only with this node's disk, another leader would have to wait for it too.
-        if (disk.isStalled(now, learner.chosenUpTo())) {
-            NodeId best = bestSuccessor(now);
-            if (best != null) {
-                handOver(best, out);
+        if (disk.isStalled(now, learner.chosenUpTo(), detector.silenceNanos() + 2 * detector.roundNanos())) {
+            NodeId better =
+                    heartbeats.bestSuccessor(now, members.membership(), voter -> disk.isAhead(members.indexOf(voter)));
+            if (better != null) {
+                handOver(better, out);
+                return StepDownReason.DISK_STALLED;
             }
-            return StepDownReason.DISK_STALLED;
         }
         // A voter with a full disk still answers heartbeats, and so keeps the healthy voters from electing another
         // leader.
@@ -490,6 +497,12 @@ final class Leader {
         }
     }
 
+    void onLinkDown(NodeId peer) {
+        if (members.isVoter(peer)) {
+            heartbeats.following().onLinkDown(peer);
+        }
+    }
+
     // ---- reading
 
     void read(long now, Event.ReadIndex asked, Effects<Message, Record, Value> out) {
@@ -505,14 +518,19 @@ final class Leader {
 
     // ---- handing over
 
-    /** Stops taking proposals, and hands over to {@code to} when that voter knows all chosen slots. */
-    void transfer(long now, @Nullable NodeId to, Effects<Message, Record, Value> out) {
+    /**
+     * Stops taking proposals, and hands over to {@code to} when that voter knows all chosen slots.
+     *
+     * @param roundNanos the measured time that the open proposals need
+     */
+    void transfer(long now, @Nullable NodeId to, long roundNanos, Effects<Message, Record, Value> out) {
         NodeId chosen = to == null ? bestSuccessor(now) : to;
         if (chosen == null || chosen.equals(members.self()) || !members.isVoter(chosen) || !isEstablished) {
             out.note(new ConsensusNote.TransferFailed(to));
             return;
         }
-        transfer = new Transfer(chosen, now + 4 * settings.electionTimeoutNanos());
+        long measuredNanos = roundNanos + heartbeats.roundTripNanos(chosen);
+        transfer = new Transfer(chosen, now + 4 * settings.electionTimeoutNanos() + measuredNanos);
         heartbeats.beat(now, learner.chosenUpTo(), out);
     }
 

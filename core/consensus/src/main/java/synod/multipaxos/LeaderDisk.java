@@ -1,6 +1,6 @@
 package synod.multipaxos;
 
-/** The progress of a leader's own disk. A leader whose disk has stalled must step down, because it delays all others. */
+/** The progress of a leader's own disk. A leader whose disk has stalled hands over to a voter whose disk works. */
 final class LeaderDisk {
     /** A healthy disk is at least this many times faster than a slow link. */
     private static final int DISK_SPEEDUP = 16;
@@ -16,7 +16,11 @@ final class LeaderDisk {
     /** Size of the values that the disk got since it last had nothing to write. */
     private long waitingBytes;
 
-    LeaderDisk(PaxosSettings settings, long durable, long now) {
+    /** The last slot that each voter has on its disk, by index. */
+    private final long[] accepted;
+
+    LeaderDisk(PaxosSettings settings, int voterCount, long durable, long now) {
+        this.accepted = new long[voterCount];
         this.settings = settings;
         this.durable = durable;
         this.waitingSince = now;
@@ -47,9 +51,23 @@ final class LeaderDisk {
         waitingSince += nanos;
     }
 
-    /** Returns true if the other voters have chosen a slot that this disk should have written long ago. */
-    boolean isStalled(long now, long chosenUpTo) {
-        long allowedNanos = settings.electionTimeoutNanos() + settings.transferNanos(waitingBytes / DISK_SPEEDUP);
+    /** Notes that the disk of a voter has a slot. */
+    void onAccepted(int voterIndex, long slot) {
+        accepted[voterIndex] = Math.max(accepted[voterIndex], slot);
+    }
+
+    /** Returns true if the disk of a voter has written what this disk has not. */
+    boolean isAhead(int voterIndex) {
+        return accepted[voterIndex] > durable;
+    }
+
+    /**
+     * Returns true if the other voters have chosen a slot that this disk should have written long ago.
+     *
+     * @param patienceNanos the time for which a healthy disk may complete no small write
+     */
+    boolean isStalled(long now, long chosenUpTo, long patienceNanos) {
+        long allowedNanos = patienceNanos + settings.transferNanos(waitingBytes / DISK_SPEEDUP);
         return chosenUpTo > durable && now - waitingSince >= allowedNanos;
     }
 }

@@ -107,6 +107,21 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.isFollowed(now);
     }
 
+    /** Returns true if this node has just heard its leader or, as the leader, a quorum. */
+    public boolean isInTouch(long now) {
+        return leader != null ? leader.hearsQuorum(now) : detector.hearsLeader(now);
+    }
+
+    /** Returns true if this node takes part in an election to which a quorum has agreed. */
+    public boolean isElecting(long now) {
+        return candidate != null || detector.hearsCandidate(now);
+    }
+
+    /** Returns the time from a proposal until this node knows that it is chosen, in the slowest recent case. */
+    public long roundNanos() {
+        return detector.roundNanos();
+    }
+
     /** Returns for how long the leader has not heard this node although this node hears it; 0 without such a leader. */
     public long unheardNanos() {
         return leader != null || detector.leader() == null ? 0 : follower.unheardNanos();
@@ -206,6 +221,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     /** Does the work that any event may have made possible. */
     private void afterEvent(long now, Effects<Message, Record, Value> out) {
+        detector.onLog(now, acceptor.log().last(), learner.chosenUpTo());
         useNewestMembership(now, out);
         votingStatus.storeMembership(out);
         if (votingStatus.hasBecomeReady(now, out)) {
@@ -238,7 +254,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         random.stir(event.coin());
         votingStatus.onTick(now, out);
         if (leader != null) {
-            StepDownReason reason = leader.onTick(now, out);
+            StepDownReason reason = leader.onTick(now, detector, out);
             if (reason != null) {
                 stepDown(now, reason, out);
             }
@@ -317,6 +333,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
             detector.onLeaderGone(now, out);
             if (reason == StepDownReason.QUORUM_LOST) {
                 detector.onQuorumLost(out);
+            } else if (reason != StepDownReason.PREEMPTED) {
+                detector.standBack(now);
             }
         }
     }
@@ -357,7 +375,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         if (leader == null) {
             out.note(new ConsensusNote.TransferFailed(event.to()));
         } else {
-            leader.transfer(now, event.to(), out);
+            leader.transfer(now, event.to(), detector.roundNanos(), out);
         }
     }
 
@@ -407,6 +425,9 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     public void onLinkDown(long now, Event.LinkDown event, Effects<Message, Record, Value> out) {
         learner.onLink(event.peer(), true);
         detector.onLinkDown(now, event.peer());
+        if (leader != null) {
+            leader.onLinkDown(event.peer());
+        }
     }
 
     @Override

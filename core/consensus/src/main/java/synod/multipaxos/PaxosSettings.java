@@ -4,8 +4,10 @@ package synod.multipaxos;
  * Settings of the log. All members must have the same durations. The sizes may differ.
  *
  * @param heartbeatNanos interval of the leader's heartbeats
- * @param electionTimeoutNanos minimum time without a heartbeat after which a follower asks for another leader; each
- *     follower waits a random time between one and two timeouts
+ * @param electionTimeoutNanos the shortest time that a voter gives an election before it tries one of its own; the measured
+ *     duration of a round is added
+ * @param silenceNanos minimum time without a heartbeat after which a follower asks for another leader, unless the
+ *     connection breaks; at least the election timeout
  * @param leaseNanos after it answers a heartbeat, a voter promises no other ballot for this time; at most the election
  *     timeout
  * @param driftPerMille maximum difference in speed between the clocks of two nodes, in thousandths; the leader's lease
@@ -23,6 +25,7 @@ package synod.multipaxos;
 public record PaxosSettings(
         long heartbeatNanos,
         long electionTimeoutNanos,
+        long silenceNanos,
         long leaseNanos,
         int driftPerMille,
         long retransmitNanos,
@@ -54,6 +57,10 @@ public record PaxosSettings(
             throw new IllegalArgumentException("electionTimeoutNanos (" + electionTimeoutNanos
                     + ") must be at least twice heartbeatNanos (" + heartbeatNanos + ")");
         }
+        if (silenceNanos < electionTimeoutNanos) {
+            throw new IllegalArgumentException("silenceNanos (" + silenceNanos
+                    + ") must not be shorter than electionTimeoutNanos (" + electionTimeoutNanos + ")");
+        }
         if (leaseNanos > electionTimeoutNanos) {
             throw new IllegalArgumentException("leaseNanos (" + leaseNanos
                     + ") must not be longer than electionTimeoutNanos (" + electionTimeoutNanos + ")");
@@ -68,6 +75,7 @@ public record PaxosSettings(
         return new PaxosSettings(
                 50 * MILLISECOND,
                 300 * MILLISECOND,
+                1_500 * MILLISECOND,
                 200 * MILLISECOND,
                 10,
                 100 * MILLISECOND,
@@ -83,6 +91,7 @@ public record PaxosSettings(
     public static PaxosSettings tiny() {
         return new PaxosSettings(
                 50 * MILLISECOND,
+                300 * MILLISECOND,
                 300 * MILLISECOND,
                 300 * MILLISECOND,
                 10,
@@ -107,6 +116,7 @@ public record PaxosSettings(
         return new PaxosSettings(
                 heartbeatNanos,
                 electionTimeoutNanos,
+                silenceNanos,
                 leaseNanos,
                 driftPerMille,
                 retransmitNanos,
@@ -132,11 +142,16 @@ public record PaxosSettings(
     }
 
     /**
-     * Returns the time after which a leader without a quorum steps down. It is longer than an election timeout: as long
+     * Returns the time after which a leader without connections to a quorum steps down. It is longer than an election timeout: as long
      * as no other leader is elected, stepping down has no benefit.
      */
     public long quorumTimeoutNanos() {
         return 4 * electionTimeoutNanos;
+    }
+
+    /** Returns the longest time for which any node tolerates the silence of a peer whose connection is open. */
+    public long longestSilenceNanos() {
+        return Math.max(quorumTimeoutNanos(), 2 * silenceNanos);
     }
 
     /**

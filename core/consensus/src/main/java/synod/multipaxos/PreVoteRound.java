@@ -19,14 +19,21 @@ final class PreVoteRound {
     /** Time at which all voters that agreed may promise the ballot. */
     private long readyAt;
 
-    PreVoteRound(MembershipIndex members, PaxosSettings settings, Ballot ballot, long now, long ownWaitNanos) {
+    /** @param roundNanos the measured time in which a quorum answers */
+    PreVoteRound(
+            MembershipIndex members,
+            PaxosSettings settings,
+            Ballot ballot,
+            long now,
+            long ownWaitNanos,
+            long roundNanos) {
         this.members = members;
         this.settings = settings;
         this.ballot = ballot;
         this.granted = members.bit(members.self());
         this.readyAt = now + ownWaitNanos;
         this.nextAskAt = now;
-        this.endAt = now + 2 * settings.electionTimeoutNanos();
+        this.endAt = now + 2 * settings.electionTimeoutNanos() + roundNanos;
     }
 
     Ballot ballot() {

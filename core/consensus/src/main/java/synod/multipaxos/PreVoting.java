@@ -52,7 +52,7 @@ final class PreVoting {
         if (members.isPrepareQuorumAlone() && wait == 0) {
             return true;
         }
-        PreVoteRound begun = new PreVoteRound(members, settings, ballot, now, wait);
+        PreVoteRound begun = new PreVoteRound(members, settings, ballot, now, wait, detector.roundNanos());
         begun.onTick(now, learner.chosenUpTo(), out);
         round = begun;
         return false;

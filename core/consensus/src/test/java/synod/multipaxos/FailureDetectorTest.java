@@ -3,11 +3,16 @@ package synod.multipaxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 
 final class FailureDetectorTest {
-    private static final PaxosSettings SETTINGS = PaxosSettings.defaults();
+    /** As with an election timeout that the operator has set. */
+    private static final PaxosSettings SETTINGS = PaxosSettings.tiny();
+
+    private static final PaxosSettings DEFAULTS = PaxosSettings.defaults();
     private static final long TIMEOUT = SETTINGS.electionTimeoutNanos();
     private static final NodeId LEADER = NodeId.of(1);
     private static final Ballot FIRST = new Ballot(1, 1);
@@ -55,9 +60,10 @@ final class FailureDetectorTest {
      * The ensemble continues within three seconds, even after many problems. The election needs the remaining half
      * second.
      */
-    @Test
-    void theTimeoutIsAtMostTwoAndAHalfSeconds() {
-        FailureDetector lowestPriority = new FailureDetector(SETTINGS, new TickRandom(7), 2, 0);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTimeoutIsAtMostTwoAndAHalfSeconds(boolean isSet) {
+        FailureDetector lowestPriority = new FailureDetector(isSet ? SETTINGS : DEFAULTS, new TickRandom(7), 2, 0);
         for (int i = 0; i < 1000; i++) {
             lowestPriority.onLeader(now, LEADER, new Ballot(1 + i / 3, 1), out);
             assertThat(lowestPriority.deadline() - now).isBetween(TIMEOUT, 2_500_000_000L);
@@ -69,6 +75,48 @@ final class FailureDetectorTest {
                 lowestPriority.onSilence(now, out);
             }
         }
+    }
+
+    @Test
+    void aBrokenConnectionCountsAtOnceAndSilenceMuchLater() {
+        FailureDetector usual = new FailureDetector(DEFAULTS, new TickRandom(7), 0, 0);
+        usual.onLeader(0, LEADER, FIRST, out);
+        assertThat(usual.deadline()).isGreaterThanOrEqualTo(5 * TIMEOUT);
+        assertThat(usual.isLeaderMissing(4 * TIMEOUT, NodeId.of(2))).isFalse();
+
+        usual.onLinkDown(0, LEADER);
+        assertThat(usual.deadline()).isLessThan(TIMEOUT / 4);
+        assertThat(usual.isLeaderMissing(0, NodeId.of(2))).isTrue();
+    }
+
+    @Test
+    void theToleratedSilenceFollowsTheGapsBetweenMessages() {
+        FailureDetector usual = new FailureDetector(DEFAULTS, new TickRandom(7), 0, 0);
+        usual.onLeader(0, LEADER, FIRST, out);
+        usual.onLeader(4 * TIMEOUT, LEADER, FIRST, out);
+        assertThat(usual.silenceNanos()).isEqualTo(8 * TIMEOUT);
+        usual.onLeader(11 * TIMEOUT, LEADER, FIRST, out);
+        assertThat(usual.silenceNanos()).isEqualTo(DEFAULTS.longestSilenceNanos());
+
+        for (int times = 12; times < 120; times++) {
+            usual.onLeader(times * TIMEOUT, LEADER, FIRST, out);
+        }
+        assertThat(usual.silenceNanos()).isEqualTo(DEFAULTS.silenceNanos());
+    }
+
+    @Test
+    void anElectionGetsTheTimeOfTheMeasuredRounds() {
+        FailureDetector usual = new FailureDetector(DEFAULTS, new TickRandom(7), 0, 0);
+        usual.onLeader(0, LEADER, FIRST, out);
+        usual.onLog(0, 1, 0);
+        usual.onLog(2 * TIMEOUT, 1, 1);
+        assertThat(usual.campaignTimeoutNanos()).isEqualTo(3 * TIMEOUT);
+
+        // A slot that waits for an election is no round.
+        usual.onLog(2 * TIMEOUT, 2, 1);
+        usual.onLeader(20 * TIMEOUT, LEADER, new Ballot(2, 1), out);
+        usual.onLog(20 * TIMEOUT, 2, 2);
+        assertThat(usual.roundNanos()).isEqualTo(2 * TIMEOUT);
     }
 
     @Test
@@ -102,10 +150,10 @@ final class FailureDetectorTest {
         now += 100 * TIMEOUT;
         hear(FIRST);
         assertThat(timeouts()).isEqualTo(2);
-        now += 99 * TIMEOUT;
+        now += 100 * TIMEOUT - 1;
         hear(FIRST);
         assertThat(timeouts()).isEqualTo(2);
-        now += TIMEOUT;
+        now += 1;
         hear(FIRST);
         assertThat(timeouts()).isEqualTo(1);
     }

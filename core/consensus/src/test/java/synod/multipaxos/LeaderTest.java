@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -44,9 +46,14 @@ final class LeaderTest {
                 .toList();
     }
 
-    @Test
-    void stepsDownAfterATimeWithoutAQuorum() {
-        long end = replica.now + replica.settings.quorumTimeoutNanos();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stepsDownAfterATimeWithoutAQuorum(boolean areLinksClosed) {
+        if (areLinksClosed) {
+            replica.step(new Event.LinkDown(NodeId.of(2)));
+            replica.step(new Event.LinkDown(NodeId.of(3)));
+        }
+        long end = replica.now + (areLinksClosed ? 4 : 10) * timeout;
         while (replica.now < end) {
             assertThat(replica.core.isLeading()).isTrue();
             replica.now += replica.settings.heartbeatNanos();
@@ -98,10 +105,20 @@ final class LeaderTest {
         replica.acceptedBy(2, ballot, 2, 2);
         replica.acceptedBy(3, ballot, 2, 2);
         assertThat(replica.core.chosenUpTo()).isEqualTo(2);
-        keepAlive(timeout - replica.settings.heartbeatNanos());
+        keepAlive(replica.settings.silenceNanos() - replica.settings.heartbeatNanos());
         assertThat(replica.core.isLeading()).isTrue();
         keepAlive(replica.settings.heartbeatNanos());
         assertThat(reasons()).containsExactly(StepDownReason.DISK_STALLED);
+    }
+
+    @Test
+    void staysLeaderIfTheDisksOfTheOthersAreSlowToo() {
+        replica.propose("a");
+        keepAlive(2 * timeout);
+        replica.acceptedBy(2, ballot, 2, 2);
+        replica.acceptedBy(3, ballot, 2, 2);
+        keepAlive(replica.settings.silenceNanos());
+        assertThat(reasons()).isEmpty();
     }
 
     /** Another leader would need this disk too. */

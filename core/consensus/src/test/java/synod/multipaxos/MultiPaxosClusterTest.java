@@ -114,7 +114,8 @@ class MultiPaxosClusterTest {
         assertThat(cluster.nodes.values())
                 .allSatisfy(node -> assertThat(node.applied).isEqualTo(101));
         java.util.Objects.requireNonNull(first).crash();
-        cluster.run(2 * SECOND);
+        // No connection breaks in this cluster, so the others only notice silence.
+        cluster.run(PaxosSettings.defaults().silenceNanos() + SECOND);
         assertThat(cluster.leader()).isNotNull().isNotSameAs(first);
         cluster.startAll();
         cluster.requireConvergence(2 * SECOND);

@@ -188,8 +188,8 @@ final class DoctorTest {
                 site -> site.first.machine.probes.put("10.0.0.3", new PortProbe(Reach.SILENT, 0)));
         local(
                 FindingKind.LONG_ROUND_TRIP,
-                "120 ms",
-                site -> site.first.machine.probes.put("10.0.0.3", new PortProbe(Reach.OPEN, 120_000_000)));
+                "220 ms",
+                site -> site.first.machine.probes.put("10.0.0.3", new PortProbe(Reach.OPEN, 220_000_000)));
     }
 
     private void ofProcess() {

@@ -144,6 +144,12 @@ public interface OrderedLog {
     /** Returns true if this server leads, and answers of a quorum keep arriving. */
     boolean isFollowed(long now);
 
+    /** Returns true if this server has just heard its leader or, as the leader, a quorum. */
+    boolean isInTouch(long now);
+
+    /** Returns true if this server takes part in an election to which a quorum has agreed. */
+    boolean isElecting(long now);
+
     /** Returns how long the leader has not heard this server, in nanoseconds; 0 if it has, or if there is no leader. */
     long unheardNanos();
 

@@ -363,6 +363,16 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
+    public boolean isInTouch(long now) {
+        return core.isInTouch(now);
+    }
+
+    @Override
+    public boolean isElecting(long now) {
+        return core.isElecting(now);
+    }
+
+    @Override
     public long unheardNanos() {
         return core.unheardNanos();
     }

@@ -119,7 +119,7 @@ final class PeerRouter {
     }
 
     void onTick(long now) {
-        for (NodeId peer : silentLinks.onTick(now, log.leader() != null && !log.isLeading())) {
+        for (NodeId peer : silentLinks.onTick(now, log.isInTouch(now) && !log.isLeading())) {
             // A server that is no member has no reason to send anything.
             if (log.membership().contains(peer) && !members.isRemoved()) {
                 ports.note(new ReplicaNote.SilentLink(peer, SilentLinks.SILENT_NANOS));

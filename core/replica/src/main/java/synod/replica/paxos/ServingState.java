@@ -17,15 +17,15 @@ import synod.service.zookeeper.clients.ZooKeeperClients;
  * was when the leader was found. Without a leader it serves, after a while, clients that only read, if the operator allows
  * it.
  *
- * <p>A server that has lost its leader takes no new clients. It closes a connection only when its session is in danger, because
- * some applications give up their session with the connection. Only the time in which this server ran counts.
+ * <p>A server that has not heard a leader for a while takes no new clients. It closes a connection only when its session is in danger,
+ * because some applications give up their session with the connection. Only the time in which this server ran counts.
  */
 final class ServingState {
     /**
-     * A connection is closed after a quarter of its session timeout. The last ping that reached the leader can be another
-     * third older, and the client needs the rest to find another server.
+     * No other server would serve a client better during an election, and no session expires. The time counts all the same, but so
+     * many times more slowly, because an election can fail for ever.
      */
-    private static final int SHARES_OF_TIMEOUT = 4;
+    private static final int ELECTION_SLOWNESS = 4;
 
     private final ZooKeeperClients clients;
     private final PeerPort peers;
@@ -35,6 +35,7 @@ final class ServingState {
     private final long readOnlyNanos;
     private final long unheardNanos;
     private final long checkNanos;
+    private final long tickNanos;
 
     private boolean serving;
     private boolean isAsked;
@@ -44,7 +45,7 @@ final class ServingState {
     private boolean isHandingOver;
     private long checkedAtNanos;
 
-    /** The time without a leader. */
+    /** The time without a sign of a leader. */
     private long missedNanos;
 
     /** True while this server only keeps the connections that it has, and the time since it last reached a leader. */
@@ -68,6 +69,7 @@ final class ServingState {
         this.readOnlyNanos = settings.zookeeper().sessions().readOnlyNanos();
         this.unheardNanos = settings.unheardNanos();
         this.checkNanos = settings.paxos().electionTimeoutNanos() / 2;
+        this.tickNanos = settings.zookeeper().tickNanos();
         this.checkedAtNanos = now;
     }
 
@@ -120,11 +122,12 @@ final class ServingState {
      * Time has passed.
      *
      * @param removed true if this server is no member any more. Its clients have to find another one
-     * @return true if this server is a member again and must ask the leader how far the log is
+     * @return true if this server is a member again or hears its leader again, and must ask the leader how far the log is
      */
     boolean check(OrderedLog log, boolean removed, long now) {
         NodeId leader = log.leader();
-        boolean returns = isRemoved && !removed && leader != null;
+        boolean isInTouch = log.isInTouch(now);
+        boolean returns = !removed && leader != null && (isRemoved || (isInTouch && missedNanos > 0 && !serving));
         if (removed && !isRemoved) {
             notes.accept(new ReplicaNote.Removed());
             serving = false;
@@ -137,7 +140,7 @@ final class ServingState {
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
         if (!removed) {
-            checkLeader(log, leader, ranNanos);
+            checkLeader(log, isInTouch, log.isElecting(now) ? ranNanos / ELECTION_SLOWNESS : ranNanos);
         }
         return returns;
     }
@@ -145,12 +148,13 @@ final class ServingState {
     /** Returns when {@link #check} is due. */
     long deadline(OrderedLog log) {
         boolean awaitsReadOnly = !isReadOnly && !isOver && readOnlyNanos != SessionRules.NEVER;
-        boolean isCounting = isDraining || (log.leader() == null && (serving || awaitsReadOnly));
+        boolean isCounting = isDraining || ((log.leader() == null || missedNanos > 0) && (serving || awaitsReadOnly));
         return isCounting && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
     }
 
-    private void checkLeader(OrderedLog log, @Nullable NodeId leader, long ranNanos) {
-        missedNanos = leader == null ? missedNanos + ranNanos : 0;
+    private void checkLeader(OrderedLog log, boolean isInTouch, long ranNanos) {
+        NodeId leader = log.leader();
+        missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
         cutOffNanos += ranNanos;
         if (leader != null && log.unheardNanos() >= unheardNanos) {
             // The leader learns neither of requests nor of living sessions.
@@ -163,7 +167,7 @@ final class ServingState {
             drain(missedNanos);
         }
         boolean beginsReadOnly = !serving && !isReadOnly && !isOver && missedNanos >= readOnlyNanos;
-        if (isDraining && (beginsReadOnly || !clients.closeSessionsUpTo(SHARES_OF_TIMEOUT * cutOffNanos))) {
+        if (isDraining && (beginsReadOnly || !clients.closeSessionsUpTo(endangeredTimeoutNanos()))) {
             // Each client decides for itself whether it accepts a server that only reads, so it has to connect again.
             stop();
         }
@@ -172,6 +176,14 @@ final class ServingState {
             announce(ServingMode.READ_ONLY);
             notes.accept(new ReplicaNote.ReadOnly(missedNanos));
         }
+    }
+
+    /**
+     * Returns the longest timeout whose sessions are in danger. The last ping that reached the leader can be a third of the timeout older
+     * than the cut. Of the rest, a client needs a quarter of the timeout, and at least two thirds of a tick, to find another server.
+     */
+    private long endangeredTimeoutNanos() {
+        return Math.max(cutOffNanos * 12 / 5, cutOffNanos * 3 / 2 + tickNanos);
     }
 
     /** Takes no new clients, because this server has not reached a leader for this time. */

@@ -13,7 +13,7 @@ public enum FindingKind {
     ZAB_LIMIT(
             CheckArea.CONFIGURATION,
             false,
-            "Only synod.protocol=zab has such limits. With Paxos, synod.electionTimeoutMillis detects a failed leader."),
+            "Only synod.protocol=zab has such limits. With Paxos, the timers follow what the servers measure."),
     DOUBTFUL_SETTING(CheckArea.CONFIGURATION, false, "The server starts, but it logs this as a warning."),
     EVEN_VOTERS(CheckArea.CONFIGURATION, false, "The last voter makes the quorum larger and adds no safety."),
     SHARED_HOST(CheckArea.CONFIGURATION, false, "One failure of this machine stops several voters."),
@@ -61,7 +61,7 @@ public enum FindingKind {
             "Its machine answers, but no server listens there. This is normal before its first start."),
     PEER_SILENT(CheckArea.PORTS, false, "Its machine is off, or a firewall drops the packets."),
     ONE_WAY_PATH(CheckArea.PORTS, false, "Connections between these servers start late, or not at all with ZAB."),
-    LONG_ROUND_TRIP(CheckArea.PORTS, false, "Late heartbeats cause elections although the leader works."),
+    LONG_ROUND_TRIP(CheckArea.PORTS, false, "A leader without a lease needs another round trip for each sync."),
     NO_ANSWER(CheckArea.PORTS, true, "This server was not checked."),
     CLOCKS_DIFFER(
             CheckArea.CLOCK,

@@ -111,16 +111,13 @@ record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
     }
 
     private void checkRoundTrip(String server, long millis) {
-        long heartbeat = setup.number("synod.heartbeatMillis");
-        if (!setup.hasZooKeeperPeers() && millis > heartbeat) {
-            long proposed = (millis * 3 / 2 / 50 + 1) * 50;
+        long lease = setup.number("synod.electionTimeoutMillis") * 2 / 3;
+        if (!setup.hasZooKeeperPeers() && millis > lease) {
             findings.add(FindingKind.LONG_ROUND_TRIP.of(
-                    "A round trip to " + server + " takes " + millis + " ms. Heartbeats come every " + heartbeat
-                            + " ms, and an election starts after " + setup.number("synod.electionTimeoutMillis")
+                    "A round trip to " + server + " takes " + millis + " ms, and the lease of a leader lasts " + lease
                             + " ms.",
-                    "Set longer times on all servers.",
-                    Fix.set("synod.heartbeatMillis", proposed),
-                    Fix.set("synod.electionTimeoutMillis", 6 * proposed)));
+                    "Nothing fails because of this. If sync must be fast, set a longer time on all servers. Writes then wait longer after a crash.",
+                    Fix.set("synod.electionTimeoutMillis", Math.max(1_500, (millis * 3 / 100 + 1) * 100))));
         }
     }
 

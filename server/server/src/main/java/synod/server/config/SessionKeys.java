@@ -33,9 +33,9 @@ final class SessionKeys {
             Timing.DEFAULT_ELECTION_TIMEOUT_MILLIS,
             1,
             Integer.MAX_VALUE / 4,
-            "a follower starts an election after this time without a heartbeat; at least three times"
-                    + " `synod.heartbeatMillis`. After unnecessary elections a follower waits up to four times as long for"
-                    + " a while");
+            "shortest time that an election gets; at least three times `synod.heartbeatMillis`. If you set it, a follower also"
+                    + " starts an election after this time without a heartbeat, instead of 1,500 ms. Servers lengthen both"
+                    + " times by what they measure, to at most four times this value or, if it is not set, 3 s");
     private static final Key<Integer> STOP_PATIENCE = Key.number(
             "synod.stop.patienceMillis",
             Timing.DEFAULT_STOP_PATIENCE_MILLIS,
@@ -89,16 +89,17 @@ final class SessionKeys {
         int max = values.get(MAX_TIMEOUT);
         int heartbeat = values.get(HEARTBEAT);
         int election = values.get(ELECTION_TIMEOUT, Math.max(Timing.DEFAULT_ELECTION_TIMEOUT_MILLIS, 6 * heartbeat));
+        int silence = values.isGiven(ELECTION_TIMEOUT) ? election : Math.max(election, Timing.DEFAULT_SILENCE_MILLIS);
         int patience = values.get(STOP_PATIENCE);
         min = min == -1 ? 2 * tick : Math.max(1, min);
         max = max == -1 ? 20 * tick : max;
         values.showEffective(MIN_TIMEOUT.name(), Integer.toString(min));
         values.showEffective(MAX_TIMEOUT.name(), Integer.toString(max));
         try {
-            return new Timing(tick, min, max, heartbeat, election, patience);
+            return new Timing(tick, min, max, heartbeat, election, silence, patience);
         } catch (ConfigurationException e) {
             values.problem(String.valueOf(e.getMessage()));
-            return new Timing(DEFAULT_TICK_MILLIS, 2, 2, 1, 3, 0);
+            return new Timing(DEFAULT_TICK_MILLIS, 2, 2, 1, 3, 3, 0);
         }
     }
 

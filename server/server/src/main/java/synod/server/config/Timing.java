@@ -7,7 +7,8 @@ package synod.server.config;
  * @param minSessionMillis the minimum session timeout
  * @param maxSessionMillis the maximum session timeout
  * @param heartbeatMillis the interval between a leader's heartbeats
- * @param electionTimeoutMillis the minimum time without a heartbeat before a follower starts an election
+ * @param electionTimeoutMillis the minimum time that a voter gives an election
+ * @param silenceMillis the minimum time without a heartbeat before a follower starts an election
  * @param stopPatienceMillis the maximum duration of a {@link synod.server.PoliteStop}
  */
 public record Timing(
@@ -16,9 +17,11 @@ public record Timing(
         int maxSessionMillis,
         int heartbeatMillis,
         int electionTimeoutMillis,
+        int silenceMillis,
         int stopPatienceMillis) {
     static final int DEFAULT_HEARTBEAT_MILLIS = 50;
     static final int DEFAULT_ELECTION_TIMEOUT_MILLIS = 300;
+    static final int DEFAULT_SILENCE_MILLIS = 1_500;
 
     /** Kubernetes kills a process 30 seconds after the signal. */
     public static final int DEFAULT_STOP_PATIENCE_MILLIS = 20_000;

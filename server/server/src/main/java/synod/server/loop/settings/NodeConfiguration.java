@@ -135,6 +135,7 @@ public final class NodeConfiguration {
         return new PaxosSettings(
                 timing.heartbeatMillis() * MILLISECOND,
                 timing.electionTimeoutMillis() * MILLISECOND,
+                timing.silenceMillis() * MILLISECOND,
                 // The lease ends before an election, so it does not delay a new leader. It is longer than several
                 // heartbeats, so one lost heartbeat does not end it.
                 timing.electionTimeoutMillis() * MILLISECOND * 2 / 3,
