@@ -21,6 +21,11 @@ public final class SimNetwork implements Peers {
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long RELINK_NANOS = MILLISECOND;
+    private static final long SECOND = 1_000 * MILLISECOND;
+
+    /** The time between two reads of the parts of a long message. */
+    private static final long PART_NANOS = 50 * MILLISECOND;
+
     private static final long SLOW_READER_NANOS = 200 * MILLISECOND;
 
     /** The way from one server to another. */
@@ -39,6 +44,10 @@ public final class SimNetwork implements Peers {
         int inFlight;
         long cloggedUntil;
         long lastArrival;
+        LinkCondition condition = LinkCondition.IDEAL;
+
+        /** The time at which the last byte of the sent messages has left the sender. */
+        long busyUntil;
 
         Path(NodeId from, NodeId to) {
             this.from = from;
@@ -64,6 +73,10 @@ public final class SimNetwork implements Peers {
             if (now.clogMeanNanos() > 0 && random.nextInt(5_000) == 0) {
                 cloggedUntil = timeline.now() + random.nextLong(2 * now.clogMeanNanos() + 1);
                 log.count("path blocked");
+            }
+            delay += condition.delayNanos();
+            if (condition.jitterNanos() > 0) {
+                delay += random.nextLong(condition.jitterNanos());
             }
             return Math.max(delay, cloggedUntil - timeline.now());
         }
@@ -231,10 +244,29 @@ public final class SimNetwork implements Peers {
                 server(to).input(replica -> replica.onPeerMessage(from.id, sent));
             }
         };
+        transmit(path, message);
         carry(path, now, arrival);
         if (happens(now.repeatPerMille())) {
             log.count("message repeated");
             carry(path, now, arrival);
+        }
+    }
+
+    /** Occupies a path with a limited bandwidth for the bytes of a message. The receiver notices the parts of a long one. */
+    private void transmit(Path path, PeerMessage message) {
+        if (path.condition.bytesPerSecond() == 0) {
+            return;
+        }
+        ByteWriter out = new ByteWriter(256);
+        PeerCodec.encode(message, out);
+        long start = Math.max(timeline.now(), path.busyUntil);
+        path.busyUntil = start + out.length() * SECOND / path.condition.bytesPerSecond();
+        for (long at = start + PART_NANOS; at < path.busyUntil; at += PART_NANOS) {
+            timeline.after(at + path.condition.delayNanos() - timeline.now(), () -> {
+                if (path.isLinked() && path.cloggedUntil <= timeline.now()) {
+                    server(path.to).input(replica -> replica.onPeerBytes(path.from));
+                }
+            });
         }
     }
 
@@ -267,7 +299,7 @@ public final class SimNetwork implements Peers {
     }
 
     private void carry(Path path, NetworkFaults now, Runnable arrival) {
-        long at = timeline.now() + path.delayNanos();
+        long at = Math.max(timeline.now(), path.busyUntil) + path.delayNanos();
         path.lastArrival = now.reorders() ? at : Math.max(at, path.lastArrival);
         path.inFlight++;
         SimServer from = server(path.from);
@@ -332,6 +364,22 @@ public final class SimNetwork implements Peers {
     private static void reset(SimSocket socket) {
         socket.reset("connection reset");
         socket.other().reset("connection reset");
+    }
+
+    // ---- lasting conditions
+
+    /** Sets the properties of both directions between two servers. {@link #heal} does not change them. */
+    public void setLink(NodeId one, NodeId other, LinkCondition condition) {
+        path(one, other).condition = condition;
+        path(other, one).condition = condition;
+    }
+
+    /** Holds back all bytes from and to a server for a time. None is lost, and no connection breaks. */
+    public void hold(NodeId server, long nanos) {
+        for (SimServer other : servers) {
+            path(server, other.id).cloggedUntil = timeline.now() + nanos;
+            path(other.id, server).cloggedUntil = timeline.now() + nanos;
+        }
     }
 
     // ---- partitions

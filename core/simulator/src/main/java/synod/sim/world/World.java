@@ -56,6 +56,7 @@ public final class World {
     private final ReadMode reads;
     private final List<SimServer> nodes;
     private final List<SimClient> clients = new ArrayList<>();
+    private final List<WorldMachine> machines = new ArrayList<>();
     private final Tally tally = new Tally();
     private final SimNetwork network;
 
@@ -110,6 +111,7 @@ public final class World {
         this.membership = withAddresses(configuration(voters, observers));
         for (int i = 1; i <= count; i++) {
             WorldMachine machine = new WorldMachine(this, nodesRandom.split(), i <= plan.badDisks());
+            machines.add(machine);
             network.add(new SimServer(NodeId.of(i), timeline, machine, network, owner));
         }
         for (int i = 0; i < settings.clients(); i++) {
@@ -184,6 +186,11 @@ public final class World {
 
     public SimNetwork network() {
         return network;
+    }
+
+    /** Sets the speed of the disk of a node. The end of the faults does not change it. */
+    public void setDisk(SimServer node, DiskCondition condition) {
+        machines.get(node.id.value() - 1).setDisk(condition);
     }
 
     /** Returns the checker of the log that a node uses. */

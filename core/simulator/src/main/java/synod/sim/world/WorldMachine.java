@@ -12,6 +12,7 @@ final class WorldMachine extends SeededMachine {
     private final World world;
     private final SplittableRandom random;
     private final boolean mayLoseDisk;
+    private DiskCondition disk = DiskCondition.IDEAL;
 
     WorldMachine(World world, SplittableRandom random, boolean mayLoseDisk) {
         super(world.timeline(), random, world.plan().driftPerMille());
@@ -35,7 +36,11 @@ final class WorldMachine extends SeededMachine {
 
     @Override
     public long fsyncNanos() {
-        return world.drawFsyncNanos();
+        return world.drawFsyncNanos() + disk.drawFsyncNanos(random);
+    }
+
+    void setDisk(DiskCondition condition) {
+        disk = condition;
     }
 
     @Override
