@@ -51,6 +51,8 @@ public final class Logins {
             Path file = Files.writeString(folder.resolve("server.conf"), SERVER_FILE);
             return List.of(
                     "-Djava.security.auth.login.config=" + file,
+                    // In FIPS mode, ZooKeeper's server refuses DIGEST-MD5 too.
+                    "-Dzookeeper.fips-mode=false",
                     "-Dzookeeper.authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
