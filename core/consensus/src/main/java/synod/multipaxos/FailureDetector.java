@@ -101,6 +101,11 @@ final class FailureDetector {
         return rounds.nanos();
     }
 
+    /** Returns true if a slot was chosen since this node follows its present leader. */
+    boolean hasLeaderChosen() {
+        return rounds.hasMeasured();
+    }
+
     /** Measures the rounds. Due after each event. */
     void onLog(long now, long lastAccepted, long chosenUpTo) {
         rounds.observe(now, leader == null ? Ballot.ZERO : ballot, lastAccepted, chosenUpTo);

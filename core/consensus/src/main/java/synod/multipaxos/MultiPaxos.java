@@ -112,6 +112,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null ? leader.hearsQuorum(now) : detector.hearsLeader(now);
     }
 
+    /** Returns true if this node {@link #isInTouch}, and has seen its present leader choose a slot. */
+    public boolean isLeaderWorking(long now) {
+        return isInTouch(now) && detector.hasLeaderChosen();
+    }
+
     /** Returns true if this node takes part in an election to which a quorum has agreed. */
     public boolean isElecting(long now) {
         return candidate != null || detector.hearsCandidate(now);

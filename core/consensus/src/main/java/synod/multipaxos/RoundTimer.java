@@ -14,6 +14,7 @@ final class RoundTimer {
 
     private Ballot ballot = Ballot.ZERO;
     private long startedAt;
+    private boolean hasMeasured;
 
     RoundTimer(PaxosSettings settings, long now) {
         this.rounds = new RecentPeak(settings, now);
@@ -24,16 +25,23 @@ final class RoundTimer {
         if (!leading.equals(ballot)) {
             // The time of an election says nothing about the links and disks.
             ballot = leading;
+            hasMeasured = false;
             slot = 0;
         }
         if (slot != 0 && chosenUpTo >= slot) {
             rounds.add(now, now - startedAt);
+            hasMeasured = true;
             slot = 0;
         }
         if (slot == 0 && lastAccepted > chosenUpTo && !leading.equals(Ballot.ZERO)) {
             slot = lastAccepted;
             startedAt = now;
         }
+    }
+
+    /** Returns true if a round of the present leader has ended. */
+    boolean hasMeasured() {
+        return hasMeasured;
     }
 
     /** Returns the duration of the slowest recent round. */

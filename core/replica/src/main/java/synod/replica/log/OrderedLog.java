@@ -147,6 +147,9 @@ public interface OrderedLog {
     /** Returns true if this server has just heard its leader or, as the leader, a quorum. */
     boolean isInTouch(long now);
 
+    /** Returns true if this server {@link #isInTouch}, and has seen its present leader choose a slot. */
+    boolean isLeaderWorking(long now);
+
     /** Returns true if this server takes part in an election to which a quorum has agreed. */
     boolean isElecting(long now);
 

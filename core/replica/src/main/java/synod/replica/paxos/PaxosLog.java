@@ -368,6 +368,11 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
+    public boolean isLeaderWorking(long now) {
+        return core.isLeaderWorking(now);
+    }
+
+    @Override
     public boolean isElecting(long now) {
         return core.isElecting(now);
     }

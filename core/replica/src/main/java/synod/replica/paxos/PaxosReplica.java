@@ -130,6 +130,7 @@ public final class PaxosReplica implements Node {
             contact.onLeaderReachable(now);
         }
         sides.onTick(log.isFollowed(now));
+        front.clients().endAbandonedSessions(log.isLeaderWorking(now));
         batches.onTick(now);
     }
 

@@ -23,7 +23,7 @@ final class SessionLifetimes {
         this.server = server;
         this.clients = connections.clients();
         this.touches = connections.touches();
-        this.duties = new LeaderDuties(server.settings, server.state, server.log, server.held);
+        this.duties = new LeaderDuties(server.settings, server.state, server.log, server.held, server.now);
         this.passwords = new PasswordExchange(server, clients);
         this.touchedAtNanos = server.now;
     }
@@ -51,6 +51,7 @@ final class SessionLifetimes {
         if (!server.state.shipping().isReadOnly() && !server.settings.sessions().local()) {
             server.locals.endAll();
         }
+        expiry().abandoned().forgetAll();
         if (server.isLeading) {
             duties.onElected(server.now);
         }
@@ -73,6 +74,15 @@ final class SessionLifetimes {
         passwords.onTick();
     }
 
+    /** See {@link ZooKeeperClients#endAbandonedSessions}. */
+    void endAbandoned(boolean isLeaderWorking) {
+        duties.endAbandonedSessions(
+                server.now,
+                isLeaderWorking
+                        && server.isServing()
+                        && !server.state.shipping().isReadOnly());
+    }
+
     /** See {@link ZooKeeperClients#expire}. */
     void expireNow(long session) {
         if (server.isLeading && server.state.sessions().contains(session)) {
@@ -84,7 +94,7 @@ final class SessionLifetimes {
     void report() {
         if (server.now - touchedAtNanos >= server.settings.touchNanos()) {
             touchedAtNanos = server.now;
-            long[] sessions = touches.take(server.now);
+            long[] sessions = touches.take(server.now, expiry().abandoned());
             if (sessions.length > 0) {
                 touched.accept(sessions);
             }

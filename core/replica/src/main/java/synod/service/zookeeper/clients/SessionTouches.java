@@ -2,6 +2,7 @@ package synod.service.zookeeper.clients;
 
 import java.util.ArrayList;
 import java.util.List;
+import synod.service.zookeeper.session.AbandonedSessions;
 import synod.service.zookeeper.session.LocalSessions;
 
 /** Collects the sessions whose clients were heard, for the next report to the leader. */
@@ -23,7 +24,7 @@ final class SessionTouches {
     }
 
     /** Extends the local sessions, and returns the others, including those whose connections are closed by now. */
-    long[] take(long now) {
+    long[] take(long now, AbandonedSessions abandoned) {
         long[] sessions = new long[heard.size()];
         int count = 0;
         for (int i = 0; i < heard.size(); i++) {
@@ -32,6 +33,7 @@ final class SessionTouches {
             if (connection.isLocal) {
                 locals.touch(connection.session, now);
             } else {
+                abandoned.onHeard(connection.session, connection.attachment, now);
                 sessions[count++] = connection.session;
             }
         }

@@ -155,6 +155,15 @@ public final class ZooKeeperClients implements ClientSide {
         return clients.size() > 0;
     }
 
+    /**
+     * Ends sessions whose clients have left this server long ago. Only a log that records where each session is attached may call this.
+     *
+     * @param isLeaderWorking true if this server is in touch with a leader that has chosen a slot
+     */
+    public void endAbandonedSessions(boolean isLeaderWorking) {
+        lifetimes.endAbandoned(isLeaderWorking);
+    }
+
     /** Ends all local sessions, because the results of their requests will not arrive. Their connections must be closed. */
     public void endLocalSessions() {
         server.locals.endAll();

@@ -15,12 +15,12 @@ public final class LeaderDuties {
     private final ZnodeExpiry znodes;
     private boolean wasFollowed;
 
-    public LeaderDuties(ZooKeeperSettings settings, ZooKeeperState state, CommandLog log, ClientPort port) {
+    public LeaderDuties(ZooKeeperSettings settings, ZooKeeperState state, CommandLog log, ClientPort port, long now) {
         this.state = state;
         this.log = log;
         this.port = port;
         this.sessions = new SessionExpiry(state.sessions(), settings.tickNanos(), settings.tickNanos());
-        this.znodes = new ZnodeExpiry(settings.expiry(), state.tree());
+        this.znodes = new ZnodeExpiry(settings.expiry(), state.tree(), now);
     }
 
     public SessionExpiry sessions() {
@@ -38,11 +38,7 @@ public final class LeaderDuties {
     }
 
     public void onTick(long now, long wallMillis, boolean isFollowed) {
-        sessions.onTick(now, isFollowed, (session, attachment, silentMillis) -> {
-            int timeoutMillis = state.sessions().timeoutMillis(session);
-            port.note(new ClientNote.SessionSilent(session, timeoutMillis, silentMillis));
-            expire(session, attachment);
-        });
+        sessions.onTick(now, isFollowed, this::expireSilent);
         wasFollowed = isFollowed;
         if (isFollowed) {
             znodes.onTick(now, wallMillis, (path, mzxid, pzxid) -> {
@@ -52,6 +48,21 @@ public final class LeaderDuties {
                 }
             });
         }
+    }
+
+    /** Ends the sessions that were last attached to this server and that no leader has lived long enough to end. */
+    public void endAbandonedSessions(long now, boolean isLeaderWorking) {
+        sessions.abandoned()
+                .onTick(
+                        now,
+                        isLeaderWorking,
+                        this::expireSilent,
+                        (session, attachment, silentMillis) -> expire(session, attachment));
+    }
+
+    private void expireSilent(long session, long attachment, long silentMillis) {
+        port.note(new ClientNote.SessionSilent(session, state.sessions().timeoutMillis(session), silentMillis));
+        expire(session, attachment);
     }
 
     /** Submits the end of a session. It has no effect if the leader or the attachment of the session changes first. */

@@ -34,7 +34,9 @@ final class ZnodeExpiry {
     /** The last path that was checked; null between two passes. */
     private @Nullable Bytes seen;
 
-    ZnodeExpiry(ZnodeExpirySettings settings, Tree tree) {
+    /** The first pass is due one interval after the start of this server. Elections do not postpone a pass. */
+    ZnodeExpiry(ZnodeExpirySettings settings, Tree tree, long now) {
+        this.nextPassAt = now + settings.checkNanos();
         this.settings = settings;
         this.tree = tree;
         this.spacingNanos = MINUTE_NANOS / settings.perMinute();
@@ -42,8 +44,6 @@ final class ZnodeExpiry {
 
     void onElected(long now) {
         leading = true;
-        seen = null;
-        nextPassAt = now + settings.checkNanos();
         nextRemovalAt = now;
     }
 

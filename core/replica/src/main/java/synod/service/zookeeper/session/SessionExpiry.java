@@ -17,6 +17,7 @@ public final class SessionExpiry {
 
     private final Sessions sessions;
     private final SessionTimers timers;
+    private final AbandonedSessions abandoned;
     private boolean leading;
 
     /** The clock of the timers is {@code baseTime + (now - baseNow) / slowness}. */
@@ -30,6 +31,12 @@ public final class SessionExpiry {
     public SessionExpiry(Sessions sessions, long tickNanos, long longestStepNanos) {
         this.sessions = sessions;
         this.timers = new SessionTimers(tickNanos, longestStepNanos);
+        this.abandoned = new AbandonedSessions(sessions, tickNanos);
+    }
+
+    /** Returns the timers that every server has for its own sessions. */
+    public AbandonedSessions abandoned() {
+        return abandoned;
     }
 
     /** Lets the timers run at half speed, or at full speed again. */
@@ -55,12 +62,14 @@ public final class SessionExpiry {
     }
 
     public void onActive(long session, int timeoutMillis, long now) {
+        abandoned.forget(session);
         if (leading) {
             timers.add(session, timeoutMillis, time(now));
         }
     }
 
     public void onEnded(long session) {
+        abandoned.forget(session);
         if (leading) {
             timers.remove(session);
         }

@@ -28,7 +28,7 @@ final class ZnodeExpiryTest {
         tree.execute(
                 new Request.Create(path("/c/x"), null, Acl.OPEN, CreateMode.PERSISTENT, false), caller, 2, 0, changes);
         tree.execute(new Request.Delete(path("/c/x"), -1), caller, 3, 0, changes);
-        ZnodeExpiry expiry = new ZnodeExpiry(new ZnodeExpirySettings(1, 60, 0), tree);
+        ZnodeExpiry expiry = new ZnodeExpiry(new ZnodeExpirySettings(1, 60, 0), tree, 0);
         expiry.onElected(0);
         List<long[]> figures = new ArrayList<>();
         expiry.onTick(1, 0, (path, mzxid, pzxid) -> {
@@ -40,6 +40,15 @@ final class ZnodeExpiryTest {
         expiry.onSteppedDown();
         expiry.onTick(Long.MAX_VALUE / 2, 0, (path, mzxid, pzxid) -> paths.add("again"));
         assertThat(paths).hasSize(1);
+    }
+
+    @Test
+    void anElectionDoesNotPostponeThePass() {
+        ZnodeExpiry expiry = new ZnodeExpiry(new ZnodeExpirySettings(60, 60, 0), new Tree(), 0);
+        expiry.onElected(10);
+        expiry.onSteppedDown();
+        expiry.onElected(50);
+        assertThat(expiry.deadline(50)).isEqualTo(60);
     }
 
     private static Bytes path(String text) {
