@@ -26,6 +26,7 @@ import synod.sim.world.WorldSettings;
 import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.Shrinker;
 import synod.sim.world.all.WorldShape;
+import synod.sim.world.conditions.BadDays;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.outcomes.RegistryWorkload;
@@ -64,6 +65,8 @@ public final class SimMain {
         REGISTRY,
         /** Complete servers with little memory and greedy clients. */
         MEMORY,
+        /** Complete servers with default settings, on long links and slow disks. */
+        CONDITIONS,
         /** The commit protocols. Their module has the campaign, so {@link SimMain#run} refuses this subject. */
         COMMIT,
         /** Complete servers with any set of workloads. */
@@ -228,6 +231,7 @@ public final class SimMain {
             case LOCKS -> outcome(subject, LockWorkload.run(seed, options.nodes, trace));
             case REGISTRY -> outcome(subject, RegistryWorkload.run(seed, options.nodes, trace));
             case MEMORY -> outcome(subject, OverloadWorkload.run(seed, options.nodes, trace));
+            case CONDITIONS -> outcome(subject, BadDays.run(seed, options.nodes, trace));
             case MIRROR -> outcome(subject, MirrorWorld.run(seed, options.nodes, trace));
             case PAXOS, COMMIT, MULTIPAXOS -> throw new IllegalStateException(subject + " is no single run");
         };

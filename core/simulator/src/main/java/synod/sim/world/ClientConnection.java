@@ -265,6 +265,7 @@ public final class ClientConnection implements SimConnection {
         try {
             for (ByteReader in = new ByteReader(frames); in.remaining() > 0 && server != null; ) {
                 if (isAccepted) {
+                    world.onAnswered(session);
                     onFrame(in.readSized());
                 } else {
                     onConnectReply(ConnectReply.decode(in.readSized()));

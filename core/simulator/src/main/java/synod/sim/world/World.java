@@ -220,6 +220,11 @@ public final class World {
         return timeline.nextConnection();
     }
 
+    /** A server has answered the client of a session. */
+    void onAnswered(long session) {
+        owner.expiries.onAnswered(session);
+    }
+
     public void onOperation() {
         tally.operations++;
     }

@@ -44,10 +44,13 @@ final class WorldOwner implements ServerOwner {
     /** Zxids grow across switches, and a replaced server forgets its last one. So one checker follows all of ZAB. */
     private final ZabLogChecker zabChecker;
 
+    final ExpiryChecker expiries;
+
     /** @param service changes the settings of the ZooKeeper service of all servers */
     WorldOwner(World world, UnaryOperator<ZooKeeperSettings> service) {
         this.world = world;
         this.service = service;
+        this.expiries = new ExpiryChecker(world);
         this.zabChecker = new ZabLogChecker(world);
     }
 
@@ -237,9 +240,13 @@ final class WorldOwner implements ServerOwner {
         world.workloads.forEach(workload -> workload.onNote(node, note));
         if (note instanceof ConsensusNote ofLog) {
             onConsensusNote(node, ofLog);
-        } else if (note instanceof ClientNote.SessionExpired) {
+        } else if (note instanceof ClientNote.SessionSilent silent) {
+            expiries.onSilent(silent);
+        } else if (note instanceof ClientNote.SessionExpired expired) {
             count("session expired");
-            checker(node).onExpired(node.id, 2_000);
+            if (!expiries.onExpired(expired.session())) {
+                checker(node).onExpired(node.id, 2_000);
+            }
         } else if (note instanceof SnapshotNote.SnapshotFetched snapshot) {
             count("snapshot fetched");
             checker(node).onFetched(node, snapshot.slot());

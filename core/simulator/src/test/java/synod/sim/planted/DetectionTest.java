@@ -18,7 +18,8 @@ import synod.testkit.planted.PlantedBug;
 final class DetectionTest {
     private static final int SEEDS = 200;
 
-    private static final Set<String> WITHOUT_SERVERS = Set.of("decree", "log", "membership", "xa", "zab");
+    /** These lists have no servers, or need conditions that {@code sim all} does not draw. */
+    private static final Set<String> OTHER_SUBJECTS = Set.of("conditions", "decree", "log", "membership", "xa", "zab");
 
     /** Seeds without the workload of a list are not run. This saves most of the time, and can only lower the share. */
     private static final Map<String, WorkloadKind> NEEDED = Map.ofEntries(
@@ -48,7 +49,7 @@ final class DetectionTest {
         int found = 0;
         for (BugList list : PlantedBugTest.all().toList()) {
             String name = list.simulation();
-            if (WITHOUT_SERVERS.contains(name)) {
+            if (OTHER_SUBJECTS.contains(name)) {
                 continue;
             }
             WorkloadKind needed = NEEDED.get(name);

@@ -12,6 +12,7 @@ import synod.sim.world.WorldSettings;
 import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.WorkloadKind;
 import synod.sim.world.all.WorldShape;
+import synod.sim.world.conditions.BadDays;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.migration.MigrationScripts;
 import synod.sim.world.mirror.MirrorScripts;
@@ -60,6 +61,11 @@ public final class Hunt {
     public static @Nullable String loop(long seed) {
         Set<WorkloadKind> kinds = Set.of(WorkloadKind.KEYS, WorkloadKind.LARGE_VALUES, WorkloadKind.SMALL_HOSTS);
         return CombinedWorld.run(WorldShape.usual(seed, 0, kinds), null).failure();
+    }
+
+    /** Simulates whole servers on long links and slow disks. Returns the first error, or null. */
+    public static @Nullable String conditions(long seed) {
+        return BadDays.run(seed, 0, null).failure();
     }
 
     /** Simulates a rolling upgrade. Returns the first error, or null. */

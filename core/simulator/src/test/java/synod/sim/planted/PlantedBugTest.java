@@ -31,6 +31,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),
                 new BugList("upgrade", UpgradePlantedBugTest.bugs().toList()),
                 new BugList("memory", MemoryPlantedBugTest.bugs().toList()),
+                new BugList("conditions", ConditionsPlantedBugTest.bugs().toList()),
                 new BugList("locks", LockPlantedBugTest.bugs().toList()),
                 new BugList("mirrors", MirrorPlantedBugTest.bugs().toList()),
                 new BugList(

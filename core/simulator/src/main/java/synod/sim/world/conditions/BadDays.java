@@ -1,0 +1,239 @@
+package synod.sim.world.conditions;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldResult;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.zookeeper.SessionWorkload;
+
+/**
+ * Takes an ensemble through one event after the other, under {@link Conditions} that never end. Writes must finish, dead sessions must
+ * end, live ones must stay, laggards must catch up, and elections must die down.
+ *
+ * <p>The time limits are multiples of a round, which is a round trip and an fsync. A write can wait for an earlier fsync, and passes two
+ * links to the leader, so it takes up to three rounds. An election takes up to six more.
+ */
+public final class BadDays implements Workload {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLISECOND;
+    private static final long SESSION_NANOS = SteadyClient.SESSION_MILLIS * MILLISECOND;
+
+    /** A session ends at a multiple of the tick, and its last touch reaches the leader a quarter of a tick late. */
+    private static final long ROUNDING_NANOS = 2_500 * MILLISECOND;
+
+    private final Conditions conditions;
+    private final SplittableRandom random;
+    private final List<SteadyClient> clients = new ArrayList<>();
+    private final long writeNanos;
+    private final long electionNanos;
+
+    private BadDays(Conditions conditions, SplittableRandom random) {
+        this.conditions = conditions;
+        this.random = random;
+        this.writeNanos = 400 * MILLISECOND + 3 * conditions.roundNanos();
+        this.electionNanos = 600 * MILLISECOND + 6 * conditions.roundNanos();
+    }
+
+    /** Runs the conditions of a seed. With 0 nodes the seed decides their number. */
+    public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
+        SplittableRandom random = new SplittableRandom(seed ^ 0xbadda75L);
+        int drawn = random.nextBoolean() ? 3 : 5;
+        return run(Conditions.draw(random), seed, nodes == 0 ? drawn : nodes, trace);
+    }
+
+    /** Runs certain conditions. */
+    public static WorldResult run(Conditions conditions, long seed, int nodes, @Nullable Consumer<String> trace) {
+        WorldSettings settings = new WorldSettings(nodes, 0, 0, 60 * SECOND, 1, false, false);
+        BadDays days = new BadDays(conditions, new SplittableRandom(seed));
+        return new World(settings, seed, trace, List.of(new SessionWorkload(), days)).run();
+    }
+
+    @Override
+    public void onCreated(World world) {
+        world.trace(null, conditions.toString());
+        conditions.applyTo(world, random);
+    }
+
+    @Override
+    public void onFormed(World world) {
+        world.nodes().forEach(node -> clients.add(newClient(world, node)));
+        settle(world);
+        clients.get(0).moveTo(any(world.nodes()));
+        settle(world);
+        begin(world, "a calm time").end(15 * SECOND, 0, writeNanos);
+        loseClient(world);
+        if (world.nodes().size() >= 3) {
+            holdFollower(world);
+            killLeader(world);
+            pauseLeader(world);
+            loseClientWhileLeadersChange(world);
+            begin(world, "the time after all events").end(15 * SECOND, 0, writeNanos);
+        }
+        clients.forEach(SteadyClient::die);
+        Conditions.end(world);
+    }
+
+    private SteadyClient newClient(World world, SimServer server) {
+        return new SteadyClient(world, server, 1 << random.nextInt(12), random.split());
+    }
+
+    /** Returns a client that has written and then died. */
+    private SteadyClient deadClient(World world) {
+        SteadyClient client = newClient(world, any(world.nodes()));
+        await(world, "the first write of a client", 2 * SECOND + 3 * writeNanos, client::isWriting);
+        client.die();
+        return client;
+    }
+
+    private void loseClient(World world) {
+        SteadyClient dead = deadClient(world);
+        Event event = begin(world, "the death of a client");
+        await(world, "the end of a dead session", SESSION_NANOS + ROUNDING_NANOS + writeNanos, dead::isForgotten);
+        event.end(0, 0, writeNanos);
+    }
+
+    private void holdFollower(World world) {
+        SimServer held =
+                any(world.nodes().stream().filter(node -> !node.isLeading()).toList());
+        long nanos = 3_500 * MILLISECOND;
+        Event event = begin(world, "a hold of the bytes of " + held);
+        world.network().hold(held.id, nanos);
+        event.end(nanos + 2 * writeNanos, 0, nanos + 2 * writeNanos);
+        settle(world);
+    }
+
+    private void killLeader(World world) {
+        SimServer leader = leader(world);
+        Event event = begin(world, "the end of the leader " + leader).without(leader);
+        long awayNanos = 10 * SECOND + electionNanos;
+        leader.crashHere();
+        world.network().isolate(leader.id, awayNanos);
+        event.end(awayNanos, 1, electionNanos + writeNanos);
+        event = begin(world, "the return of " + leader);
+        await(world, leader + " serves again", 2 * SECOND + electionNanos, leader::isServing);
+        event.end(SECOND, 0, writeNanos);
+    }
+
+    private void pauseLeader(World world) {
+        SimServer leader = leader(world);
+        Event event = begin(world, "a pause of the leader " + leader).without(leader);
+        leader.pause(6 * SECOND);
+        event.end(8 * SECOND + electionNanos, 1, 3 * SECOND + electionNanos + writeNanos);
+        settle(world);
+    }
+
+    /** No leadership lasts as long as a session. */
+    private void loseClientWhileLeadersChange(World world) {
+        SteadyClient dead = deadClient(world);
+        Event event = begin(world, "leaders that keep changing");
+        int changes = 0;
+        while (!dead.isForgotten()) {
+            if (++changes > 12) {
+                throw violation("a dead session has outlived " + changes + " leaders");
+            }
+            SimServer leader = leader(world);
+            leader.input(replica -> replica.members().transferLeadership(leader.clock(), null));
+            await(world, "a transfer", 2 * SECOND + electionNanos, () -> isLed(world) && !leader.isLeading());
+            world.runUntil(world.now() + 4 * SECOND);
+        }
+        event.end(0, changes, electionNanos + 2 * writeNanos);
+    }
+
+    private void settle(World world) {
+        await(
+                world,
+                "servers that serve, and clients that write",
+                30 * SECOND,
+                () -> world.nodes().stream().allMatch(SimServer::isServing)
+                        && clients.stream().allMatch(SteadyClient::isWriting));
+        world.runUntil(world.now() + writeNanos);
+    }
+
+    private SimServer any(List<SimServer> nodes) {
+        return nodes.get(random.nextInt(nodes.size()));
+    }
+
+    private static boolean isLed(World world) {
+        return world.nodes().stream().filter(SimServer::isLeading).count() == 1;
+    }
+
+    private SimServer leader(World world) {
+        return world.nodes().stream()
+                .filter(SimServer::isLeading)
+                .findFirst()
+                .orElseThrow(() -> violation("there is no leader"));
+    }
+
+    private void await(World world, String what, long limitNanos, BooleanSupplier condition) {
+        long end = world.now() + limitNanos;
+        while (!condition.getAsBoolean()) {
+            if (world.now() >= end) {
+                throw violation("not within " + limitNanos / MILLISECOND + " ms: " + what);
+            }
+            world.runUntil(world.now() + 20 * MILLISECOND);
+        }
+    }
+
+    private ViolationException violation(String what) {
+        return new ViolationException(what + " (" + conditions + ")");
+    }
+
+    private Event begin(World world, String name) {
+        world.trace(null, "now: " + name);
+        clients.forEach(SteadyClient::reset);
+        return new Event(world, name);
+    }
+
+    /** One event, with what the clients may notice of it. */
+    private final class Event {
+        private final World world;
+        private final String name;
+        private final int electionsBefore;
+        private final List<SteadyClient> unharmed = new ArrayList<>(clients);
+
+        Event(World world, String name) {
+            this.world = world;
+            this.name = name;
+            this.electionsBefore = world.countOf("election");
+        }
+
+        /** The clients of this server have to find another one. They only keep their sessions. */
+        Event without(SimServer failed) {
+            unharmed.removeIf(client -> client.isAt(failed));
+            return this;
+        }
+
+        /** Runs for a time, and checks the whole event. */
+        void end(long nanos, int maxElections, long maxGapNanos) {
+            world.runUntil(world.now() + nanos);
+            world.count("event under lasting conditions");
+            int elections = world.countOf("election") - electionsBefore;
+            if (elections > maxElections) {
+                throw violation(name + " has " + elections + " elections, instead of at most " + maxElections);
+            }
+            for (SteadyClient client : clients) {
+                if (client.hasLostSession()) {
+                    throw violation(name + " ends the session of " + client);
+                }
+            }
+            for (SteadyClient client : unharmed) {
+                if (client.disconnects() > 0) {
+                    throw violation(name + " disconnects " + client);
+                }
+                if (client.longestGapNanos() > maxGapNanos) {
+                    throw violation(name + " stops the writes of " + client + " for "
+                            + client.longestGapNanos() / MILLISECOND + " ms, instead of at most "
+                            + maxGapNanos / MILLISECOND);
+                }
+            }
+        }
+    }
+}
