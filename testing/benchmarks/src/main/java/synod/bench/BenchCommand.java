@@ -22,6 +22,10 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import synod.bench.abuse.AbuseBench;
 import synod.bench.abuse.Greed;
+import synod.bench.conditions.Condition;
+import synod.bench.conditions.Conditions;
+import synod.bench.conditions.ConditionsBench;
+import synod.bench.conditions.ConditionsReport;
 import synod.bench.load.BareServer;
 import synod.bench.load.GeneratorProcess;
 import synod.bench.load.LoadGenerator;
@@ -46,6 +50,7 @@ public final class BenchCommand {
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench abuse [OPTIONS] [KIND...]
+                   bin/synod bench conditions [OPTIONS] [ROW...]
                    bin/synod bench load [NAME=VALUE...]
                    bin/synod bench micro [--quick] [PATTERN]
                    bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
@@ -122,6 +127,16 @@ public final class BenchCommand {
                       --systems A[,B]    any of apache, baseline, synod, zab (apache,synod); baseline needs --baseline DIR
                       --java-options S   (-Xmx256m, with the collector options of bin/synod)
                       Also --folder. The logs of the servers stay there.
+            conditions  Runs each system on long links, slow disks and bad days; about 18 minutes a round. Exits with 1 if the
+                      last system is worse than the first beyond the noise, or does not finish a row. It needs the C compiler cc.
+                      --list             print the rows; without names it runs all of them
+                      --rounds N         interleaved rounds (3)
+                      --systems A[,B]    any of apache, baseline, synod, zab (apache,synod); baseline needs --baseline DIR
+                      --parallel N       run N of the rows that only wait side by side (1)
+                      --logs DIR         keep the logs of the servers there
+                      --json             print the result as JSON, and the progress to standard error
+                      --java-options S   (-Xms128m -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=50)
+                      Also --folder.
             micro     Runs the JMH benchmarks, with the allocated bytes per operation. PATTERN selects some of them.
 
             Examples: bin/synod bench compare --quick set
@@ -177,6 +192,7 @@ public final class BenchCommand {
                 case "threads" -> threads(rest, out);
                 case "locks" -> locks(rest, out);
                 case "abuse" -> abuse(rest, out);
+                case "conditions" -> conditions(rest, out);
                 case "load" -> load(rest, out);
                 case "micro" -> micro(rest, out);
                 case "bare" -> BareServer.serve(Path.of(rest.get(0)), System.in, out);
@@ -343,6 +359,45 @@ public final class BenchCommand {
                         .split("\\s+", -1)),
                 home.resolve(options.text("--folder", "target/bench")));
         return bench.compare(systems(options, home), out) ? OK : FAILED;
+    }
+
+    private static int conditions(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of(
+                        "--rounds",
+                        "--systems",
+                        "--baseline",
+                        "--parallel",
+                        "--logs",
+                        "--java-options",
+                        "--folder",
+                        "--home"),
+                Set.of("--list", "--json"));
+        List<Condition> rows = Conditions.named(options.words());
+        if (options.has("--list")) {
+            rows.forEach(row -> out.printf("%-19s %s%n", row.id(), row.description()));
+            return OK;
+        }
+        Path home = home(options);
+        ConditionsBench.Settings settings = new ConditionsBench.Settings(
+                systems(options, home),
+                options.count("--rounds", 3),
+                options.count("--parallel", 1),
+                List.of(options.text("--java-options", "-Xms128m -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=50")
+                        .strip()
+                        .split("\\s+", -1)),
+                Files.createDirectories(home.resolve(options.text("--folder", "target/bench"))),
+                options.has("--logs") ? Path.of(options.text("--logs", "")) : null);
+        boolean isJson = options.has("--json");
+        ConditionsReport report = new ConditionsBench(settings, isJson ? System.err : out).run(rows);
+        String origin = Report.origin(
+                command("conditions", words),
+                today(),
+                Machine.describe(home, settings.folder()),
+                settings.javaOptions());
+        out.println(isJson ? report.json(origin) : "\n" + origin + "\n" + report.markdown());
+        return report.isGood() ? OK : FAILED;
     }
 
     private static int micro(List<String> words, PrintStream out) throws IOException {

@@ -8,7 +8,7 @@
  * <p>This package contains the commands and the report. {@code synod.bench.system} starts the servers, {@code synod.bench.load}
  * generates load, and {@code synod.bench.trial} measures everything else, such as memory, restarts and the loss of the leader.
  *
- * <p>The benchmarks do not use TLS or the ZooKeeper client. The folders of the servers are deleted after each turn.
+ * <p>The comparisons do not use TLS or the ZooKeeper client. The folders of the servers are deleted after each turn.
  */
 @NullMarked
 package synod.bench;

@@ -56,9 +56,13 @@ public final class RunningEnsemble implements AutoCloseable {
     private final Thread atExit = new Thread(this::destroyAll, "ensemble-at-exit");
     private final List<String> settings;
     private final boolean hasAllPorts;
+    private final Surroundings surroundings;
     private int leader;
+    private boolean isDestroyed;
 
-    private RunningEnsemble(Contender contender, Path folder, List<String> settings, boolean hasAllPorts) {
+    private RunningEnsemble(
+            Contender contender, Path folder, List<String> settings, boolean hasAllPorts, Surroundings surroundings) {
+        this.surroundings = surroundings;
         this.hasAllPorts = hasAllPorts;
         this.settings = List.copyOf(settings);
         this.contender = contender;
@@ -76,14 +80,21 @@ public final class RunningEnsemble implements AutoCloseable {
     public static RunningEnsemble start(
             Contender contender, int size, Path parent, List<String> javaOptions, List<String> settings)
             throws IOException, InterruptedException {
-        return start(contender, size, parent, javaOptions, settings, false);
+        return start(contender, size, parent, javaOptions, settings, false, Surroundings.PLAIN);
+    }
+
+    /** Starts servers as {@link #start} does, with other names, links or disks. */
+    public static RunningEnsemble startIn(
+            Surroundings surroundings, Contender contender, int size, Path parent, List<String> javaOptions)
+            throws IOException, InterruptedException {
+        return start(contender, size, parent, javaOptions, List.of(), false, surroundings);
     }
 
     /** Starts servers as {@link #start} does. Those of Synod also open the HTTP port and the lock port. */
     public static RunningEnsemble startWithAllPorts(
             Contender contender, int size, Path parent, List<String> javaOptions, List<String> settings)
             throws IOException, InterruptedException {
-        return start(contender, size, parent, javaOptions, settings, contender.isSynod());
+        return start(contender, size, parent, javaOptions, settings, contender.isSynod(), Surroundings.PLAIN);
     }
 
     private static RunningEnsemble start(
@@ -92,16 +103,17 @@ public final class RunningEnsemble implements AutoCloseable {
             Path parent,
             List<String> javaOptions,
             List<String> settings,
-            boolean hasAllPorts)
+            boolean hasAllPorts,
+            Surroundings surroundings)
             throws IOException, InterruptedException {
         Files.createDirectories(parent);
         Path folder = Files.createTempDirectory(parent, contender.kind().id + "-");
-        RunningEnsemble ensemble = new RunningEnsemble(contender, folder, settings, hasAllPorts);
+        RunningEnsemble ensemble = new RunningEnsemble(contender, folder, settings, hasAllPorts, surroundings);
         Runtime.getRuntime().addShutdownHook(ensemble.atExit);
         try {
             ensemble.createFolders(size);
             for (Member member : ensemble.members) {
-                ensemble.processes.add(ensemble.launch(member, javaOptions));
+                ensemble.launch(member, javaOptions);
             }
             ensemble.awaitReady();
             return ensemble;
@@ -236,7 +248,7 @@ public final class RunningEnsemble implements AutoCloseable {
         if (processes.get(index).isAlive()) {
             throw new IllegalStateException("server " + (index + 1) + " has not ended");
         }
-        processes.set(index, launch(members.get(index), javaOptions));
+        launch(members.get(index), javaOptions);
     }
 
     /** Returns the index of the server that leads now; -1 during an election. */
@@ -321,7 +333,8 @@ public final class RunningEnsemble implements AutoCloseable {
     }
 
     /** Kills the servers and deletes the folder. Runs when the benchmark exits. */
-    private void destroyAll() {
+    private synchronized void destroyAll() {
+        isDestroyed = true;
         for (Process process : processes) {
             process.destroyForcibly();
             process.onExit().join();
@@ -341,7 +354,7 @@ public final class RunningEnsemble implements AutoCloseable {
         }
     }
 
-    private void createFolders(int size) throws IOException {
+    private synchronized void createFolders(int size) throws IOException, InterruptedException {
         List<Integer> ports = freePorts(size * PORTS_PER_SERVER);
         InetAddress loopback = InetAddress.getLoopbackAddress();
         for (int i = 0; i < size; i++) {
@@ -356,6 +369,11 @@ public final class RunningEnsemble implements AutoCloseable {
                     ports.get(first + 4)));
         }
         Files.writeString(folder.resolve("logback.xml"), LOGBACK);
+        surroundings.prepare(
+                folder,
+                members.stream()
+                        .map(member -> List.of(member.peerPort, member.electionPort))
+                        .toList());
         for (Member member : members) {
             createFolder(member, members);
         }
@@ -391,19 +409,24 @@ public final class RunningEnsemble implements AutoCloseable {
         text.append("maxClientCnxns=0\n");
         text.append("4lw.commands.whitelist=srvr,mntr\n");
         settings.forEach(line -> text.append(line).append('\n'));
+        surroundings.settings().forEach(line -> text.append(line).append('\n'));
         if (members.size() > 1) {
             if (contender.ofServer(member.id).kind() == Contender.Kind.ZAB) {
                 text.append("synod.protocol=zab\n");
             }
             for (Member each : listed) {
-                text.append("server.").append(each.id).append("=127.0.0.1:");
+                text.append("server.").append(each.id).append('=');
+                text.append(surroundings.host(each.id - 1)).append(':');
                 text.append(each.peerPort).append(':').append(each.electionPort).append('\n');
             }
         }
         return text.toString();
     }
 
-    private Process launch(Member member, List<String> javaOptions) throws IOException {
+    private synchronized void launch(Member member, List<String> javaOptions) throws IOException {
+        if (isDestroyed) {
+            throw new IOException("the benchmark is exiting");
+        }
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(javaOptions);
@@ -417,11 +440,17 @@ public final class RunningEnsemble implements AutoCloseable {
         command.add(own.library().resolve("*").toString());
         command.add(own.main());
         command.add(member.folder.resolve("zoo.cfg").toString());
-        return new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(member.folder.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(member.log().toFile()))
-                .start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(member.log().toFile()));
+        int index = member.id - 1;
+        surroundings.onLaunch(index, builder);
+        if (index < processes.size()) {
+            processes.set(index, builder.start());
+        } else {
+            processes.add(builder.start());
+        }
     }
 
     private boolean isReady() {
