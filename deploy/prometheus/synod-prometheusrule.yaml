@@ -138,7 +138,7 @@ spec:
         - alert: ClientsNearLimit
           expr: >-
             synod_memory_sessions_bytes / synod_memory_sessions_limit_bytes > 0.8
-            or synod_memory_watches_bytes / synod_memory_watches_limit_bytes > 0.55
+            or synod_memory_watches_bytes / synod_memory_watches_limit_bytes > 0.8
             or synod_port_connections_used_ratio > 0.8
           for: 5m
           labels: {severity: warning}

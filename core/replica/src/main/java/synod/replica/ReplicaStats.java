@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.replica.log.ProposalSizes;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.commands.ZooKeeperState;
@@ -45,6 +46,11 @@ public final class ReplicaStats {
     /** Returns the memory that clients use, with its limits. */
     public ClientMemory memory() {
         return clients.figures().memory();
+    }
+
+    /** Returns the loans from the pool. The server reports its connections there. */
+    public PoolLoans loans() {
+        return clients.figures().loans();
     }
 
     /** Returns the watches of this server's clients. They must not be changed. */

@@ -107,8 +107,9 @@ final class MemoryLimitsTest {
         assertThat(client.set("/a0", VALUE + "x", -1).error()).isEqualTo(FULL);
         assertThat(client.set("/a0", VALUE, -1).error()).isZero();
         assertThat(client.create("/a0", "", 0).error()).isEqualTo(ErrorCode.NODE_EXISTS.code());
-        assertThat(connect(ensemble, 1).get("/a1", false).error()).isZero();
-        assertThat(delete(client, "/a0")).isZero();
+        TestClient operator = connect(ensemble, 1);
+        assertThat(operator.get("/a1", false).error()).isZero();
+        assertThat(List.of(delete(operator, "/a0"), delete(operator, "/a1"))).containsOnly(0);
         assertThat(client.create("/again", "", 0).error()).isZero();
     }
 
@@ -138,7 +139,7 @@ final class MemoryLimitsTest {
         restart(ensemble, 3, 40_000);
         assertThat(fill(connect(ensemble, 1), "/b")).isZero();
         restart(ensemble, 2, 60_000);
-        assertThat(fill(connect(ensemble, 1), "/c")).isEqualTo(16);
+        assertThat(fill(connect(ensemble, 1), "/c")).isEqualTo(17);
     }
 
     @Test
@@ -151,7 +152,7 @@ final class MemoryLimitsTest {
         Membership two = Membership.ofVoters(1, 2);
         leader.changeMembership(new Membership(leader.membership().voters().subList(0, 2), List.of(), two.quorums()));
         ensemble.run(3_000);
-        assertThat(fill(connect(ensemble, 1), "/b")).isEqualTo(16);
+        assertThat(fill(connect(ensemble, 1), "/b")).isEqualTo(17);
     }
 
     @Test

@@ -5,6 +5,9 @@ package synod.kernel;
  * The last accepted command may exceed a limit by its own size.
  */
 public interface DataRoom {
+    /** The maximum memory of a node that may use the reserve for locks and elections. */
+    int SMALL_NODE_BYTES = 2 << 10;
+
     /** Room without a limit. */
     DataRoom ANY = new DataRoom() {
         @Override
@@ -25,6 +28,11 @@ public interface DataRoom {
 
     /** Returns true if znodes, lock nodes and transaction outcomes may grow. */
     boolean admitsData();
+
+    /** Returns true if a small node for a lock or an election fits. They have a bounded reserve, so full data does not stop them. */
+    default boolean admitsLocks() {
+        return admitsData();
+    }
 
     /** Returns true if there may be more sessions and requests for locks. They have their own room, so full data does not stop them. */
     boolean admitsSessions();

@@ -1,7 +1,8 @@
 package synod.kernel;
 
 /**
- * The memory of a server. Every limit in bytes is derived from one of its {@linkplain MemoryShare shares}.
+ * The memory of a server. Every limit in bytes is derived from one of its {@linkplain MemoryShare shares}, or from its
+ * {@linkplain #poolBytes pool}.
  *
  * @param heapBytes the part of the heap that the server may use
  * @param directBytes the part of the direct memory that the server may use
@@ -16,6 +17,18 @@ public record MemoryBudget(long heapBytes, long directBytes) {
     /** The smallest region of the G1 collector. An array of at least half a region has whole regions for itself. */
     private static final long REGION_BYTES = 1 << 20;
 
+    /** The heap of a server without data and clients. */
+    private static final long BASE_BYTES = 8 << 20;
+
+    /** The copies of a request on its way to the tree. */
+    private static final int COPIES_OF_FRAME = 4;
+
+    /** The part of the heap that may be in use when everything is full. The collector needs the rest. */
+    private static final int MAX_LIVE_PERCENT = 90;
+
+    private static final int MIN_POOL_PERCENT = 35;
+    private static final int MAX_POOL_PERCENT = 75;
+
     /** @throws IllegalArgumentException if a size is not positive */
     public MemoryBudget {
         if (heapBytes < 1 || directBytes < 1) {
@@ -23,9 +36,28 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         }
     }
 
-    /** Returns the size of a share. */
+    /** Returns the size of a share. Above the default heap, most shares grow half as fast, because the pool needs the memory more. */
     public long bytes(MemoryShare share) {
-        return (share.pool() == MemoryShare.Pool.HEAP ? heapBytes : directBytes) / 100 * share.percent();
+        long whole = share.pool() == MemoryShare.Pool.HEAP ? heapBytes : directBytes;
+        // These limit the number of clients, and cannot borrow.
+        boolean isLinear =
+                share.pool() != MemoryShare.Pool.HEAP || share == MemoryShare.HTTP || share == MemoryShare.LOCK_CALLS;
+        long counted = isLinear ? whole : Math.min(whole, (whole + DEFAULT.heapBytes) / 2);
+        return counted / 100 * share.percent();
+    }
+
+    /**
+     * Returns the heap that the shares leave for the replicated state, and for those who borrow from it.
+     *
+     * @param maxFrameBytes the maximum length of a request. The shares have room for requests of one MiB
+     */
+    public long poolBytes(int maxFrameBytes) {
+        long left = heapBytes / 100 * MAX_LIVE_PERCENT - BASE_BYTES;
+        for (MemoryShare share : MemoryShare.values()) {
+            left -= share.pool() == MemoryShare.Pool.HEAP ? bytes(share) : 0;
+        }
+        left -= COPIES_OF_FRAME * Math.max(0, maxFrameBytes - REGION_BYTES);
+        return Math.max(heapBytes / 100 * MIN_POOL_PERCENT, Math.min(heapBytes / 100 * MAX_POOL_PERCENT, left));
     }
 
     /** Returns the length of the longest request that this budget can carry. */

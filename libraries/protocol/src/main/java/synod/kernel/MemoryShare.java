@@ -1,24 +1,22 @@
 package synod.kernel;
 
 /**
- * The parts of a server's memory that clients and peers can make grow. The shares of the heap, and those of the direct memory,
- * add up to less than the whole. The rest is for what does not grow, and the free space that the collector needs.
+ * The reserves of a server's memory for what clients and peers can make grow. The rest of the heap is one {@linkplain
+ * MemoryBudget#poolBytes pool} for the replicated state, from which watches, connections and caches borrow.
  */
 public enum MemoryShare {
-    /** The replicated state: znodes, ACLs, sessions, lock nodes and transaction outcomes. */
-    DATA(Pool.HEAP, 35),
     /** Entries of the log, in every stage from the leader's queue to the next snapshot. */
     LOG(Pool.HEAP, 12),
     /** The old versions of znodes that a running snapshot needs, and the pieces of snapshots in transit. */
-    SNAPSHOTS(Pool.HEAP, 8),
+    SNAPSHOTS(Pool.HEAP, 3),
     /** Requests of ZooKeeper's clients from their first byte to their reply, with their copies. */
-    REQUESTS(Pool.HEAP, 8),
-    /** The watches of this server's clients. */
-    WATCHES(Pool.HEAP, 6),
-    /** The connections of all ports, with their identities and local sessions. */
-    CONNECTIONS(Pool.HEAP, 8),
+    REQUESTS(Pool.HEAP, 4),
+    /** The watches of this server's clients. They borrow more from the pool. */
+    WATCHES(Pool.HEAP, 2),
+    /** The connections of all ports, with their identities and local sessions. They borrow more from the pool. */
+    CONNECTIONS(Pool.HEAP, 2),
     /** Recent changes, the history of znodes, samples of requests, and the buffers of mirrors. */
-    CACHES(Pool.HEAP, 4),
+    CACHES(Pool.HEAP, 2),
     /** Bodies of requests and responses at the HTTP ports. */
     HTTP(Pool.HEAP, 2),
     /** Calls, handles and events at the lock port. */
@@ -51,7 +49,7 @@ public enum MemoryShare {
         return pool;
     }
 
-    /** Returns the size of this share, in hundredths of its pool. */
+    /** Returns the size of this share, in hundredths of its pool. See {@link MemoryBudget#bytes} for large heaps. */
     public int percent() {
         return percent;
     }

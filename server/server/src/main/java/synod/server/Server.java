@@ -57,6 +57,7 @@ import synod.server.state.Release;
 import synod.server.state.StatePublisher;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.SaslMode;
 
 /**
@@ -161,7 +162,7 @@ public final class Server implements AutoCloseable {
                 background,
                 folder,
                 upkeep,
-                spareMemory(),
+                spareMemory(connections),
                 gateway,
                 words,
                 new StatePublisher(sockets, node, gateway.report(words), configuration.rules()),
@@ -223,13 +224,20 @@ public final class Server implements AutoCloseable {
 
     // Ignore the future: the task ends with the event loop.
     @SuppressWarnings("FutureReturnValueIgnored")
-    private SpareMemory spareMemory() {
+    private SpareMemory spareMemory(ConnectionBudget connections) {
         SpareMemory spare = new SpareMemory(configuration.memory());
         Runnable measure = () -> {
             Node replica = node.replica();
             if (replica != null) {
                 ClientMemory used = replica.figures().memory();
-                spare.onState(used.data().bytes() + used.sessions().bytes());
+                long ofConnections = connections.sharedBytes();
+                spare.onState(used.data().bytes()
+                        + used.sessions().bytes()
+                        + used.watches().bytes()
+                        + ofConnections);
+                PoolLoans loans = replica.figures().loans();
+                loans.onConnections(ofConnections);
+                connections.limitShared(loans.connectionRoom());
             }
         };
         sockets.loop().scheduleWithFixedDelay(measure, MEASURE_MILLIS, MEASURE_MILLIS, TimeUnit.MILLISECONDS);

@@ -98,7 +98,7 @@ final class AlertRulesTest extends ApiTestCase {
             synod_memory_sessions_limit_bytes 100+0x70
 
             ClientsNearLimit
-            synod_memory_watches_bytes 60+0x70
+            synod_memory_watches_bytes 90+0x70
             synod_memory_watches_limit_bytes 100+0x70
 
             ClientsNearLimit
@@ -163,7 +163,7 @@ final class AlertRulesTest extends ApiTestCase {
             synod_memory_data_limit_bytes 100+0x70
             synod_memory_sessions_bytes 79+0x70
             synod_memory_sessions_limit_bytes 100+0x70
-            synod_memory_watches_bytes 54+0x70
+            synod_memory_watches_bytes 79+0x70
             synod_memory_watches_limit_bytes 100+0x70
             synod_port_connections_used_ratio{port="client"} 0.79+0x70
             jvm_memory_pool_collection_used_bytes{pool="Tenured"} 85+0x70

@@ -12,11 +12,12 @@ final class FullDataTest extends ApiTestCase {
     @Test
     void warnsBeforeTheLimitAndReportsIt() throws IOException {
         Server server = alone("synod.memory.dataMiB=1\n");
-        byte[] value = new byte[300_000];
+        byte[] value = new byte[260_000];
         for (int i = 0; i < 3; i++) {
             assertThat(ask(server, operator, "POST tree/a" + i, value).status()).isBetween(200, 201);
         }
-        await(() -> ok(server, viewer, "GET now").body().contains("The memory for data (1 MiB) is 86 % full"));
+        ask(server, operator, "POST tree/small", new byte[100_000]);
+        await(() -> ok(server, viewer, "GET now").body().contains("The memory for data (1 MiB) is 85 % full"));
         assertThat(ask(server, operator, "POST tree/a3", value).status()).isBetween(200, 201);
         assertThat(ask(server, operator, "POST tree/a4", value).body()).contains("quota_exceeded");
         await(() -> ok(server, viewer, "GET now").body().contains("The server refuses writes that add data"));

@@ -65,6 +65,7 @@ public final class LogApplier implements Turn {
         this.appliedSlot = appliedSlot;
         this.slot = appliedSlot;
         this.leaderships = leaderships;
+        machine.onFeatureLevel(featureLevel);
     }
 
     @Override
@@ -248,6 +249,7 @@ public final class LogApplier implements Turn {
             throw UnusableStateException.ofLevel(level, levels);
         }
         featureLevel = Math.max(featureLevel, level);
+        machine.onFeatureLevel(featureLevel);
     }
 
     private void applyBatch(RequestBatch batch, OutgoingBatches outgoing) throws MalformedBytesException {

@@ -79,6 +79,11 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
+    public void onFeatureLevel(int level) {
+        services.values().forEach(machine -> machine.onFeatureLevel(level));
+    }
+
+    @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         services.values().forEach(machine -> machine.restoreMembership(membership, isFirst));
     }

@@ -11,6 +11,8 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.ServiceContext;
 import synod.replica.log.ServingMode;
 import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.PoolLoans;
+import synod.service.zookeeper.commands.StateMemory;
 import synod.tree.Identity;
 
 /** Keeps the capacities in the log true: a voter writes its own, and the leader removes those of servers that do not vote. */
@@ -19,7 +21,8 @@ public final class CapacityAnnouncer implements ClientSide {
     private static final long OWN = 1;
 
     private final NodeId self;
-    private final long ownBytes;
+    private final PoolLoans loans;
+    private final StateMemory memory;
     private final VoterCapacities state;
     private final CommandLog log;
     private final Supplier<Membership> members;
@@ -27,9 +30,10 @@ public final class CapacityAnnouncer implements ClientSide {
     private boolean isLeading;
     private boolean isPending;
 
-    CapacityAnnouncer(long ownBytes, VoterCapacities state, ServiceContext context) {
+    CapacityAnnouncer(PoolLoans loans, StateMemory memory, VoterCapacities state, ServiceContext context) {
         this.self = context.start().self();
-        this.ownBytes = ownBytes;
+        this.loans = loans;
+        this.memory = memory;
         this.state = state;
         this.log = context.log();
         this.members = context.members();
@@ -54,10 +58,13 @@ public final class CapacityAnnouncer implements ClientSide {
     }
 
     private void announce() {
+        Membership membership = members.get();
+        loans.onMembers(
+                membership.voters().size() == 1 && membership.observers().isEmpty());
         if (!isServing || isPending || log.turn().featureLevel() < FeatureLevel.SECOND) {
             return;
         }
-        Membership membership = members.get();
+        long ownBytes = memory.limitFor(loans.capacity());
         if (membership.indexOf(self) >= 0
                 && state.all().getOrDefault(self.value(), ClientLimits.UNLIMITED) != ownBytes) {
             submit(self.value(), ownBytes);

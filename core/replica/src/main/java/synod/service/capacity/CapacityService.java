@@ -37,7 +37,7 @@ public final class CapacityService implements Service<VoterCapacities> {
 
     @Override
     public ClientSide clientSide(VoterCapacities capacities, ServiceContext context) {
-        return new CapacityAnnouncer(zookeeper.settings().limits().stateBytes(), capacities, context);
+        return new CapacityAnnouncer(zookeeper.loans(), zookeeper.state().memory(), capacities, context);
     }
 
     /** The voters announce their capacities again after a return to Multi-Paxos. */

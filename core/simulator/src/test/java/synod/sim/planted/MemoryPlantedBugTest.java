@@ -39,7 +39,7 @@ final class MemoryPlantedBugTest {
                         "watches have no limit",
                         "bytes of watches",
                         "WatchBudget",
-                        "if (total <= limit / FEW) {",
+                        "if (total <= limit / 2) {",
                         "if (total >= 0) {"),
                 PlantedBug.of(
                         "a read waits for room while a later write is applied",

@@ -80,7 +80,7 @@ public enum FindingKind {
     HEAP_TOO_SMALL(
             CheckArea.JAVA,
             false,
-            "The server keeps all data in memory. It refuses more data at about a third of the heap."),
+            "The server keeps all data in memory. It refuses more data at about two thirds of the heap."),
     MAXBUFFER_ABOVE_HEAP(CheckArea.JAVA, true, "The server does not start, because one request could fill its heap."),
     SWAP_IN_USE(
             CheckArea.JAVA, false, "A server whose memory is on disk pauses for seconds, and loses its leadership."),

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import synod.kernel.MemoryBudget;
 import synod.server.gateway.GatewaySettings;
 import synod.server.state.NearLimit;
+import synod.service.capacity.HeapUse;
 
 /** Checks of the clock, of the memory, of the limits of the process, and of the tools that use the server. */
 record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine machine, List<DoctorFinding> findings) {
@@ -49,7 +50,8 @@ record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
         long data = process.load().isKnown()
                 ? process.load().dataBytes()
                 : setup.storage().snapshotBytes();
-        long needed = 4 * data;
+        int frame = (int) setup.number("jute.maxbuffer");
+        HeapUse grown = new HeapUse(data + data / 4, 0, 0, 0, true);
         if (limit < NO_LIMIT && heap > limit / 4 * 3) {
             long fitting = limit / 4 * 3 / MEBIBYTE;
             findings.add(FindingKind.HEAP_ABOVE_LIMIT.of(
@@ -58,11 +60,13 @@ record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
                     "Raise the limit, or start the server with a smaller heap.",
                     Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + fitting + "m\"")));
         }
-        if (heap < needed) {
+        if (heap > 0 && !grown.fits(HeapUse.limitsOf(heap, frame))) {
+            long needed = new HeapUse(2 * data, 0, 0, 0, true).neededHeapBytes(frame);
             findings.add(FindingKind.HEAP_TOO_SMALL.of(
-                    "The heap of " + heap / MEBIBYTE + " MiB is below 4 times the data of " + data / MEBIBYTE + " MiB.",
+                    "The heap of " + heap / MEBIBYTE + " MiB has little or no room for more than the data of "
+                            + data / MEBIBYTE + " MiB.",
                     "Start the server with a larger heap.",
-                    Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + (6 * data / MEBIBYTE + 1) + "m\"")));
+                    Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + needed / MEBIBYTE + "m\"")));
         }
     }
 

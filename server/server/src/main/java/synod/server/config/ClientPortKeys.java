@@ -30,7 +30,7 @@ final class ClientPortKeys {
             .fileOnly();
     private static final Key<Integer> MAX_CONNECTIONS =
             Key.number("maxCnxns", 0, 0, "maximum number of connections in total; 0: no limit");
-    private static final Key<Integer> MAX_FRAME = Key.number(
+    static final Key<Integer> MAX_FRAME = Key.number(
                     "jute.maxbuffer",
                     GatewaySettings.DEFAULT_FRAME_BYTES,
                     128,

@@ -1,12 +1,15 @@
 package synod.server.config;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.MemoryBudget;
 import synod.server.gateway.GatewaySettings;
 import synod.service.zookeeper.ClientLimits;
-import synod.service.zookeeper.commands.StateMemory;
+import synod.service.zookeeper.StateLimit;
 
 /** Derives the memory budget from the limits of the process and from the keys that begin with {@code synod.memory}. */
 public final class MemoryKeys {
@@ -24,34 +27,80 @@ public final class MemoryKeys {
                     1,
                     "memory for znodes, ACLs, lock nodes and transaction outcomes. The smallest value of all voters"
                             + " counts: see limits")
-            .defaultIs("31.5 % of the heap");
+            .defaultIs("about two thirds of the heap");
     private static final Key<Integer> WATCHES = Key.number(
                     "synod.memory.watchesMiB", 1, 1, "memory for the watches of this server's clients")
-            .defaultIs("6 % of the heap");
+            .defaultIs("borrowed from the data");
 
     static final List<Key<?>> KEYS = List.of(BUDGET, DATA, WATCHES);
 
+    /** The memory of Java outside the heap and the direct memory: code, classes and stacks. {@code bin/synod} has the same value. */
+    private static final long NATIVE_BYTES = 128 << 20;
+
+    /** Other collectors than G1 keep a third of the heap for new objects, or need more free space. */
+    private static final int POOL_PERCENT_WITHOUT_G1 = 60;
+
     private MemoryKeys() {}
 
-    static MemoryBudget read(ConfigurationValues values) {
+    static MemoryBudget read(ConfigurationValues values, int maxFrameBytes) {
         long heap = Runtime.getRuntime().maxMemory();
         long direct = maxDirectBytes(heap);
         long given = bytes(values, BUDGET, Long.MAX_VALUE);
-        return new MemoryBudget(Math.min(given, heap), Math.min(given, direct));
+        MemoryBudget chosen = new MemoryBudget(Math.min(given, heap), Math.min(given, direct));
+        // In a container, Java reports its limit.
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                        && system.getTotalMemorySize() > 0
+                ? fitted(chosen, system.getTotalMemorySize(), maxFrameBytes, values::warn)
+                : chosen;
     }
 
-    /** Returns the limits for clients. The operator can give the data or the watches more than their share. */
-    static ClientLimits limits(ConfigurationValues values, MemoryBudget memory) {
-        ClientLimits derived = ClientLimits.of(memory);
-        long data = bytes(values, DATA, StateMemory.forData(derived.stateBytes()));
-        long watches = bytes(values, WATCHES, derived.watchBytes());
-        // The key names the limit that the metrics and the log show. The sessions come on top.
-        long state = data == StateMemory.forData(derived.stateBytes())
-                ? derived.stateBytes()
-                : StateMemory.withSessions(data);
-        if (state + watches > derived.stateBytes() + derived.watchBytes()) {
+    /** Returns the largest heap that fits into the memory of a machine or a container, next to some direct memory. */
+    public static long maxHeapBytes(long totalBytes) {
+        return availableBytes(totalBytes) / 5 * 4;
+    }
+
+    private static long availableBytes(long totalBytes) {
+        return Math.max(totalBytes - NATIVE_BYTES, totalBytes / 2);
+    }
+
+    /** Reduces a budget to the memory that exists, but not so far that the server would refuse to start. */
+    static MemoryBudget fitted(MemoryBudget chosen, long totalBytes, int maxFrameBytes, Consumer<String> warnings) {
+        long least = MemoryBudget.neededFor(maxFrameBytes);
+        long fitting = maxHeapBytes(totalBytes);
+        long heap = Math.min(chosen.heapBytes(), Math.max(least, fitting));
+        // The tables of the collector need a 25th of the heap. The buffers fill at most seven tenths of their budget.
+        long direct = (availableBytes(totalBytes) - heap - heap / 25) / 7 * 10;
+        if (chosen.heapBytes() > fitting) {
+            warnings.accept("the heap of " + (chosen.heapBytes() >> 20) + " MiB does not fit into the "
+                    + (totalBytes >> 20) + " MiB of this machine or container: the limits follow a heap of "
+                    + (heap >> 20)
+                    + " MiB. Garbage can still fill the rest, and the kernel then kills the server. Set -Xmx"
+                    + (fitting >> 20) + "m, or add memory");
+        }
+        return new MemoryBudget(heap, Math.min(chosen.directBytes(), Math.max(Math.max(1, least), direct)));
+    }
+
+    /** Returns the limits for clients. With a key for the data or the watches, each has a fixed part, and nothing is borrowed. */
+    static ClientLimits limits(ConfigurationValues values, MemoryBudget memory, int maxFrameBytes) {
+        long pool = memory.poolBytes(maxFrameBytes);
+        if (!"true".equals(javaOption("UseG1GC"))) {
+            pool = Math.min(pool, memory.heapBytes() / 100 * POOL_PERCENT_WITHOUT_G1);
+        }
+        ClientLimits derived = ClientLimits.of(memory, pool);
+        if (!values.isGiven(DATA) && !values.isGiven(WATCHES)) {
+            return derived;
+        }
+        ClientLimits.Loans loans = derived.loans();
+        long both = pool + derived.watchBytes() + loans.connectionBytes() - loans.maxConnectionBytes();
+        // The key names the limit that the metrics and the log show. The reserves come on top.
+        long state = values.isGiven(DATA)
+                ? StateLimit.withReserves(bytes(values, DATA, 0))
+                : Math.max(pool - loans.maxBytes(), both - bytes(values, WATCHES, 0));
+        long watches =
+                bytes(values, WATCHES, Math.max(2 * derived.watchBytes(), Math.min(loans.maxBytes(), both - state)));
+        if (state + watches > both) {
             values.warn("synod.memory.dataMiB and synod.memory.watchesMiB together are above their "
-                    + ((StateMemory.forData(derived.stateBytes()) + derived.watchBytes()) >> 20)
+                    + (StateLimit.forData(both) >> 20)
                     + " MiB of the budget: clients can make this server run out of memory. Raise -Xmx instead");
         }
         return derived.with(state, watches);
@@ -83,10 +132,13 @@ public final class MemoryKeys {
     }
 
     private static long maxDirectBytes(long heap) {
-        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        long set = options == null
-                ? 0
-                : Long.parseLong(options.getVMOption("MaxDirectMemorySize").getValue());
+        String option = javaOption("MaxDirectMemorySize");
+        long set = option == null ? 0 : Long.parseLong(option);
         return set > 0 ? set : heap;
+    }
+
+    private static @Nullable String javaOption(String name) {
+        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return options == null ? null : options.getVMOption(name).getValue();
     }
 }

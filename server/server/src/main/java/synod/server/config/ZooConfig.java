@@ -120,7 +120,7 @@ public final class ZooConfig {
         TlsKeys tls = new TlsKeys(values);
         ClientPortTls clientTls = tls.clients(lineAddress != null || values.isGiven(ClientPortKeys.PORT));
         PeerPortTls quorumTls = tls.servers(isAlone);
-        MemoryBudget memory = MemoryKeys.read(values);
+        MemoryBudget memory = MemoryKeys.read(values, values.get(ClientPortKeys.MAX_FRAME));
         GatewaySettings gateway = new ClientPortKeys(values).gateway(isAlone, lineAddress, memory);
         Timing timing = new SessionKeys(values).timing();
         SaslKeys sasl = new SaslKeys(values);
@@ -134,7 +134,7 @@ public final class ZooConfig {
                 folders.journal(),
                 timing,
                 memory,
-                MemoryKeys.limits(values, memory),
+                MemoryKeys.limits(values, memory, gateway.maxFrameBytes()),
                 gateway,
                 ensemble,
                 clientTls,

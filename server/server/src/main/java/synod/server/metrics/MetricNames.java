@@ -206,7 +206,7 @@ public final class MetricNames {
         own("memory_watches_bytes", "Estimated memory of watches");
         own(
                 "memory_watches_limit_bytes",
-                "Maximum memory of watches; connections with many are refused from about two thirds of it");
+                "Memory up to which clients may add watches; those of a failed server can come on top");
         own("memory_replies_bytes", "Replies and watch events that clients have not read");
         own("memory_replies_limit_bytes", "Maximum of the unread replies and watch events");
         own("memory_requests_bytes", "Memory of requests from their first byte to their reply");

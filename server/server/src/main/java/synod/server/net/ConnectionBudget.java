@@ -8,12 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import synod.kernel.MemoryBudget;
-import synod.kernel.MemoryShare;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsSink;
+import synod.service.capacity.HeapUse;
+import synod.service.zookeeper.ClientLimits;
 
 /**
- * Divides the file descriptors of the process and {@link MemoryShare#CONNECTIONS} among the ports.
+ * Divides the file descriptors of the process and the heap for connections among the ports.
  *
  * <p>Some descriptors stay free for the journal, snapshots and peers. The ports for operators and DNS each have a small fixed
  * part, so that health checks never depend on the number of clients. The client port and the lock port share the rest, and each
@@ -21,7 +22,7 @@ import synod.server.metrics.MetricsSink;
  */
 public final class ConnectionBudget {
     /** The heap that TLS adds to a connection. */
-    static final int TLS_BYTES = 14 << 10;
+    static final int TLS_BYTES = HeapUse.TLS_BYTES;
 
     private static final int MIN_RESERVED_FILES = 192;
     private static final int MAX_RESERVED_FILES = 1_024;
@@ -36,7 +37,7 @@ public final class ConnectionBudget {
 
     /** A port that accepts connections from clients. */
     public enum Port {
-        CLIENT(768, 0),
+        CLIENT(HeapUse.CONNECTION_BYTES, 0),
         LOCKS(9 << 10, 0),
         ADMIN(4 << 10, 192),
         METRICS(4 << 10, 32),
@@ -64,6 +65,7 @@ public final class ConnectionBudget {
     }
 
     private final Map<Port, PortQuota> quotas = new EnumMap<>(Port.class);
+    private final PortQuota.Room shared;
 
     /**
      * @param maxFiles the number of file descriptors that the process may open
@@ -73,8 +75,7 @@ public final class ConnectionBudget {
     public ConnectionBudget(long maxFiles, MemoryBudget memory, Set<Port> ports, boolean adminHasTls) {
         long reserved = Math.min(MAX_RESERVED_FILES, Math.max(MIN_RESERVED_FILES, maxFiles / 16));
         long allFiles = maxFiles - Math.min(reserved, maxFiles / 2);
-        // The rest is for long identities.
-        long allBytes = memory.bytes(MemoryShare.CONNECTIONS) / 16 * 15;
+        long allBytes = ClientLimits.maxConnectionBytes(memory);
         long files = allFiles;
         long bytes = allBytes;
         for (Port port : ports) {
@@ -88,7 +89,7 @@ public final class ConnectionBudget {
                 bytes -= Math.min(count * each, allBytes / FIXED_PARTS);
             }
         }
-        PortQuota.Room shared = new PortQuota.Room(files, bytes);
+        shared = new PortQuota.Room(files, bytes);
         int quarters = ports.contains(Port.CLIENT) && ports.contains(Port.LOCKS) ? 3 : 4;
         for (Port port : ports) {
             if (port.fixedConnections == 0) {
@@ -96,6 +97,16 @@ public final class ConnectionBudget {
                 quotas.put(port, new PortQuota(port, own, shared));
             }
         }
+    }
+
+    /** Returns the heap that the connections of the client port and the lock port need now. For any thread. */
+    public long sharedBytes() {
+        return shared.usedBytes();
+    }
+
+    /** Lets these two ports use only as much heap as the pool can lend now. Open connections stay. For any thread. */
+    public void limitShared(long bytes) {
+        shared.limit(bytes);
     }
 
     /** Returns the quota of a port that has the process for itself, with the default memory. */

@@ -29,12 +29,22 @@ public final class PortQuota {
     static final class Room {
         private final long maxFiles;
         private final long maxBytes;
+        private long limitBytes;
         private long files;
         private long bytes;
 
         Room(long maxFiles, long maxBytes) {
             this.maxFiles = Math.max(1, maxFiles);
             this.maxBytes = Math.max(1, maxBytes);
+            this.limitBytes = this.maxBytes;
+        }
+
+        synchronized long usedBytes() {
+            return bytes;
+        }
+
+        synchronized void limit(long newBytes) {
+            limitBytes = Math.max(1, Math.min(maxBytes, newBytes));
         }
 
         private void add(int moreFiles, int moreBytes) {
@@ -43,7 +53,7 @@ public final class PortQuota {
         }
 
         private double used() {
-            return Math.max((double) files / maxFiles, (double) bytes / maxBytes);
+            return Math.max((double) files / maxFiles, (double) bytes / limitBytes);
         }
     }
 
@@ -79,7 +89,7 @@ public final class PortQuota {
     }
 
     private boolean hasBytes(int more) {
-        return own.bytes + more <= own.maxBytes && shared.bytes + more <= shared.maxBytes;
+        return own.bytes + more <= own.maxBytes && shared.bytes + more <= shared.limitBytes;
     }
 
     /**

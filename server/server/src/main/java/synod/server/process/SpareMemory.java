@@ -4,7 +4,7 @@ import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
 
 /**
- * Lends the part of {@link MemoryShare#DATA} that the replicated state does not use to tasks that need a second copy of the tree. The
+ * Lends the part of the {@linkplain MemoryBudget#poolBytes pool} that the replicated state and the clients do not use to tasks that need a second copy of the tree. The
  * state has priority: when it grows, a task learns at its next check that it must end. For any thread.
  */
 public final class SpareMemory {
@@ -15,10 +15,10 @@ public final class SpareMemory {
     /** Creates the memory of a server whose state is empty. */
     public SpareMemory(MemoryBudget memory) {
         // Small tasks must also work on a server that is full.
-        this.capacity = memory.bytes(MemoryShare.DATA) + memory.bytes(MemoryShare.CACHES) / 8;
+        this.capacity = memory.poolBytes(0) + memory.bytes(MemoryShare.CACHES) / 8;
     }
 
-    /** Sets the memory that the replicated state uses now. */
+    /** Sets the memory that the replicated state, the watches and the connections use now. */
     public synchronized void onState(long bytes) {
         stateBytes = bytes;
     }

@@ -14,9 +14,6 @@ import java.util.Map;
 public record NearLimit(String use, boolean isReached, String text, String advice) {
     private static final double NEAR = 0.8;
 
-    /** A single connection is refused from two thirds of the limit on. */
-    private static final double NEAR_FOR_WATCHES = 0.55;
-
     /**
      * Returns the limits that need attention. Requests and replies are not among them, because they wait for room.
      *
@@ -32,7 +29,7 @@ public record NearLimit(String use, boolean isReached, String text, String advic
                 all,
                 figures,
                 "watches",
-                NEAR_FOR_WATCHES,
+                NEAR,
                 "new watches",
                 "Find the client with the most, or raise -Xmx or synod.memory.watchesMiB.");
         ports.forEach((port, used) -> {

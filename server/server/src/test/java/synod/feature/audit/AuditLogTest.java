@@ -175,7 +175,7 @@ final class AuditLogTest {
             BlockingQueue<Boolean> orders = new LinkedBlockingQueue<>();
             AuditSettings settings = new AuditSettings(null, AuditSettings.Format.TEXT, whenFull);
             // The queue has 100,000 bytes, and a reserve of 800,000 if it refuses writes.
-            try (AuditLog log = new AuditLog(settings, new MemoryBudget(10_000_000, 1), sink::write, orders::add)) {
+            try (AuditLog log = new AuditLog(settings, new MemoryBudget(20_000_000, 1), sink::write, orders::add)) {
                 fill(log, 1);
                 sink.isReached.await();
                 for (int i = 0; i < 20; i++) {

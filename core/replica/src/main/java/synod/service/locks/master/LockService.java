@@ -49,6 +49,11 @@ public final class LockService implements Service<LockTable> {
             }
 
             @Override
+            public long lockBytes() {
+                return table.dataBytes();
+            }
+
+            @Override
             public long sessionBytes() {
                 return table.sessionBytes();
             }

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
+import synod.kernel.DataRoom;
 import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SnapshotSection;
@@ -268,7 +269,12 @@ public final class LockTable implements StateMachine {
         if (!isListed(session, parent.acl().write())) {
             return LockStatus.NO_PERMISSION;
         }
-        if (!hasRoom(path, session.owner(), LockUsage.cost(path, session.owner(), create.content()))) {
+        Lifetime lifetime =
+                create.content().length() > 0 || acl != null ? create.lifetime().afterChange() : create.lifetime();
+        long cost = LockUsage.cost(path, session.owner(), create.content());
+        boolean isForLock = lifetime != Lifetime.PERMANENT && acl == null && cost <= DataRoom.SMALL_NODE_BYTES;
+        if (!state.usage.hasRoom(path, session.owner(), cost)
+                || !(isForLock ? fences.room().admitsLocks() : fences.room().admitsData())) {
             return LockStatus.OVER_QUOTA;
         }
         long last = state.lastInstance();
@@ -277,9 +283,7 @@ public final class LockTable implements StateMachine {
                         state.nextInstance(fences.instanceFloor()),
                         path,
                         create.isDirectory(),
-                        create.content().length() > 0 || acl != null
-                                ? create.lifetime().afterChange()
-                                : create.lifetime(),
+                        lifetime,
                         session.owner(),
                         acl == null ? parent.acl() : acl,
                         create.content())
@@ -424,7 +428,7 @@ public final class LockTable implements StateMachine {
                 || !fences.room().admitsSessions()) {
             return LockStatus.TOO_MANY;
         }
-        if (acquire.wantsFence() && !fences.room().admitsData() && fences.version(node.path()) < 0) {
+        if (acquire.wantsFence() && !fences.room().admitsLocks() && fences.version(node.path()) < 0) {
             return LockStatus.OVER_QUOTA;
         }
         LockHold request = new LockHold(

@@ -3,6 +3,7 @@ package synod.service.zookeeper.clients;
 import org.jspecify.annotations.Nullable;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.session.SessionExpiry;
 import synod.service.zookeeper.session.SessionTimers;
 import synod.service.zookeeper.watch.Watches;
@@ -49,10 +50,14 @@ public final class ClientFigures {
         return new ClientMemory(
                 dataLimit.data(),
                 dataLimit.sessions(),
-                new ClientMemory.Use(
-                        watches().memoryBytes(), server.settings.limits().watchBytes()),
+                new ClientMemory.Use(watches().memoryBytes(), server.loans.newWatchRoom()),
                 new ClientMemory.Use(
                         server.held.backlog().bytes(), server.settings.limits().replyBytes()));
+    }
+
+    /** Returns the loans from the pool. The server reports its connections there. */
+    public PoolLoans loans() {
+        return server.loans;
     }
 
     /** Returns the number of sessions that only this server knows. */

@@ -2,15 +2,18 @@ package synod.service.zookeeper.clients;
 
 import java.util.List;
 import synod.replica.log.ClientPort;
+import synod.replica.log.CloseReason;
 import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.PoolLoans;
+import synod.service.zookeeper.StateLimit;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.commands.StateMemory;
-import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.tree.TreeGrowth;
+import synod.service.zookeeper.watch.Watches;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.tree.Request;
@@ -27,18 +30,20 @@ final class DataLimit {
     private static final int RECOVERY_PERCENT = 95;
 
     private final ClientLimits limits;
+    private final PoolLoans loans;
     private final StateMemory memory;
     private final LocalSessions locals;
     private final TreeGrowth growth;
     private final ClientPort port;
     private ClientNote.DataLevel.Level reported = ClientNote.DataLevel.Level.NORMAL;
 
-    DataLimit(ClientLimits limits, ZooKeeperState state, LocalSessions locals, ClientPort port) {
-        this.limits = limits;
-        this.memory = state.memory();
-        this.locals = locals;
-        this.growth = new TreeGrowth(state.tree());
-        this.port = port;
+    DataLimit(ServerContext server) {
+        this.limits = server.settings.limits();
+        this.loans = server.loans;
+        this.memory = server.state.memory();
+        this.locals = server.locals;
+        this.growth = new TreeGrowth(server.state.tree());
+        this.port = server.held;
     }
 
     private boolean isDecidedHere() {
@@ -47,15 +52,15 @@ final class DataLimit {
 
     /** Returns the limit for the whole state. An observer can have less memory than the voters. */
     private long limitBytes() {
-        return Math.min(limits.stateBytes(), memory.limitBytes());
+        return Math.min(memory.limitFor(loans.capacity()), memory.limitBytes());
     }
 
     ClientMemory.Use data() {
-        return new ClientMemory.Use(memory.dataBytes(), StateMemory.forData(limitBytes()));
+        return new ClientMemory.Use(memory.dataBytes(), memory.forData(limitBytes()));
     }
 
     ClientMemory.Use sessions() {
-        return new ClientMemory.Use(memory.sessionBytes(), StateMemory.forSessions(limitBytes()));
+        return new ClientMemory.Use(memory.sessionBytes(), memory.forSessions(limitBytes()));
     }
 
     /** Returns the error for a write that must not enter the log, or OK. */
@@ -76,7 +81,10 @@ final class DataLimit {
             port.note(new ClientNote.LimitReached(ClientLimit.PARTS, connection.address(), ClientLimits.ACL_CHECKS));
             return ErrorCode.BAD_ARGUMENTS;
         }
-        if (isDecidedHere() && memory.dataBytes() >= StateMemory.forData(limitBytes()) && growth.adds(request)) {
+        if (isDecidedHere()
+                && memory.dataBytes() >= memory.forData(limitBytes())
+                && growth.adds(request)
+                && !memory.admitsLock(limitBytes(), growth.lockUse(request, identities), connection.session)) {
             if (createsExisting(connection, request)) {
                 return ErrorCode.NODE_EXISTS;
             }
@@ -95,25 +103,32 @@ final class DataLimit {
     }
 
     void onWriteRefused(ClientState connection) {
-        port.note(
-                new ClientNote.LimitReached(ClientLimit.DATA, connection.address(), StateMemory.forData(limitBytes())));
+        port.note(new ClientNote.LimitReached(ClientLimit.DATA, connection.address(), memory.forData(limitBytes())));
     }
 
     /** Returns true if this server may create a local session, or ask the log for another one. */
     boolean admitsSession(boolean isLocal) {
-        long bytes = memory.sessionBytes() + (long) StateMemory.SESSION_BYTES * locals.size();
-        return (!isLocal && !isDecidedHere()) || bytes < StateMemory.forSessions(limitBytes());
+        long bytes = memory.sessionBytes() + (long) StateLimit.SESSION_BYTES * locals.size();
+        return (!isLocal && !isDecidedHere()) || bytes < memory.forSessions(limitBytes());
     }
 
     void onSessionRefused(ClientState connection) {
         port.note(new ClientNote.LimitReached(
-                ClientLimit.SESSIONS, connection.address(), StateMemory.forSessions(limitBytes())));
+                ClientLimit.SESSIONS, connection.address(), memory.forSessions(limitBytes())));
     }
 
-    /** Reports if the data has crossed a threshold. */
-    void check() {
+    /** Adjusts the loans of this server, and reports if the data has crossed a threshold. */
+    void check(ClientTable clients) {
+        Watches watches = clients.watches();
+        loans.adjust(memory.dataBytes() + memory.sessionBytes(), memory.agreedCapacity(), watches.memoryBytes());
+        // The log cannot wait for room, and a client can move to another server.
+        ClientState largest = loans.isOverdrawn() ? clients.find(watches.largestConnection()) : null;
+        if (largest != null) {
+            port.note(new ClientNote.LimitReached(ClientLimit.WATCHES, largest.address(), loans.watchRoom()));
+            clients.close(largest, CloseReason.TOO_MANY_WATCHES);
+        }
         long used = memory.dataBytes();
-        long limit = StateMemory.forData(limitBytes());
+        long limit = memory.forData(limitBytes());
         ClientNote.DataLevel.Level level = level(used, limit);
         if (level.compareTo(reported) < 0) {
             level = level(used, limit * RECOVERY_PERCENT / 100);

@@ -55,7 +55,7 @@ final class Reads {
         this.mode = settings.reads();
         this.longestBytes = settings.limits().longestReplyBytes();
         this.sizes = new ReplySizes(tree, longestBytes);
-        this.watchBudget = new WatchBudget(settings.limits(), desk.watches(), port);
+        this.watchBudget = new WatchBudget(server.loans, desk.watches(), port);
         this.listings = new Listings(tree, longestBytes);
         this.desk = desk;
         this.watches = desk.watches();

@@ -91,7 +91,7 @@ final class RequestRouter {
                 new RequestDecoder(server.settings.rules().extendedTypes()), server.keeper, server.held);
         this.budget = budget;
         this.blocked = blocked;
-        this.dataLimit = new DataLimit(server.settings.limits(), state, server.locals, server.held);
+        this.dataLimit = new DataLimit(server);
         this.upgrade = upgrade;
         this.calls = new ServiceCalls(state, clients, replies, this);
     }

@@ -5,6 +5,7 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
 import synod.service.zookeeper.ClientMeter;
 import synod.service.zookeeper.HeldReplies;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.keeper.KeeperZnodes;
@@ -32,6 +33,7 @@ final class ServerContext {
     final LocalSessions locals;
 
     final CommandLog log;
+    final PoolLoans loans;
 
     final KeeperZnodes keeper;
 
@@ -42,6 +44,7 @@ final class ServerContext {
             ZooKeeperSettings settings,
             ZooKeeperState state,
             LocalSessions locals,
+            PoolLoans loans,
             CommandLog log,
             ClientPort port,
             long now) {
@@ -49,6 +52,7 @@ final class ServerContext {
         this.state = state;
         this.locals = locals;
         this.log = log;
+        this.loans = loans;
         this.keeper = new KeeperZnodes(settings, log);
         this.held = new HeldReplies(port, settings.limits().replyBytes() / 8);
         this.now = now;

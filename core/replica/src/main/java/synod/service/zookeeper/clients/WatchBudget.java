@@ -4,29 +4,29 @@ import java.util.List;
 import synod.kernel.Bytes;
 import synod.replica.log.ClientPort;
 import synod.service.zookeeper.ClientLimit;
-import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.watch.Watches;
 import synod.tree.RearmedWatches;
 import synod.tree.WatchKind;
 
 /**
- * Limits the memory of watches. The last quarter is for connections with few watches. A connection with many gets more only while
- * some of the rest stays free for others.
+ * Divides the room for watches. In an ensemble, new watches may fill less than half of it, so that the watches of a failed server
+ * fit. The last part is for connections with few watches, such as those of locks and elections.
  */
 final class WatchBudget {
-    /** A connection has few watches if they need at most this part of the limit. */
-    private static final int FEW = 1024;
+    /** A connection has few watches if they need at most this much, and at most a 64th of the room. */
+    private static final int FEW_BYTES = 4 << 10;
 
-    /** A connection with many watches may have this multiple of the memory that is still free for such connections. */
-    private static final int MULTIPLE_OF_FREE = 8;
+    /** A connection with many watches may have this multiple of the memory that is still free for new watches. */
+    private static final int MULTIPLE_OF_FREE = 16;
 
-    private final long limit;
+    private final PoolLoans loans;
     private final Watches watches;
     private final ClientPort port;
 
-    WatchBudget(ClientLimits limits, Watches watches, ClientPort port) {
-        this.limit = limits.watchBytes();
+    WatchBudget(PoolLoans loans, Watches watches, ClientPort port) {
+        this.loans = loans;
         this.watches = watches;
         this.port = port;
     }
@@ -35,12 +35,17 @@ final class WatchBudget {
     boolean admits(ClientState connection, WatchKind kind, Bytes path) {
         long cost = Watches.cost(path.length());
         long total = watches.memoryBytes() + cost;
-        if (total <= limit / FEW) {
+        long limit = loans.newWatchRoom();
+        if (total <= limit / 2) {
             return true;
         }
         long own = watches.memoryBytesOf(connection.id) + cost;
-        boolean fits = own <= limit / FEW ? total <= limit : own <= MULTIPLE_OF_FREE * (limit - limit / 4 - total);
-        return fits || watches.contains(kind, path, connection.id) || refuse(connection);
+        // A client sets a watch again after its event. That must also work next to the clients of a failed server.
+        boolean isRenewal = own <= watches.peakBytesOf(connection.id);
+        return own <= MULTIPLE_OF_FREE * (limit - total)
+                || ((isRenewal || isFew(own)) && total <= limitAgain(own))
+                || watches.contains(kind, path, connection.id)
+                || refuse(connection, limit);
     }
 
     /** Returns true if a connection may set its watches again. It gets more room than for new ones: another server may have failed. */
@@ -50,8 +55,16 @@ final class WatchBudget {
                 + cost(lists.children())
                 + cost(lists.persistent())
                 + cost(lists.persistentRecursive());
-        boolean hasFew = watches.memoryBytesOf(connection.id) + cost <= limit / FEW;
-        return cost == 0 || watches.memoryBytes() + cost <= (hasFew ? limit : limit - limit / 10) || refuse(connection);
+        long limit = limitAgain(watches.memoryBytesOf(connection.id) + cost);
+        return cost == 0 || watches.memoryBytes() + cost <= limit || refuse(connection, limit);
+    }
+
+    private boolean isFew(long ownBytes) {
+        return ownBytes <= Math.min(FEW_BYTES, loans.watchRoom() / 64);
+    }
+
+    private long limitAgain(long ownBytes) {
+        return isFew(ownBytes) ? loans.watchRoom() : PoolLoans.forMovedWatches(loans.watchRoom());
     }
 
     private static long cost(List<Bytes> paths) {
@@ -62,7 +75,7 @@ final class WatchBudget {
         return sum;
     }
 
-    private boolean refuse(ClientState connection) {
+    private boolean refuse(ClientState connection, long limit) {
         port.note(new ClientNote.LimitReached(ClientLimit.WATCHES, connection.address(), limit));
         return false;
     }

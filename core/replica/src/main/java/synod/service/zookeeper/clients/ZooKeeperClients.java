@@ -17,6 +17,7 @@ import synod.replica.members.MemberSettings;
 import synod.service.zookeeper.ClientMeter;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.HeldReplies;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.SaslStep;
 import synod.service.zookeeper.SourceSyncs;
 import synod.service.zookeeper.WriteLimit;
@@ -64,12 +65,13 @@ public final class ZooKeeperClients implements ClientSide {
             ZooKeeperSettings settings,
             ZooKeeperCommands commands,
             LocalSessions locals,
+            PoolLoans loans,
             SessionSecrets secrets,
             CommandLog log,
             ClientPort port,
             long now) {
         ZooKeeperState state = commands.state();
-        this.server = new ServerContext(settings, state, locals, log, port, now);
+        this.server = new ServerContext(settings, state, locals, loans, log, port, now);
         this.connections = Connections.of(server);
         this.clients = connections.clients();
         Authentication authentication = connections.authentication();
@@ -308,7 +310,7 @@ public final class ZooKeeperClients implements ClientSide {
         budget.check(server.now, connection -> control.keepAlive(connection.id));
         budget.serve(router::onRoom);
         blocked.release();
-        router.dataLimit().check();
+        router.dataLimit().check(clients);
         if (reconfigurations != null) {
             reconfigurations.onTick();
         }

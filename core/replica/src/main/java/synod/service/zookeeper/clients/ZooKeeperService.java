@@ -7,6 +7,7 @@ import synod.replica.log.ClientPort;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
+import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperLoader;
@@ -21,11 +22,18 @@ import synod.service.zookeeper.tree.Tree;
  */
 public final class ZooKeeperService {
     private final ZooKeeperSettings settings;
+    private final PoolLoans loans;
     private @Nullable ZooKeeperLoader latest;
     private @Nullable ZooKeeperCommands loaded;
 
     public ZooKeeperService(ZooKeeperSettings settings) {
         this.settings = settings;
+        this.loans = new PoolLoans(settings.limits());
+    }
+
+    /** Returns the memory that this server's clients have borrowed from the replicated state. */
+    public PoolLoans loans() {
+        return loans;
     }
 
     public ZooKeeperSettings settings() {
@@ -68,6 +76,7 @@ public final class ZooKeeperService {
     /** Creates the client side of a state, with an empty table for its local sessions. */
     public ZooKeeperClients clientSide(
             ZooKeeperCommands state, LocalSessions locals, CommandLog log, ClientPort port, ServerStart start) {
-        return new ZooKeeperClients(settings, state, locals, new SessionSecrets(start.key()), log, port, start.now());
+        return new ZooKeeperClients(
+                settings, state, locals, loans, new SessionSecrets(start.key()), log, port, start.now());
     }
 }

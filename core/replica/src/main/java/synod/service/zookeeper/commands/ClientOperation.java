@@ -91,7 +91,10 @@ final class ClientOperation extends TreeTransaction {
         if (state.shipping().refuses(request)) {
             return Txn.refused(request, ErrorCode.NO_AUTH, zxid, timeMillis);
         }
-        if (state.memory().admitsData() || !growth.adds(request)) {
+        StateMemory memory = state.memory();
+        if (memory.admitsData()
+                || !growth.adds(request)
+                || memory.admitsLock(memory.limitBytes(), growth.lockUse(request, caller.identities()), session)) {
             return null;
         }
         Txn failure = growth.failure(request, caller, zxid, timeMillis);

@@ -3,20 +3,31 @@ package synod.service.zookeeper.commands;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 import synod.kernel.DataRoom;
+import synod.kernel.FeatureLevel;
 import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.StateLimit;
+import synod.service.zookeeper.tree.TreeGrowth;
 
 /**
- * Compares the memory of the replicated state with its limit. Nine tenths of the limit are for data, and one tenth is for sessions.
- * All figures are estimates that depend on the log alone.
+ * Compares the memory of the replicated state with its limit. {@link StateLimit} divides the limit. All figures are
+ * estimates that depend on the log alone.
+ *
+ * <p>The second feature level has rules of its own: a coarser count of znodes, a fixed tenth for sessions, and no reserve for locks.
+ * Before that level the log has no limit, so each server can use the present rules for its own clients.
  */
 public final class StateMemory implements DataRoom {
-    /** A session in the table, in a snapshot and in the leader's timers. Another value needs a new feature level. */
-    public static final int SESSION_BYTES = 200;
+    /** A session with this many ephemeral znodes does not use them for locks alone. */
+    private static final int MANY_EPHEMERALS = 32;
 
     /** The part of the state that another service holds. */
     public interface Share {
         /** Returns the memory of its data. */
         long dataBytes();
+
+        /** Returns the part of its data that can have come from the reserve for locks. */
+        default long lockBytes() {
+            return 0;
+        }
 
         /** Returns the memory of its sessions. */
         default long sessionBytes() {
@@ -27,6 +38,7 @@ public final class StateMemory implements DataRoom {
     private final ZooKeeperState state;
     private Share[] shares = new Share[0];
     private LongSupplier limit = () -> ClientLimits.UNLIMITED;
+    private boolean isSecondLevel;
 
     StateMemory(ZooKeeperState state) {
         this.state = state;
@@ -43,19 +55,30 @@ public final class StateMemory implements DataRoom {
         limit = bytes;
     }
 
-    /** Returns the part of a limit that is for data. */
-    public static long forData(long limitBytes) {
-        return limitBytes - forSessions(limitBytes);
+    void onFeatureLevel(int level) {
+        isSecondLevel = level == FeatureLevel.SECOND;
     }
 
-    /** Returns the limit whose part for data is this large. */
-    public static long withSessions(long dataBytes) {
-        return dataBytes + dataBytes / 9;
+    /** Returns the limit for a server with this capacity. The data gets the same part of the capacity at every feature level. */
+    public long limitFor(long capacity) {
+        boolean isScaled = isSecondLevel && capacity != ClientLimits.UNLIMITED;
+        return isScaled ? StateLimit.forData(capacity) + StateLimit.forData(capacity) / 9 : capacity;
     }
 
-    /** Returns the part of a limit that is for sessions. */
-    public static long forSessions(long limitBytes) {
-        return limitBytes / 10;
+    /** Returns the smallest capacity of all voters; {@link ClientLimits#UNLIMITED} if the log has no limit. */
+    public long agreedCapacity() {
+        long bytes = limitBytes();
+        return isSecondLevel && bytes != ClientLimits.UNLIMITED ? StateLimit.withReserves(forData(bytes)) : bytes;
+    }
+
+    /** Returns the part of a limit that is for data now. */
+    public long forData(long limitBytes) {
+        return isSecondLevel ? limitBytes - limitBytes / 10 : StateLimit.forData(limitBytes, sessionBytes());
+    }
+
+    /** Returns the part of a limit that is for sessions now. */
+    public long forSessions(long limitBytes) {
+        return isSecondLevel ? limitBytes / 10 : StateLimit.forSessions(limitBytes, dataBytes());
     }
 
     /** Returns the limit in the log; {@link ClientLimits#UNLIMITED} with ZAB, and at the first feature level. */
@@ -65,7 +88,9 @@ public final class StateMemory implements DataRoom {
 
     /** Returns the memory of znodes, ACLs, copies of mirrors, lock nodes and transaction outcomes. */
     public long dataBytes() {
-        long bytes = state.tree().memoryBytes() + state.shipping().copyBytes();
+        long bytes =
+                isSecondLevel ? state.tree().secondLevelBytes() : state.tree().memoryBytes();
+        bytes += state.shipping().copyBytes();
         for (Share share : shares) {
             bytes += share.dataBytes();
         }
@@ -74,7 +99,7 @@ public final class StateMemory implements DataRoom {
 
     /** Returns the memory of sessions and of requests for locks. */
     public long sessionBytes() {
-        long bytes = (long) SESSION_BYTES * state.sessions().size();
+        long bytes = (long) StateLimit.SESSION_BYTES * state.sessions().size();
         for (Share share : shares) {
             bytes += share.sessionBytes();
         }
@@ -93,6 +118,35 @@ public final class StateMemory implements DataRoom {
 
     @Override
     public boolean hasReserve() {
-        return dataBytes() < limitBytes();
+        return dataBytes() + (isSecondLevel ? 0 : sessionBytes()) < limitBytes();
+    }
+
+    @Override
+    public boolean admitsLocks() {
+        return admitsData() || isWithinLockReserve(limitBytes(), 1);
+    }
+
+    /**
+     * Returns true if a write that adds data may use the reserve for locks and elections. Containers, and sessions with many
+     * ephemerals, get only its first half. So a program that has filled the data does not take all of it.
+     *
+     * @param kind the result of {@link TreeGrowth#lockUse}
+     */
+    public boolean admitsLock(long limitBytes, TreeGrowth.LockUse kind, long session) {
+        boolean isModest = kind == TreeGrowth.LockUse.EPHEMERAL && state.tree().ephemeralsOf(session) < MANY_EPHEMERALS;
+        return kind != TreeGrowth.LockUse.NONE && isWithinLockReserve(limitBytes, isModest ? 1 : 2);
+    }
+
+    /**
+     * The data can be far above its limit, after a large write or with a smaller voter. So the reserve counts as used only as far
+     * as nodes exist that it would admit.
+     */
+    private boolean isWithinLockReserve(long limitBytes, int divisor) {
+        long admissible = state.tree().temporaryBytes();
+        for (Share share : shares) {
+            admissible += share.lockBytes();
+        }
+        long used = Math.min(dataBytes() - forData(limitBytes), admissible);
+        return !isSecondLevel && used < StateLimit.forLocks(limitBytes) / divisor;
     }
 }

@@ -76,6 +76,11 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     }
 
     @Override
+    public void onFeatureLevel(int level) {
+        state.memory().onFeatureLevel(level);
+    }
+
+    @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         isEnsemble = membership.voters().size() > 1;
         state.tree().config().onMembers(isEnsemble);

@@ -67,6 +67,7 @@ public final class CanonicalTree {
         parent.copy.find(hash, record, name, length, spot);
         if (entry instanceof Directory directory) {
             Directory below = new Directory(copied);
+            copy.memory.addDirectory(1);
             waiting.push(new Parent(path, directory, below));
             parent.copy.insert(spot, below);
         } else {

@@ -45,7 +45,7 @@ public final class Tree {
     final AclTable acls = new AclTable();
     final Ephemerals ephemerals = new Ephemerals();
     private final ExpiringZnodes lapsing = new ExpiringZnodes();
-    private final TreeMemory memory = new TreeMemory();
+    final TreeMemory memory = new TreeMemory();
     final Quotas quotas;
     final Guards guards;
     private final ConfigZnode config;
@@ -79,7 +79,7 @@ public final class Tree {
     /** Creates a tree with only this root, for a loader. */
     Tree(byte[] rootRecord) {
         root = new Directory(rootRecord);
-        walk = new PathCursor(root);
+        walk = new PathCursor(root, memory);
         quotas = new Quotas(this, root);
         guards = new Guards(root);
         config = new ConfigZnode(root);
@@ -544,7 +544,17 @@ public final class Tree {
 
     /** Returns the heap that the znodes and their ACLs need, as {@link TreeMemory} estimates it. */
     public long memoryBytes() {
-        return memory.bytes() + acls.bytes();
+        return memory.bytes() + acls.bytes() + TreeMemory.ofOwners(ephemerals.ownerCount());
+    }
+
+    /** Returns {@link #memoryBytes} by the formula of the second feature level. */
+    public long secondLevelBytes() {
+        return memory.secondLevelBytes() + acls.bytes();
+    }
+
+    /** Returns the part of {@link #memoryBytes} that znodes with a limited lifetime can have added. All ACLs are in it. */
+    public long temporaryBytes() {
+        return memory.temporaryBytes() + acls.bytes() + TreeMemory.ofOwners(ephemerals.ownerCount());
     }
 
     /** Returns the memory of all ACLs that have lost their last znode since this tree was loaded. */

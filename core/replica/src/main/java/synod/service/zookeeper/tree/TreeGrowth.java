@@ -2,10 +2,12 @@ package synod.service.zookeeper.tree;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.DataRoom;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.tree.storage.TreeMemory;
 import synod.tree.Acl;
+import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.tree.Paths;
@@ -14,6 +16,16 @@ import synod.tree.Txn;
 
 /** Judges writes by the memory that they can add to a tree. */
 public final class TreeGrowth {
+    /** The claim of a write to the reserve for locks and elections. */
+    public enum LockUse {
+        /** It adds only small ephemeral znodes. */
+        EPHEMERAL,
+        /** It adds only small znodes that end by themselves, and a container is among them. Recipes use these as parents. */
+        CONTAINER,
+        /** It adds something else. */
+        NONE
+    }
+
     private final Tree tree;
     private final OutstandingChanges nothingPending;
     private final Znode found = new Znode();
@@ -39,6 +51,26 @@ public final class TreeGrowth {
             case SET_ACL -> !tree.acls.contains(((Request.SetAcl) request).acl());
             case MULTI -> firstThatAdds((Request.Multi) request) >= 0;
         };
+    }
+
+    /** Judges a write for which {@link #adds} is true. */
+    public LockUse lockUse(Request request, List<Identity> identities) {
+        List<Request> parts = request instanceof Request.Multi multi ? multi.parts() : List.of(request);
+        LockUse use = LockUse.EPHEMERAL;
+        long bytes = ofAuthEntries(request, identities);
+        for (Request part : parts) {
+            Request made = part instanceof Request.CreateIfMissing ifMissing ? ifMissing.create() : part;
+            if (made instanceof Request.Create create
+                    && (create.mode().isEphemeral() || create.mode() == CreateMode.CONTAINER)) {
+                use = create.mode().isEphemeral() ? use : LockUse.CONTAINER;
+                bytes += create.path().length()
+                        + (create.data() == null ? 0 : create.data().length());
+                bytes += TreeMemory.of(create.acl());
+            } else if (adds(made)) {
+                return LockUse.NONE;
+            }
+        }
+        return bytes <= DataRoom.SMALL_NODE_BYTES ? use : LockUse.NONE;
     }
 
     /** Returns the index of the first part that adds; -1 if there is none. */

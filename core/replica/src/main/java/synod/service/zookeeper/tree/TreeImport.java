@@ -12,7 +12,7 @@ import synod.tree.Paths;
 public final class TreeImport {
     private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
     private final Tree tree = new Tree(new byte[0]);
-    private final PathCursor walk = new PathCursor(tree.root);
+    private final PathCursor walk = new PathCursor(tree.root, tree.memory);
     private boolean hasRoot;
 
     /**

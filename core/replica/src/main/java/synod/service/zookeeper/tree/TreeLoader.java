@@ -62,7 +62,7 @@ public final class TreeLoader {
     /** Creates a loader that waits for the first block. */
     public TreeLoader() {
         tree = new Tree(placeholder(NO_NAME, 0, 0));
-        walk = new PathCursor(tree.root);
+        walk = new PathCursor(tree.root, tree.memory);
         placeholders = 1;
     }
 

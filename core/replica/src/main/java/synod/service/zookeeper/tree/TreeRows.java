@@ -27,7 +27,7 @@ public final class TreeRows {
 
     TreeRows(Tree tree, Directory root) {
         this.tree = tree;
-        this.walk = new PathCursor(root);
+        this.walk = new PathCursor(root, tree.memory);
     }
 
     /** Appends a row for each further change of the tree to {@code out}; null ends this. */

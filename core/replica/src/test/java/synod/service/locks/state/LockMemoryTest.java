@@ -13,6 +13,7 @@ import synod.tree.Paths;
 final class LockMemoryTest implements LockFences, DataRoom {
     private boolean isDataFull;
     private boolean areSessionsFull;
+    private boolean hasLockReserve;
     private final LockCell cell = new LockCell(new LockTable(this));
     private final long session = cell.open("x509:CN=ann");
     private final long file = cell.create(session, "/file", "one");
@@ -32,6 +33,23 @@ final class LockMemoryTest implements LockFences, DataRoom {
                 .as("a new fence is a znode")
                 .isEqualTo(LockStatus.OVER_QUOTA);
         assertThat(cell.acquire(cell.open("x509:CN=bob"), file, Mode.EXCLUSIVE)).isEqualTo(LockStatus.OK);
+    }
+
+    @Test
+    void theReserveTakesOnlySmallNodesThatEndByThemselves() {
+        isDataFull = true;
+        hasLockReserve = true;
+        assertThat(create("/permanent", Lifetime.PERMANENT, "")).isEqualTo(LockStatus.OVER_QUOTA);
+        assertThat(create("/large", Lifetime.EPHEMERAL, "x".repeat(4_000))).isEqualTo(LockStatus.OVER_QUOTA);
+        assertThat(create("/member", Lifetime.EPHEMERAL, "db1:8080")).isEqualTo(LockStatus.OK);
+        assertThat(cell.apply(new LockCommand.Acquire(session, 1, cell.value, Mode.EXCLUSIVE, true, 0, true)))
+                .isEqualTo(LockStatus.OK);
+        hasLockReserve = false;
+        assertThat(create("/late", Lifetime.EPHEMERAL, "")).isEqualTo(LockStatus.OVER_QUOTA);
+    }
+
+    private LockStatus create(String path, Lifetime lifetime, String content) {
+        return cell.apply(new LockCommand.Create(session, Paths.of(path), false, lifetime, Paths.of(content), null));
     }
 
     @Test
@@ -71,6 +89,11 @@ final class LockMemoryTest implements LockFences, DataRoom {
     @Override
     public boolean admitsData() {
         return !isDataFull;
+    }
+
+    @Override
+    public boolean admitsLocks() {
+        return !isDataFull || hasLockReserve;
     }
 
     @Override

@@ -20,7 +20,7 @@ import synod.service.mirror.tasks.MirrorNote;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientNote;
-import synod.service.zookeeper.commands.StateMemory;
+import synod.service.zookeeper.StateLimit;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
@@ -38,6 +38,8 @@ public final class OverloadWorkload implements Workload {
 
     private static final int MAX_STATE_BYTES = 90_000;
     private static final int REPLY_BYTES = 8_000;
+    private static final int WATCH_BYTES = 30_000;
+    private static final int LOAN_BYTES = 10_000;
 
     private final SplittableRandom random;
     private final int greedyClients;
@@ -93,9 +95,10 @@ public final class OverloadWorkload implements Workload {
                         extraBytes + random.nextInt(MAX_STATE_BYTES / 2, MAX_STATE_BYTES),
                         REPLY_BYTES,
                         2_000,
-                        40_000,
+                        WATCH_BYTES,
                         1_000,
-                        4_000));
+                        4_000,
+                        new ClientLimits.Loans(LOAN_BYTES, 0, 0)));
         return settings.withZooKeeper(settings.zookeeper().withLimits(own));
     }
 
@@ -160,7 +163,7 @@ public final class OverloadWorkload implements Workload {
                 "unread replies",
                 memory.replies().bytes(),
                 memory.replies().limitBytes());
-        require(node, "watches", memory.watches().bytes(), memory.watches().limitBytes());
+        require(node, "watches", memory.watches().bytes(), WATCH_BYTES + LOAN_BYTES);
         boolean isPromoted = false;
         if (node.hasMirrorPort() && replica.mirrors().state().whole() != null) {
             mirrors.add(node.id);
@@ -170,13 +173,16 @@ public final class OverloadWorkload implements Workload {
         if (replica.featureLevel() < FeatureLevel.SECOND || isPromoted) {
             unlimitedBytes = Math.max(unlimitedBytes, memory.data().bytes());
         }
+        long limitBytes = (long) extraBytes + MAX_STATE_BYTES;
         // The last accepted write may exceed the limit.
         long writeBytes = 2L * world().workloads.longestValueBytes();
         require(
                 node,
                 "data",
                 memory.data().bytes(),
-                Math.max(StateMemory.forData(extraBytes + MAX_STATE_BYTES), unlimitedBytes) + writeBytes);
+                Math.max(StateLimit.forData(limitBytes), unlimitedBytes)
+                        + StateLimit.forLocks(limitBytes)
+                        + writeBytes);
         Long others = dataBytesAtSlot.putIfAbsent(
                 List.of(node.lastSwitch(), replica.appliedSlot()), memory.data().bytes());
         if (others != null && others != memory.data().bytes()) {

@@ -41,6 +41,11 @@ public final class Ephemerals {
         return count;
     }
 
+    /** Returns the number of sessions that own ephemerals. */
+    public int ownerCount() {
+        return bySession.size();
+    }
+
     /** Returns the sessions that own ephemerals, ascending. */
     public long[] owners() {
         long[] owners = new long[bySession.size()];

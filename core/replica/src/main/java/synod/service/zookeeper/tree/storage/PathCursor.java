@@ -1,6 +1,7 @@
 package synod.service.zookeeper.tree.storage;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -14,6 +15,7 @@ public final class PathCursor {
     private static final int FIRST_DEPTH = 16;
 
     private final Directory root;
+    private final @Nullable TreeMemory memory;
     /** The directories on the way, from the root to the parent of the znode. */
     private Directory[] ancestors = new Directory[FIRST_DEPTH];
 
@@ -26,7 +28,14 @@ public final class PathCursor {
 
     private @Nullable Object entry;
 
+    /** Creates a cursor that cannot add or remove directories. */
     public PathCursor(Directory root) {
+        this(root, null);
+    }
+
+    /** @param memory counts the directories that this cursor adds and removes */
+    public PathCursor(Directory root, @Nullable TreeMemory memory) {
+        this.memory = memory;
         this.root = root;
     }
 
@@ -118,7 +127,7 @@ public final class PathCursor {
 
     /** Returns the current znode: a packed record or a directory. */
     public Object entry() {
-        return java.util.Objects.requireNonNull(entry);
+        return Objects.requireNonNull(entry);
     }
 
     public byte[] record() {
@@ -149,6 +158,7 @@ public final class PathCursor {
         if (entry instanceof Directory directory) {
             return directory;
         }
+        Objects.requireNonNull(memory).addDirectory(1);
         Directory directory = new Directory(record());
         spot.replace(directory);
         entry = directory;
@@ -158,6 +168,7 @@ public final class PathCursor {
     /** Turns the current znode, whose last child is deleted, back into a packed record. The root stays a directory. */
     public void becomeLeaf() {
         if (depth > 0) {
+            Objects.requireNonNull(memory).addDirectory(-1);
             byte[] record = record();
             spot.replace(record);
             entry = record;

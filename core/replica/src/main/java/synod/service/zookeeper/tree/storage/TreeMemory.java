@@ -13,29 +13,69 @@ import synod.tree.Paths;
  * another formula needs a new feature level.
  */
 public final class TreeMemory {
-    /** The stat of a znode, its place in the parent, and a part of the parent's table. */
-    private static final int ZNODE_BYTES = 100;
+    /**
+     * The array of a znode without its name and data, and its place in the parent. It includes the fields of a first setData, because
+     * full servers accept a setData that is not longer.
+     */
+    private static final int ZNODE_BYTES = 70;
 
-    /** The entry of an ephemeral, container or TTL znode in its index, without the copy of the path. */
-    private static final int INDEX_BYTES = 64;
+    /** The table of a znode that has children, and its counters. */
+    private static final int DIRECTORY_BYTES = 120;
+
+    /** The entry of an ephemeral, container or TTL znode in its index, and its owner, without the copy of the path. */
+    private static final int INDEX_BYTES = 68;
+
+    /** The index of a session that has ephemerals. */
+    private static final int OWNER_BYTES = 128;
+
+    private static final int SECOND_LEVEL_ZNODE_BYTES = 100;
+    private static final int SECOND_LEVEL_INDEX_BYTES = 64;
 
     private static final int ACL_BYTES = 160;
     private static final int ACL_ENTRY_BYTES = 120;
 
     private long bytes;
+    private long temporaryBytes;
+    private long secondLevelBytes;
     private int longestName;
 
     public TreeMemory() {}
 
-    /** Returns the memory of a persistent znode without its ACL. */
+    /** Returns the memory of a persistent znode without its ACL at the second feature level, which counts its whole path. */
     public static long of(Bytes path, int dataLength) {
-        // Servers can begin with different lists of members.
-        int counted = path.length() == Paths.CONFIG.length() && path.equals(Paths.CONFIG) ? 0 : dataLength;
-        return of(path.length(), counted);
+        return atSecondLevel(path.length(), counted(path, dataLength));
     }
 
-    private static long of(int pathLength, int dataLength) {
-        return MemoryBudget.footprint((long) ZNODE_BYTES + pathLength + dataLength);
+    /** Servers can begin with different lists of members. */
+    private static int counted(Bytes path, int dataLength) {
+        return path.length() == Paths.CONFIG.length() && path.equals(Paths.CONFIG) ? 0 : dataLength;
+    }
+
+    private static long atSecondLevel(int pathLength, int dataLength) {
+        return MemoryBudget.footprint((long) SECOND_LEVEL_ZNODE_BYTES + pathLength + dataLength);
+    }
+
+    private static long ofRecord(int nameLength, int dataLength) {
+        return MemoryBudget.heapOfArray((long) ZNODE_BYTES + nameLength + dataLength);
+    }
+
+    private static long ofRecord(Bytes path, byte[] record) {
+        return ofRecord(ZnodeRecord.nameLength(record), counted(path, ZnodeRecord.dataLength(record)));
+    }
+
+    /**
+     * Estimates the memory of a tree from its sums. A znode holds only its name, so the paths pay for the tables of the parents.
+     *
+     * @param approximateBytes the length of all paths and values
+     */
+    public static long estimate(long znodes, long ephemerals, long approximateBytes) {
+        long each = approximateBytes / Math.max(1, znodes) + 1;
+        return znodes * MemoryBudget.heapOfArray(ZNODE_BYTES + each) + ephemerals * (INDEX_BYTES + OWNER_BYTES);
+    }
+
+    /** Returns the memory of the indexes of this many sessions with ephemerals. */
+    public static long ofOwners(int sessions) {
+        return (long) OWNER_BYTES * sessions;
     }
 
     /** Returns the memory of an ACL. Znodes with equal ACLs share it. */
@@ -53,26 +93,53 @@ public final class TreeMemory {
 
     /** Counts a new znode with the sign 1, or a deleted one with -1. */
     public void add(Bytes path, byte[] record, int sign) {
-        long index = ZnodeRecord.owner(record) == Lifetime.STAYS ? 0 : INDEX_BYTES + path.length();
+        boolean stays = ZnodeRecord.owner(record) == Lifetime.STAYS;
+        long own = ofRecord(path, record) + (stays ? 0 : INDEX_BYTES + path.length());
         // Every tree has a root, and not every way to build a tree reports it.
-        long root = path.length() == 1 ? of(path, 0) : 0;
-        bytes += sign * (of(path, ZnodeRecord.dataLength(record)) + index - root);
+        boolean isRoot = path.length() == 1;
+        bytes += sign * (own - (isRoot ? ZNODE_BYTES : 0));
+        temporaryBytes += stays ? 0 : sign * own;
+        long index = stays ? 0 : SECOND_LEVEL_INDEX_BYTES + path.length();
+        secondLevelBytes += sign * (of(path, ZnodeRecord.dataLength(record)) + index - (isRoot ? of(path, 0) : 0));
         longestName = Math.max(longestName, ZnodeRecord.nameLength(record));
     }
 
     /** Counts a new persistent znode that is not reserved. */
     public void addPersistent(int pathLength, int nameLength, int dataLength) {
-        bytes += of(pathLength, dataLength);
+        bytes += ofRecord(nameLength, dataLength);
+        secondLevelBytes += atSecondLevel(pathLength, dataLength);
         longestName = Math.max(longestName, nameLength);
+    }
+
+    /** Counts a znode that gets its first child with the sign 1, or one that loses its last child with -1. */
+    public void addDirectory(int sign) {
+        bytes += (long) sign * DIRECTORY_BYTES;
     }
 
     /** Counts new data of a znode. */
     public void replace(Bytes path, byte[] before, byte[] after) {
-        bytes += of(path, ZnodeRecord.dataLength(after)) - of(path, ZnodeRecord.dataLength(before));
+        int oldLength = ZnodeRecord.dataLength(before);
+        int newLength = ZnodeRecord.dataLength(after);
+        if (oldLength != newLength) {
+            long more = ofRecord(path, after) - ofRecord(path, before);
+            bytes += more;
+            temporaryBytes += ZnodeRecord.owner(after) == Lifetime.STAYS ? 0 : more;
+            secondLevelBytes += of(path, newLength) - of(path, oldLength);
+        }
     }
 
     public long bytes() {
         return bytes;
+    }
+
+    /** Returns the part of {@link #bytes} for ephemeral, container and TTL znodes. */
+    public long temporaryBytes() {
+        return temporaryBytes;
+    }
+
+    /** Returns the count that decides writes at the second feature level. */
+    public long secondLevelBytes() {
+        return secondLevelBytes;
     }
 
     public int longestName() {

@@ -1,0 +1,220 @@
+package synod.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.kernel.LevelRange;
+import synod.kernel.Membership;
+import synod.replica.log.CloseReason;
+import synod.replica.log.UpgradeSettings;
+import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.ClientMemory;
+import synod.tree.CreateMode;
+import synod.tree.ErrorCode;
+import synod.wire.zookeeper.OpCode;
+
+/** Watches and sessions borrow from the data, and full data leaves a reserve for locks. */
+final class MemoryPoolTest {
+    private static final int TIMEOUT = 30_000;
+    private static final int FULL = ErrorCode.QUOTA_EXCEEDED.code();
+    private static final int EPHEMERAL = CreateMode.EPHEMERAL_SEQUENTIAL.flag();
+    private static final int POOL = 3_000_000;
+    private static final String VALUE = "v".repeat(20_000);
+    private static final ClientLimits LIMITS =
+            ClientLimits.NONE.with(POOL, 100_000).with(new ClientLimits.Loans(2_000_000, 50_000, 300_000));
+
+    private static Ensemble ensemble(int level, int... voters) {
+        Ensemble ensemble = new Ensemble(Membership.ofVoters(voters), settings -> settings.withLimits(LIMITS));
+        for (Ensemble.Node node : ensemble.all()) {
+            node.crash();
+            node.settings =
+                    node.settings.withUpgrade(new UpgradeSettings(new LevelRange(1, level), UpgradeSettings.NEVER));
+            node.start();
+        }
+        ensemble.runUntilServing();
+        ensemble.run(200);
+        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(level);
+        return ensemble;
+    }
+
+    private static TestClient connect(Ensemble ensemble, int server) {
+        return TestClient.connect(ensemble, ensemble.node(server), TIMEOUT);
+    }
+
+    private static ClientMemory memory(Ensemble ensemble, int server) {
+        return ensemble.node(server).replica().figures().memory();
+    }
+
+    /** Creates sequential znodes until one is refused, and returns their number. */
+    private static int fill(TestClient client, String value, int flags) {
+        for (int count = 0; count < 1_000; count++) {
+            int error = client.create("/n", value, flags).error();
+            if (error != 0) {
+                assertThat(error).isEqualTo(FULL);
+                return count;
+            }
+        }
+        throw new AssertionError("no write was refused");
+    }
+
+    private static int createContainer(TestClient client, String path) {
+        return client.call(OpCode.CREATE_CONTAINER, TestClient.createBody(path, "", CreateMode.CONTAINER.flag()))
+                .error();
+    }
+
+    private static int fillData(TestClient client) {
+        return fill(client, VALUE, CreateMode.PERSISTENT_SEQUENTIAL.flag());
+    }
+
+    /** Watches missing znodes until a watch is refused, and returns their paths. */
+    private static List<String> fillWatches(Ensemble ensemble, TestClient client, String prefix) {
+        List<String> paths = new ArrayList<>();
+        String path = prefix + "w".repeat(4_000);
+        while (client.addWatch(path + paths.size(), false).error() == 0) {
+            paths.add(path + paths.size());
+            assertThat(paths).hasSizeLessThan(1_000);
+        }
+        ensemble.run(500);
+        return paths;
+    }
+
+    @Test
+    void watchesOfAFailedServerFitNextToFullData() {
+        Ensemble ensemble = ensemble(3, 1, 2, 3);
+        List<TestClient> clients = List.of(connect(ensemble, 1), connect(ensemble, 2), connect(ensemble, 3));
+        List<String> moved = fillWatches(ensemble, clients.get(0), "/a");
+        fillData(clients.get(1));
+        ensemble.run(500);
+        List<String> resident = fillWatches(ensemble, clients.get(1), "/b");
+        assertThat(List.of(moved.size(), resident.size())).allMatch(count -> count > 200);
+        long limit = memory(ensemble, 3).data().limitBytes();
+        assertThat(limit).isEqualTo(memory(ensemble, 1).data().limitBytes()).isLessThan(POOL / 2);
+
+        ensemble.node(1).crash();
+        ensemble.run(3_000);
+        TestClient old = clients.get(0);
+        TestClient again = TestClient.resume(ensemble, ensemble.node(2), TIMEOUT, old.session, old.password);
+        for (String path : moved) {
+            again.setWatches(0, List.of(), List.of(path));
+        }
+        ensemble.run(500);
+        assertThat(again.isConnected()).isTrue();
+        assertThat(memory(ensemble, 2).watches().bytes()).isGreaterThan(4_000L * (moved.size() + resident.size()));
+        assertThat(memory(ensemble, 2).data().limitBytes()).isEqualTo(limit);
+        assertThat(connect(ensemble, 2).get("/", true).error())
+                .as("the watch of a new client")
+                .isZero();
+    }
+
+    @Test
+    void aClientRenewsItsWatchWhenNewOnesAreRefused() {
+        Ensemble ensemble = ensemble(3, 1, 2, 3);
+        TestClient resident = connect(ensemble, 1);
+        List<String> paths = fillWatches(ensemble, resident, "/a");
+        resident.create("/once", "", 0);
+        TestClient moved = connect(ensemble, 1);
+        moved.get("/once", true);
+        moved.setWatches(
+                0,
+                List.of(),
+                paths.subList(0, 100).stream().map(path -> path + "x").toList());
+        resident.set("/once", "", -1);
+        ensemble.run(200);
+        assertThat(moved.get("/once", true).error()).isZero();
+        assertThat(moved.get("/zookeeper", true).error()).isEqualTo(FULL);
+    }
+
+    @Test
+    void theDataGetsTheLoanBackWhenTheWatchesEnd() {
+        Ensemble ensemble = ensemble(3, 1, 2, 3);
+        TestClient watcher = connect(ensemble, 1);
+        TestClient writer = connect(ensemble, 2);
+        fillWatches(ensemble, watcher, "/a");
+        assertThat(fillData(writer)).isBetween(45, 50);
+        watcher.disconnect();
+        ensemble.run(500);
+        assertThat(fillData(writer)).isBetween(93, 98);
+    }
+
+    @Test
+    void watchesLeaveTheDataRoomToGrow() {
+        Ensemble ensemble = ensemble(3, 1);
+        TestClient client = connect(ensemble, 1);
+        for (int i = 0; i < 80; i++) {
+            client.create("/a" + i, VALUE, 0);
+        }
+        ensemble.run(200);
+        assertThat(fillWatches(ensemble, client, "/a")).hasSizeGreaterThan(200);
+        assertThat(fillData(client)).isGreaterThanOrEqualTo(20);
+    }
+
+    @Test
+    void watchesGiveWayToDataThatTheLogDoesNotLimit() {
+        Ensemble ensemble = ensemble(1, 1, 2, 3);
+        TestClient watcher = connect(ensemble, 1);
+        TestClient modest = connect(ensemble, 1);
+        modest.get("/", true);
+        fillWatches(ensemble, watcher, "/a");
+        fillData(connect(ensemble, 2));
+        ensemble.run(500);
+        assertThat(watcher.reason).isEqualTo(CloseReason.TOO_MANY_WATCHES);
+        assertThat(modest.isConnected()).isTrue();
+    }
+
+    @Test
+    void fullDataLeavesABoundedReserveForLocks() {
+        for (int level : List.of(1, 3)) {
+            Ensemble ensemble = ensemble(level, 1, 2, 3);
+            TestClient greedy = connect(ensemble, 1);
+            fillData(greedy);
+            assertThat(greedy.create("/persistent", "", 0).error()).isEqualTo(FULL);
+            assertThat(greedy.create("/large", VALUE, EPHEMERAL).error()).isEqualTo(FULL);
+            assertThat(createContainer(greedy, "/locks")).isZero();
+            assertThat(fill(greedy, "", EPHEMERAL)).isGreaterThan(32);
+            assertThat(createContainer(greedy, "/more")).isEqualTo(FULL);
+
+            TestClient other = connect(ensemble, 2);
+            assertThat(other.create("/locks/lock-", "host", EPHEMERAL).error()).isZero();
+            assertThat(fill(other, "x".repeat(1_000), EPHEMERAL)).isBetween(5, 15);
+            assertThat(connect(ensemble, 3)
+                            .create("/locks/lock-", "", EPHEMERAL)
+                            .error())
+                    .isEqualTo(FULL);
+        }
+    }
+
+    @Test
+    void dataFarAboveItsLimitStillLeavesTheReserve() {
+        Ensemble ensemble = ensemble(3, 1);
+        fillData(connect(ensemble, 1));
+        Ensemble.Node node = ensemble.node(1);
+        node.crash();
+        node.settings = node.settings.withZooKeeper(node.settings.zookeeper().withLimits(LIMITS.with(POOL / 2, 1)));
+        node.start();
+        ensemble.runUntilServing();
+        ensemble.run(200);
+        assertThat(fill(connect(ensemble, 1), "x".repeat(1_000), EPHEMERAL)).isBetween(10, 15);
+    }
+
+    @Test
+    void theSecondLevelGivesTheDataTheSameRoomWithoutAReserve() {
+        Ensemble ensemble = ensemble(2, 1, 2, 3);
+        TestClient client = connect(ensemble, 1);
+        assertThat(fillData(client)).isBetween(142, 144);
+        assertThat(client.create("/lock-", "", EPHEMERAL).error()).isEqualTo(FULL);
+    }
+
+    @Test
+    void sessionsBorrowFromTheDataAndKeepRoomNextToFullData() {
+        Ensemble ensemble = ensemble(3, 1);
+        long whole = memory(ensemble, 1).data().limitBytes();
+        for (int i = 0; i < 400; i++) {
+            assertThat(connect(ensemble, 1).isConnected()).isTrue();
+        }
+        assertThat(memory(ensemble, 1).data().limitBytes()).isLessThan(whole);
+        fillData(connect(ensemble, 1));
+        assertThat(connect(ensemble, 1).isConnected()).isTrue();
+    }
+}
