@@ -2,36 +2,76 @@ package synod.jta;
 
 import io.agroal.api.transaction.TransactionAware;
 import io.agroal.api.transaction.TransactionIntegration;
-import jakarta.transaction.RollbackException;
-import jakarta.transaction.SystemException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
+import synod.jta.ConnectionSource.Physical;
+import synod.jta.ConnectionSource.Wear;
 
 /**
  * Lets the connections of one Agroal pool take part in transactions. The pool must use an {@code XADataSource}. The application
  * provides the library of Agroal.
  *
- * <p>Agroal refuses new statements on a connection from before {@code begin}, and does not report the execution of an older statement.
- * So a connection in auto-commit mode that a thread has used and not closed joins each transaction of that thread, with a branch of
- * its own. Agroal does not report {@code unwrap} either: do not keep an object of the driver beyond its transaction. Cancel an
- * unfinished {@code COPY} before the next statement or a {@code rollback}, or the driver blocks them.
+ * <p>The connections follow the rules of {@link SynodTransactions#dataSource(String, javax.sql.XADataSource)}, with two differences. A
+ * connection from before {@code begin} refuses new statements, and its older ones join with a branch of their own. A connection from
+ * inside a transaction refuses new statements of a thread without that transaction.
+ *
+ * <p>Agroal has no interface that reports the execution of a statement. So this class replaces the connection of the driver in a private
+ * field of Agroal while the application uses it. If that fails, the pool refuses all connections.
  */
 public final class AgroalTransactions implements TransactionIntegration {
+    /** The field from which Agroal takes the target of each wrapper that it gives to the application. */
+    private static final ClassValue<Field> TARGET = new ClassValue<>() {
+        @Override
+        protected Field computeValue(Class<?> handler) {
+            try {
+                Field field = handler.getDeclaredField("connection");
+                field.setAccessible(true);
+                return field;
+            } catch (NoSuchFieldException | InaccessibleObjectException e) {
+                throw unreachable(e);
+            }
+        }
+    };
+
     private final SynodTransactions transactions;
     private final RecoverableResource resource;
 
-    /** The connections that the application has taken without a transaction. */
-    private final Map<TransactionAware, Held> held = new ConcurrentHashMap<>();
+    /** The connections that the application or a branch still uses. */
+    private final Map<TransactionAware, Loan> loans = new ConcurrentHashMap<>();
 
     /** @param resource the database of the pool, as {@link SynodTransactions#register} has returned it */
     public AgroalTransactions(SynodTransactions transactions, RecoverableResource resource) {
         this.transactions = transactions;
         this.resource = resource;
-        transactions.onEntry(transaction -> held.values().forEach(each -> each.join(transaction)));
+    }
+
+    private static IllegalStateException unreachable(Exception cause) {
+        return new IllegalStateException(
+                "AgroalTransactions cannot watch the statements of this pool, so they could commit alone."
+                        + " Use Agroal 2.8 on the class path, or HikariTransactions",
+                cause);
+    }
+
+    private static Connection targetOf(TransactionAware connection) {
+        try {
+            return (Connection) TARGET.get(connection.getClass()).get(connection);
+        } catch (IllegalAccessException e) {
+            throw unreachable(e);
+        }
+    }
+
+    private static void setTarget(TransactionAware connection, Connection target) {
+        try {
+            TARGET.get(connection.getClass()).set(connection, target);
+        } catch (IllegalAccessException e) {
+            throw unreachable(e);
+        }
     }
 
     /** Returns the transaction of this thread. One that has ended must not let statements commit one by one. */
@@ -54,47 +94,33 @@ public final class AgroalTransactions implements TransactionIntegration {
 
     @Override
     public void associate(TransactionAware connection, @Nullable XAResource xa) throws SQLException {
-        SynodTransaction transaction = working();
-        if (transaction == null) {
-            if (xa == null) {
-                connection.transactionCheckCallback(() -> working() != null);
-            } else {
-                Held taken = new Held(connection, xa);
-                held.put(connection, taken);
-                connection.transactionCheckCallback(taken::isRefused);
-            }
-            return;
-        }
         if (xa == null) {
             throw new SQLException(
                     "the pool of " + resource.name() + " has no XA. Give it the XADataSource class of the driver");
         }
-        if (connection.equals(transaction.values().get(this))) {
-            connection.transactionStart();
-            return;
+        SynodTransaction transaction = working();
+        if (transaction == null) {
+            loan(connection, xa, null).hold();
+        } else if (!connection.equals(transaction.values().get(this))) {
+            transaction.checkOpenForConnections();
+            loan(connection, xa, transaction).enlist(transaction);
         }
-        transaction.checkOpenForConnections();
-        // The pool resets these settings when it gets the connection back.
-        transaction.mode().applyTo((Connection) connection.getConnection());
-        // The pool turns auto-commit off here, which PostgreSQL refuses after the start of a branch.
-        connection.transactionStart();
-        Pooled pooled = new Pooled(connection, transaction, connection::transactionEnd);
-        connection.transactionCheckCallback(pooled::isInTransaction);
-        try {
-            transaction.enlistConnection(new NamedXaResource(resource, xa, pooled));
-        } catch (RollbackException | SystemException | IllegalStateException e) {
-            pooled.release(false);
-            throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
-        }
-        transaction.values().put(this, connection);
-        resource.kind().onStarted(pooled.physical());
+    }
+
+    private Loan loan(TransactionAware connection, XAResource xa, @Nullable SynodTransaction transaction)
+            throws SQLException {
+        // After the failure of an interceptor, Agroal takes a connection back without a call of this class.
+        Loan former = loans.get(connection);
+        Loan loan = new Loan(connection, former != null ? former.driver : targetOf(connection), xa, transaction);
+        loans.put(connection, loan);
+        return loan;
     }
 
     /** Returns false for a connection from before {@code begin} whose branch still needs it. */
     @Override
     public boolean disassociate(TransactionAware connection) {
-        Held taken = held.remove(connection);
-        return taken == null || taken.onClosed();
+        Loan loan = loans.remove(connection);
+        return loan == null || loan.onClosed();
     }
 
     /** Recovery uses the data source of the registered resource. */
@@ -104,142 +130,112 @@ public final class AgroalTransactions implements TransactionIntegration {
     @Override
     public void removeResourceRecoveryFactory(ResourceRecoveryFactory factory) {}
 
-    /** A connection from outside a transaction. The pool does not know of its branches, and so leaves it to the application. */
-    private final class Held {
+    /** One use of a connection of the pool. The pool gets it back when neither the application nor a branch needs it. */
+    private final class Loan implements ConnectionOwner {
+        final Connection driver;
+
         private final TransactionAware connection;
-        private final XAResource xa;
-        private volatile @Nullable Thread user;
-        private volatile @Nullable SynodTransaction joined;
-        private boolean isClosed;
+        private final boolean hadAutoCommit;
+        private final LentConnection lent;
 
-        Held(TransactionAware connection, XAResource xa) {
+        /** The transaction with which the loan ends; null if the application ends it. */
+        private final @Nullable SynodTransaction scope;
+
+        private boolean isHeld;
+        private boolean isGivenBack;
+
+        Loan(TransactionAware connection, Connection driver, XAResource xa, @Nullable SynodTransaction scope)
+                throws SQLException {
             this.connection = connection;
-            this.xa = xa;
+            this.driver = driver;
+            this.scope = scope;
+            this.hadAutoCommit = driver.getAutoCommit();
+            this.isHeld = scope == null;
+            this.lent = new LentConnection(this, resource, new Physical(this::discard, xa, driver), isHeld);
         }
 
-        /** The pool asks this before it creates a statement. */
-        boolean isRefused() throws SQLException {
-            if (working() != null) {
-                return true;
-            }
-            SynodTransaction now = joined;
-            if (now != null) {
-                now.checkWorker(null);
-            }
-            user = Thread.currentThread();
-            return false;
+        private void discard() throws SQLException {
+            connection.setFlushOnly();
+            driver.close();
         }
 
-        void join(SynodTransaction transaction) {
-            if (!Thread.currentThread().equals(user) || !reserve(transaction)) {
-                return;
-            }
-            Pooled pooled = new Pooled(connection, transaction, this::onReleased);
-            try {
-                if (pooled.physical().getAutoCommit()) {
-                    transaction.enlistConnection(new NamedXaResource(resource, xa, pooled));
-                } else {
-                    // Its statements commit nothing, and its local work must not become a part of the branch.
-                    pooled.release(true);
+        void hold() {
+            setTarget(connection, new ConnectionHandle(this, lent, null, transactions::transaction).proxy);
+            // Agroal refuses new statements while this is true.
+            connection.transactionCheckCallback(() -> working() != null);
+        }
+
+        void enlist(SynodTransaction transaction) throws SQLException {
+            // The timeout must not end the loan in the middle of these steps.
+            synchronized (transaction) {
+                try {
+                    LentConnection.Branch branch = lent.join(transaction);
+                    setTarget(connection, new ConnectionHandle(this, lent, branch, transactions::transaction).proxy);
+                    connection.transactionStart();
+                } catch (SQLException | RuntimeException e) {
+                    // Otherwise Agroal would lend the connection again, although a branch may still have it.
+                    if (loans.remove(connection, this)) {
+                        connection.setFlushOnly();
+                    }
+                    lent.close();
+                    throw e;
                 }
-            } catch (SQLException | RollbackException | SystemException | IllegalStateException e) {
-                TransactionRuntime.LOG.log(
-                        System.Logger.Level.WARNING,
-                        "closing a connection to " + resource.name() + " that cannot join transaction " + transaction,
-                        e);
-                held.remove(connection, this);
-                pooled.abort();
-                pooled.release(false);
+                connection.transactionCheckCallback(() -> isWorker(transaction));
+                transaction.values().put(AgroalTransactions.this, connection);
             }
         }
 
-        private synchronized boolean reserve(SynodTransaction transaction) {
-            if (isClosed || joined != null) {
-                return false;
+        private boolean isWorker(SynodTransaction transaction) throws SQLException {
+            SynodTransaction ofThread = working();
+            if (ofThread != null) {
+                transaction.checkWorker(ofThread);
             }
-            joined = transaction;
-            return true;
+            return ofThread != null;
+        }
+
+        @Override
+        public LentConnection.Branch branchOf(SynodTransaction transaction) throws SQLException {
+            return lent.join(transaction);
         }
 
         /** Returns true if the pool may take the connection back now. */
-        synchronized boolean onClosed() {
-            isClosed = true;
-            return joined == null;
+        boolean onClosed() {
+            lent.close();
+            synchronized (this) {
+                isHeld = false;
+                return isGivenBack;
+            }
         }
 
-        private void onReleased() throws SQLException {
+        @Override
+        public void giveBack(Physical physical, Wear wear) {
+            // After a timeout, Agroal may be about to give the application a new wrapper of this connection.
+            if (wear == Wear.SPENT || (scope != null && scope.isReaped()) || !restoreAutoCommit()) {
+                RecoverableResource.close(this::discard);
+            }
+            RecoverableResource.close(() -> setTarget(connection, driver));
             synchronized (this) {
-                joined = null;
-                if (!isClosed) {
+                isGivenBack = true;
+                if (isHeld) {
                     return;
                 }
             }
-            connection.transactionEnd();
-        }
-    }
-
-    private final class Pooled implements BranchConnection {
-        private final TransactionAware connection;
-        private final SynodTransaction transaction;
-        private final AutoCloseable end;
-        private final RunningCall running = new RunningCall();
-        private volatile Thread lastUser = Thread.currentThread();
-
-        Pooled(TransactionAware connection, SynodTransaction transaction, AutoCloseable end) {
-            this.end = end;
-            this.connection = connection;
-            this.transaction = transaction;
+            loans.remove(connection, this);
+            connection.transactionBeforeCompletion(false);
+            RecoverableResource.close(connection::transactionEnd);
         }
 
-        boolean isInTransaction() throws SQLException {
-            SynodTransaction ofThread = working();
-            if (ofThread == null) {
+        /** Agroal resets only the settings that it has seen change. */
+        private boolean restoreAutoCommit() {
+            try {
+                if (!hadAutoCommit) {
+                    driver.setAutoCommit(false);
+                }
+                return true;
+            } catch (SQLException e) {
+                TransactionRuntime.LOG.log(System.Logger.Level.DEBUG, "cannot reset a connection", e);
                 return false;
             }
-            transaction.checkWorker(ofThread);
-            lastUser = Thread.currentThread();
-            return true;
-        }
-
-        @Override
-        public String mark() throws SQLException {
-            running.begin();
-            try {
-                return resource.kind().mark(physical());
-            } finally {
-                running.end();
-            }
-        }
-
-        /** The wrapper of the pool refuses calls when the work of the transaction has ended. */
-        private Connection physical() throws SQLException {
-            return ((Connection) connection.getConnection()).unwrap(Connection.class);
-        }
-
-        @Override
-        public void revoke(boolean isRollback) {
-            if (isRollback && !lastUser.equals(Thread.currentThread())) {
-                // The application may be in a call, and Agroal cannot wait for its end.
-                abort();
-            }
-            connection.transactionBeforeCompletion(false);
-        }
-
-        @Override
-        public void abort() {
-            connection.setFlushOnly();
-            RecoverableResource.close(() -> physical().abort(Runnable::run));
-            if (resource.kind() == ResourceKind.POSTGRESQL) {
-                running.interrupt();
-            }
-        }
-
-        @Override
-        public void release(boolean isClean) {
-            if (!isClean) {
-                connection.setFlushOnly();
-            }
-            RecoverableResource.close(end);
         }
     }
 }

@@ -31,7 +31,7 @@ final class ConnectionHandle implements InvocationHandler {
     /** Supplies the transaction of the calling thread. */
     final Supplier<@Nullable SynodTransaction> context;
 
-    private final EnlistingDataSource pool;
+    private final ConnectionOwner pool;
     private final LentConnection home;
 
     /** The branch with which this handle ends; null if it was opened without a transaction. */
@@ -40,7 +40,7 @@ final class ConnectionHandle implements InvocationHandler {
     private volatile boolean isClosed;
 
     ConnectionHandle(
-            EnlistingDataSource pool,
+            ConnectionOwner pool,
             LentConnection home,
             LentConnection.@Nullable Branch scope,
             Supplier<@Nullable SynodTransaction> context) {

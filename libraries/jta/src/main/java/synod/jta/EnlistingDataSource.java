@@ -8,9 +8,8 @@ import javax.sql.CommonDataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each transaction one connection to a database. */
-final class EnlistingDataSource extends DriverBackedDataSource {
-    final ConnectionSource connections;
-
+final class EnlistingDataSource extends DriverBackedDataSource implements ConnectionOwner {
+    private final ConnectionSource connections;
     private final SynodTransactions transactions;
     private final RecoverableResource resource;
 
@@ -36,7 +35,8 @@ final class EnlistingDataSource extends DriverBackedDataSource {
     }
 
     /** Returns the branch that the connections of a transaction share, and starts it if necessary. */
-    LentConnection.Branch branchOf(SynodTransaction transaction) throws SQLException {
+    @Override
+    public LentConnection.Branch branchOf(SynodTransaction transaction) throws SQLException {
         LentConnection.Branch known = knownBranch(transaction);
         if (known != null) {
             return known;
@@ -62,6 +62,11 @@ final class EnlistingDataSource extends DriverBackedDataSource {
             transaction.checkOpenForConnections();
             return null;
         }
+    }
+
+    @Override
+    public void giveBack(ConnectionSource.Physical connection, ConnectionSource.Wear wear) {
+        connections.giveBack(connection, wear);
     }
 
     /** Returns a connection that commits each statement, also if this thread has a transaction. */

@@ -27,7 +27,7 @@ final class LentConnection {
     /** The SQL state for an invalid state of a transaction. */
     static final String INVALID_STATE = "25000";
 
-    private final EnlistingDataSource pool;
+    private final ConnectionOwner pool;
     private final RecoverableResource resource;
     private final ConnectionSource.Physical physical;
     private final ReentrantLock inUse = new ReentrantLock();
@@ -50,10 +50,7 @@ final class LentConnection {
     private volatile boolean hasLocalWork;
 
     LentConnection(
-            EnlistingDataSource pool,
-            RecoverableResource resource,
-            ConnectionSource.Physical physical,
-            boolean isHeld) {
+            ConnectionOwner pool, RecoverableResource resource, ConnectionSource.Physical physical, boolean isHeld) {
         this.pool = pool;
         this.resource = resource;
         this.physical = physical;
@@ -292,7 +289,7 @@ final class LentConnection {
         closeAfterCall(statements, true);
         Wear wear = isReusable && !isCustomized ? Wear.NONE : Wear.CHANGED;
         boolean isClean = !isBroken && reset(false, ConnectionMode.UNCHANGED);
-        pool.connections.giveBack(physical, isClean && !isExposed ? wear : Wear.SPENT);
+        pool.giveBack(physical, isClean && !isExposed ? wear : Wear.SPENT);
     }
 
     /** Rolls back open local work and sets auto-commit, which a failed commit can leave off. Returns false if that fails. */

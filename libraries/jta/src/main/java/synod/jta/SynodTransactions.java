@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
@@ -57,7 +56,6 @@ public final class SynodTransactions
     private final TransactionRuntime runtime;
     private final RecoveryLoop recovery;
     private final List<ConnectionSource> ownConnections = new CopyOnWriteArrayList<>();
-    private final List<Consumer<SynodTransaction>> entryListeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Opens an epoch. Recovery runs only on request until {@link RecoveryLoop#start}. */
@@ -183,11 +181,6 @@ public final class SynodTransactions
         return recovery.add(resource);
     }
 
-    /** Adds a listener that a thread calls when it has begun or resumed a transaction. */
-    void onEntry(Consumer<SynodTransaction> listener) {
-        entryListeners.add(listener);
-    }
-
     /**
      * Chooses the isolation and the read-only mode of the transaction of this thread. Call it directly after {@code begin}: it applies
      * to each connection of a data source or a pool that joins afterwards, until the transaction ends. The driver decides what the
@@ -242,7 +235,6 @@ public final class SynodTransactions
                 this, runtime, recovery, id, Objects.requireNonNullElse(timeouts.get(), runtime.settings.timeout()));
         begun.startTimer();
         current.set(begun);
-        entryListeners.forEach(listener -> listener.accept(begun));
     }
 
     /**
@@ -354,7 +346,6 @@ public final class SynodTransactions
         if (suspended instanceof SynodTransaction own && own.owner.equals(this) && !own.isOver()) {
             own.onSuspended(false);
             current.set(own);
-            entryListeners.forEach(listener -> listener.accept(own));
         } else if (suspended != null) {
             throw new InvalidTransactionException(
                     "transaction " + suspended + " has ended, or belongs to another manager");

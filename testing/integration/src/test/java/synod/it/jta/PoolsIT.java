@@ -6,15 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
+import io.agroal.api.configuration.supplier.AgroalConnectionFactoryConfigurationSupplier;
+import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +32,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.Driver;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
+import synod.jta.AgroalTransactions;
 import synod.jta.HikariTransactions;
+import synod.jta.RecoverableResource;
 import synod.jta.ResourceKind;
 import synod.jta.SynodTransactions;
 
@@ -55,14 +68,28 @@ final class PoolsIT {
         return database.equals("maria") ? machines.mariadb : machines.postgres;
     }
 
-    /** Except for Agroal, the pool has one connection, so a test ends only if that comes back. */
+    private AgroalDataSource agroal(
+            String database, UnaryOperator<AgroalConnectionFactoryConfigurationSupplier> changes) throws SQLException {
+        XADataSource driver = Machines.xa(url(database));
+        RecoverableResource resource = transactions.register(database, ResourceKind.of(driver), driver);
+        AgroalDataSource pool = AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .metricsEnabled()
+                .connectionPoolConfiguration(settings -> settings.maxSize(1)
+                        .acquisitionTimeout(Duration.ofSeconds(30))
+                        .transactionIntegration(new AgroalTransactions(transactions, resource))
+                        .connectionFactoryConfiguration(
+                                factory -> changes.apply(factory.connectionProviderClass(driver.getClass())
+                                        .jdbcUrl(url(database))))));
+        opened.add(pool);
+        return pool;
+    }
+
+    /** The pool has one connection, so a test ends only if that comes back. */
     private DataSource pool(String kind, String database) throws SQLException {
         Machines.execute(url(database), "CREATE TABLE " + table + " (id int)");
         XADataSource driver = Machines.xa(url(database));
-        if (kind.equals("agroal")) {
-            AgroalDataSource pool = Pools.agroal(transactions, database, url(database), step -> {});
-            opened.add(pool);
-            return pool;
+        if (kind.equals("agroal") || kind.equals("untracked")) {
+            return agroal(database, factory -> factory.trackJdbcResources(kind.equals("agroal")));
         }
         if (kind.equals("hikari")) {
             HikariConfig settings = new HikariConfig();
@@ -104,6 +131,123 @@ final class PoolsIT {
         assertThat(rows(database)).containsExactly("1", "1", "2");
     }
 
+    private static <T> T inOtherThread(Callable<T> action) throws Exception {
+        FutureTask<T> task = new FutureTask<>(action);
+        new Thread(task).start();
+        return task.get();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"own, pg", "hikari, pg", "agroal, pg", "agroal, maria", "untracked, pg"})
+    void statementOfAnotherThreadJoinsTheTransactionThatRunsIt(String kind, String database) throws Exception {
+        DataSource pool = pool(kind, database);
+        try (Connection connection = pool.getConnection()) {
+            PreparedStatement early = inOtherThread(() -> connection.prepareStatement(insert(1)));
+            transactions.begin();
+            early.execute();
+            transactions.rollback();
+            assertThat(rows(database)).isEmpty();
+            transactions.begin();
+            early.execute();
+            transactions.commit();
+        }
+        assertThat(rows(database)).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "hikari", "agroal"})
+    void transactionTakesNoConnectionThatItDoesNotUse(String kind) throws Exception {
+        try (Connection connection = pool(kind, "pg").getConnection()) {
+            PreparedStatement early = connection.prepareStatement(insert(1));
+            transactions.begin();
+            inOtherThread(early::execute);
+            transactions.rollback();
+        }
+        assertThat(rows("pg")).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "hikari", "agroal"})
+    void statementWithoutAutoCommitIsNoLocalWorkInATransaction(String kind) throws Exception {
+        try (Connection connection = pool(kind, "pg").getConnection()) {
+            connection.setAutoCommit(false);
+            Statement early = connection.createStatement();
+            transactions.begin();
+            early.execute(insert(1));
+            transactions.rollback();
+            early.execute(insert(2));
+            transactions.begin();
+            assertThatThrownBy(() -> early.execute(insert(3))).hasMessageContaining("local transaction");
+            transactions.rollback();
+            connection.commit();
+        }
+        assertThat(rows("pg")).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "hikari", "agroal", "untracked"})
+    void statementOfAnEarlierTransactionIsRefused(String kind) throws Exception {
+        DataSource pool = pool(kind, "pg");
+        transactions.begin();
+        Statement old = pool.getConnection().createStatement();
+        var suspended = transactions.suspend();
+        transactions.begin();
+        assertThatThrownBy(() -> old.execute(insert(1))).hasMessageContaining("belongs to transaction");
+        transactions.rollback();
+        transactions.resume(suspended);
+        transactions.commit();
+        transactions.begin();
+        assertThatThrownBy(() -> old.execute(insert(2))).isInstanceOf(SQLException.class);
+        transactions.rollback();
+        Machines.update(pool, insert(3));
+        assertThat(rows("pg")).containsExactly("3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "hikari", "agroal"})
+    void rowsAndCopiesFromBeforeBeginShareTheOutcome(String kind) throws Exception {
+        DataSource pool = pool(kind, "pg");
+        Machines.execute(machines.postgres, "ALTER TABLE " + table + " ADD PRIMARY KEY (id)", insert(1));
+        try (Connection connection = pool.getConnection()) {
+            ResultSet row = inOtherThread(() -> connection
+                    .createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)
+                    .executeQuery("SELECT id FROM " + table));
+            assertThat(row.next()).isTrue();
+            transactions.begin();
+            row.deleteRow();
+            transactions.rollback();
+            CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+            transactions.begin();
+            copies.copyIn("COPY " + table + " FROM STDIN", new StringReader("2\n"));
+            transactions.rollback();
+        }
+        Machines.update(pool, insert(3));
+        assertThat(rows("pg")).containsExactly("1", "3");
+    }
+
+    @Test
+    void agroalGetsItsConnectionBackWithItsSettings() throws Exception {
+        Machines.execute(machines.mariadb, "CREATE TABLE " + table + " (id int)");
+        AgroalDataSource pool = agroal("maria", factory -> factory.autoCommit(false));
+        for (int id = 1; id <= 2; id++) {
+            transactions.begin();
+            Machines.update(pool, insert(id));
+            transactions.commit();
+            try (Connection connection = pool.getConnection()) {
+                assertThat(connection.getAutoCommit()).isFalse();
+            }
+        }
+        assertThat(rows("maria")).containsExactly("1", "2");
+        assertThat(pool.getMetrics().creationCount()).isOne();
+        assertThat(pool.getMetrics().activeCount()).isZero();
+    }
+
+    @Test
+    void agroalWithoutXaIsRefused() throws Exception {
+        AgroalDataSource pool = agroal("pg", factory -> factory.connectionProviderClass(Driver.class));
+        assertThatThrownBy(pool::getConnection).hasMessageContaining("the pool of pg has no XA");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"own", "hikari", "agroal"})
     void statementFromBeforeBeginFailsAfterATimeout(String kind) throws Exception {
@@ -140,7 +284,7 @@ final class PoolsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"own", "hikari"})
+    @ValueSource(strings = {"own", "hikari", "agroal"})
     void lostConnectionFreesItsPlace(String kind) throws Exception {
         DataSource pool = pool(kind, "pg");
         transactions.begin();
