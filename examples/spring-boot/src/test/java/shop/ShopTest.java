@@ -8,11 +8,13 @@ import com.zaxxer.hikari.HikariDataSource;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.TextMessage;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,12 +23,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.hibernate.Hibernate;
+import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataIntegrityViolationException;
@@ -34,6 +40,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
@@ -41,6 +51,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.SerializationUtils;
 
 /** These tests pass without and with {@code synod.transactions.servers}. They empty the tables of the shop. */
 @SpringBootTest(
@@ -82,6 +93,11 @@ class ShopTest {
 
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void separate(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        public void outside(Runnable work) {
             work.run();
         }
 
@@ -135,6 +151,9 @@ class ShopTest {
 
     @Autowired
     private ConnectionFactory connections;
+
+    @Autowired
+    private EntityManagerFactory factory;
 
     @Value("${synod.transactions.servers:}")
     private String servers;
@@ -239,6 +258,157 @@ class ShopTest {
         assertThat(seen).containsExactly(true, false, false, false, true);
         assertThat(purchases()).containsExactlyInAnyOrder(1L, 2L);
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    private void storeAlone(long number) {
+        try (EntityManager own = factory.createEntityManager()) {
+            own.getTransaction().begin();
+            own.persist(new Purchase(number));
+            own.getTransaction().commit();
+        }
+    }
+
+    private void failAfter(Runnable work) {
+        probes.usual(() -> {
+            work.run();
+            throw new IllegalStateException("the test fails the work");
+        });
+    }
+
+    @Test
+    void ownEntityManagerCommitsAloneOrIsRefused() {
+        storeAlone(1);
+        assertThatThrownBy(() -> failAfter(() -> probes.outside(() -> storeAlone(2))))
+                .hasMessage("the test fails the work");
+        assertThatThrownBy(() -> failAfter(() -> storeAlone(3)))
+                .hasMessageContaining(
+                        usesSynod() ? "'entityManagerFactory' cannot run getTransaction" : "fails the work");
+        assertThat(purchases()).hasSameElementsAs(usesSynod() ? List.of(1L, 2L) : List.of(1L, 2L, 3L));
+    }
+
+    @Test
+    void ownTransactionTakesInNoOtherOne() {
+        Runnable insert = () -> main.update("INSERT INTO purchase (id, number) VALUES (gen_random_uuid(), 1)");
+        try (EntityManager own = factory.createEntityManager(Map.of())) {
+            own.getTransaction().begin();
+            try {
+                own.persist(new Purchase(2));
+                if (usesSynod()) {
+                    assertThatThrownBy(() -> probes.usual(insert))
+                            .hasMessageContaining("Probes.usual would not commit");
+                    probes.separate(insert);
+                } else {
+                    probes.usual(insert);
+                }
+            } finally {
+                own.getTransaction().rollback();
+            }
+        }
+        assertThat(purchases()).containsExactly(1L);
+    }
+
+    private static void renumber(Purchase purchase, long number) {
+        ReflectionTestUtils.setField(purchase, "number", number);
+    }
+
+    @Test
+    void ownEntityManagerStoresNothingUntilItJoins() {
+        storeAlone(1);
+        UUID id = main.queryForObject("SELECT id FROM purchase", UUID.class);
+        try (EntityManager early = factory.createEntityManager()) {
+            probes.usual(() -> {
+                renumber(early.find(Purchase.class, id), 2);
+                try (EntityManager own = factory.createEntityManager()) {
+                    renumber(own.find(Purchase.class, id), 3);
+                }
+            });
+        }
+        assertThat(purchases()).containsExactly(1L);
+        probes.usual(() -> {
+            try (EntityManager own = factory.createEntityManager()) {
+                if (usesSynod()) {
+                    assertThatThrownBy(() -> own.unwrap(Session.class).beginTransaction())
+                            .hasMessageContaining("cannot run beginTransaction");
+                    assertThatThrownBy(() -> own.persist(new Purchase(4))).hasMessageContaining("joinTransaction");
+                }
+                own.joinTransaction();
+                own.persist(new Purchase(4));
+                own.flush();
+            }
+        });
+        assertThat(purchases()).containsExactlyInAnyOrder(1L, 4L);
+    }
+
+    /** Binds an entity manager to the thread, as {@code spring.jpa.open-in-view} does for a request. */
+    @Test
+    void transactionStoresChangesOfAnEntityFromTheView(@Autowired EntityManager entities) {
+        storeAlone(1);
+        UUID id = main.queryForObject("SELECT id FROM purchase", UUID.class);
+        try (EntityManager view = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+            try {
+                Purchase loaded = entities.find(Purchase.class, id);
+                probes.usual(() -> renumber(loaded, 2));
+                assertThat(purchases()).containsExactly(2L);
+                probes.usual(() -> {
+                    probes.separate(() -> assertThat(entities.contains(loaded)).isFalse());
+                    entities.persist(new Purchase(3));
+                });
+                probes.readOnly(() -> renumber(loaded, 4));
+            } finally {
+                TransactionSynchronizationManager.unbindResource(factory);
+            }
+        }
+        assertThat(purchases()).containsExactlyInAnyOrder(2L, 3L);
+    }
+
+    @Test
+    void closedEntityManagerOfTheViewLeavesNoTransactionBehind() {
+        EntityManager view = factory.createEntityManager();
+        view.close();
+        TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+        try {
+            assertThatThrownBy(() -> probes.usual(() -> {})).hasStackTraceContaining("closed");
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
+        }
+        assertThat(TransactionSynchronizationManager.isSynchronizationActive()).isFalse();
+    }
+
+    @Test
+    void sharedEntityManagerCanBeSerialized(@Autowired EntityManager entities) {
+        assertThat(SerializationUtils.serialize(entities)).isNotEmpty();
+    }
+
+    /** Declares an entity manager factory without {@code jta(true)}. */
+    @EnableAutoConfiguration
+    static class LocalUnit {
+        @Bean
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource database) {
+            LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
+            unit.setDataSource(database);
+            unit.setPackagesToScan("shop");
+            unit.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            return unit;
+        }
+    }
+
+    @Test
+    void factoryWithLocalTransactionsStopsOnlyAStartWithSynod() {
+        new ApplicationContextRunner()
+                .withUserConfiguration(LocalUnit.class)
+                .withPropertyValues(
+                        "spring.datasource.url=" + pool.getJdbcUrl(),
+                        "spring.activemq.broker-url=vm://local-unit?broker.persistent=false",
+                        "synod.transactions.realm=shop-local-unit",
+                        "synod.transactions.servers=" + servers)
+                .run(context -> {
+                    if (usesSynod()) {
+                        assertThat(context).getFailure().hasMessageContaining("has local transactions");
+                    } else {
+                        assertThat(context).hasNotFailed();
+                    }
+                });
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.InfrastructureProxy;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -22,6 +23,7 @@ final class EntityManagers {
 
     private static final String MANAGER = "jakarta.persistence.EntityManager";
     private static final String INFO = "org.springframework.orm.jpa.EntityManagerFactoryInfo";
+    private static final String UTILS = "org.springframework.orm.jpa.EntityManagerFactoryUtils";
     private static final String HOLDER = "org.springframework.orm.jpa.EntityManagerHolder";
 
     // An application has one transaction manager.
@@ -29,14 +31,24 @@ final class EntityManagers {
     private final ThreadLocal<Scope> innermost = new ThreadLocal<>();
 
     private final ConfigurableListableBeanFactory beans;
+    private final boolean isAvailable;
     private final SingletonSupplier<List<String>> names;
 
     EntityManagers(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
-        this.names = SingletonSupplier.of(() -> ClassUtils.isPresent(INFO, beans.getBeanClassLoader())
-                        && ClassUtils.isPresent(FACTORY, beans.getBeanClassLoader())
-                ? List.of(beans.getBeanNamesForType(type(FACTORY), false, true))
-                : List.of());
+        this.isAvailable = ClassUtils.isPresent(INFO, beans.getBeanClassLoader())
+                && ClassUtils.isPresent(FACTORY, beans.getBeanClassLoader());
+        this.names = SingletonSupplier.of(
+                () -> isAvailable ? List.of(beans.getBeanNamesForType(type(FACTORY), false, true)) : List.of());
+    }
+
+    /** Returns true if the application has the classes of JPA. */
+    boolean isAvailable() {
+        return isAvailable;
+    }
+
+    boolean isJoined(Object manager) {
+        return Objects.equals(call(MANAGER, "isJoinedToTransaction", manager), true);
     }
 
     /** Returns the names of the beans that are entity manager factories. */
@@ -46,8 +58,7 @@ final class EntityManagers {
 
     /** Returns {@code JTA} or {@code RESOURCE_LOCAL}, or null if the factory does not tell. */
     @Nullable
-    String transactionType(String name) {
-        Object factory = beans.getBean(name);
+    String transactionType(Object factory) {
         Object unit = type(INFO).isInstance(factory) ? call(INFO, "getPersistenceUnitInfo", factory) : null;
         return unit == null
                 ? null
@@ -59,7 +70,7 @@ final class EntityManagers {
         Scope scope = new Scope(innermost.get());
         innermost.set(scope);
         for (String name : factories()) {
-            if (!beans.isCurrentlyInCreation(name) && "JTA".equals(transactionType(name))) {
+            if (!beans.isCurrentlyInCreation(name) && "JTA".equals(transactionType(beans.getBean(name)))) {
                 scope.open(beans.getBean(name));
             }
         }
@@ -68,6 +79,17 @@ final class EntityManagers {
     /** Returns the callback that takes the entity managers from the thread while its transaction is suspended. */
     TransactionSynchronization synchronization() {
         return innermost.get();
+    }
+
+    /**
+     * Joins the entity managers that were bound to the thread before the transaction. Spring joins one only at its first use, so a
+     * transaction that only changes a loaded entity would store nothing.
+     */
+    void joinBound() {
+        for (Object factory : innermost.get().ofApplication) {
+            ReflectionUtils.invokeMethod(
+                    ClassUtils.getMethod(type(UTILS), "getTransactionalEntityManager", type(FACTORY)), null, factory);
+        }
     }
 
     void close() {
@@ -93,7 +115,7 @@ final class EntityManagers {
         }
     }
 
-    private Class<?> type(String className) {
+    Class<?> type(String className) {
         return ClassUtils.resolveClassName(className, beans.getBeanClassLoader());
     }
 
@@ -113,6 +135,9 @@ final class EntityManagers {
         final @Nullable Scope outer;
         final List<Opened> opened = new ArrayList<>();
 
+        /** The factories for which the application has bound an entity manager to the thread. */
+        final List<Object> ofApplication = new ArrayList<>();
+
         Scope(@Nullable Scope outer) {
             this.outer = outer;
         }
@@ -121,9 +146,11 @@ final class EntityManagers {
             Object bound = TransactionSynchronizationManager.getResource(factory);
             if (bound != null && !owns(bound)) {
                 // It belongs to the application, as with spring.jpa.open-in-view.
+                ofApplication.add(factory);
                 return;
             }
-            Object manager = Objects.requireNonNull(call(FACTORY, "createEntityManager", factory));
+            Object plain = factory instanceof InfrastructureProxy guarded ? guarded.getWrappedObject() : factory;
+            Object manager = Objects.requireNonNull(call(FACTORY, "createEntityManager", plain));
             Object holder = BeanUtils.instantiateClass(
                     Objects.requireNonNull(ClassUtils.getConstructorIfAvailable(type(HOLDER), type(MANAGER))), manager);
             opened.add(new Opened(factory, manager, holder, bound));

@@ -13,6 +13,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -20,6 +21,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -120,10 +122,30 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
 
     @Override
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
+        if (status.hasTransaction() && !definition.isReadOnly()) {
+            Object factory = transactions.getResource(OwnEntityManagers.BEGINNER);
+            if (factory != null) {
+                throw new IllegalTransactionStateException("an EntityManager of the bean '" + factory + "' has begun"
+                        + " the transaction of this thread, so "
+                        + Objects.requireNonNullElse(definition.getName(), "this work")
+                        + " would not commit on its own. Use the propagation REQUIRES_NEW");
+            }
+        }
         super.prepareSynchronization(status, definition);
         if (status.isNewTransaction() && status.isNewSynchronization()) {
             TransactionSynchronizationManager.registerSynchronization(entityManagers.synchronization());
             participants.obtain().forEach(Participant::onBegin);
+            try {
+                entityManagers.joinBound();
+            } catch (RuntimeException e) {
+                // An exception from this method would leave the transaction on the thread.
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean isReadOnly) {
+                        throw e;
+                    }
+                });
+            }
         }
     }
 

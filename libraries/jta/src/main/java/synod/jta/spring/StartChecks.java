@@ -55,6 +55,8 @@ final class StartChecks implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        OtherManagers.checkBeans(beans);
+        OtherManagers.checkProperties(environment);
         checkExclusions();
         // This also creates lazy beans, so that recovery knows their resources from the start.
         int brokers = beans.getBeanProvider(SpringTransactions.Participant.class).stream()
@@ -222,7 +224,7 @@ final class StartChecks implements SmartInitializingSingleton {
     private void checkPersistenceUnits() {
         EntityManagers units = new EntityManagers(beans);
         for (String name : units.factories()) {
-            if ("RESOURCE_LOCAL".equals(units.transactionType(name)) && !properties.excludes(name)) {
+            if ("RESOURCE_LOCAL".equals(units.transactionType(beans.getBean(name))) && !properties.excludes(name)) {
                 throw RefusedSettingException.ofBean(
                         name,
                         "has local transactions, so it would never write its changes",

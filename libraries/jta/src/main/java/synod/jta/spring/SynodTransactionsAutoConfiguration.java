@@ -16,7 +16,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -86,6 +85,12 @@ public final class SynodTransactionsAutoConfiguration {
         return new StartChecks(beans, environment, properties);
     }
 
+    @Bean
+    @ConditionalOnProperty(name = JTA, matchIfMissing = true)
+    static OwnEntityManagers synodOwnEntityManagers(ConfigurableListableBeanFactory beans) {
+        return new OwnEntityManagers(beans);
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnProperty(name = JTA, matchIfMissing = true)
     @ConditionalOnClass(name = {"com.zaxxer.hikari.HikariDataSource", "org.springframework.boot.jdbc.DatabaseDriver"})
@@ -130,7 +135,13 @@ public final class SynodTransactionsAutoConfiguration {
     }
 
     /** A condition on a property would miss a list in YAML. */
-    static final class HasServers implements Condition {
+    static final class HasServers implements ConfigurationCondition {
+        /** Spring would otherwise ask twice, and each warning would appear twice. */
+        @Override
+        public ConfigurationPhase getConfigurationPhase() {
+            return ConfigurationPhase.PARSE_CONFIGURATION;
+        }
+
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             // Nothing else of this class runs if a typo hides the servers.

@@ -3,12 +3,15 @@ package synod.jta.spring;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.PropertyMatches;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -21,7 +24,7 @@ import synod.client.Auth;
 import synod.jta.TransactionSettings;
 import synod.registry.RegistryLimits;
 
-/** The properties below {@code synod.transactions}. An unknown one stops the start. */
+/** The properties below {@code synod.transactions}. An unknown one stops the start, unless it is a variable of another program. */
 @ConfigurationProperties(prefix = "synod.transactions", ignoreUnknownFields = false)
 record TransactionProperties(
         List<String> servers,
@@ -38,27 +41,49 @@ record TransactionProperties(
 
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("synod.transactions");
 
-    /** Spring Boot checks neither variables nor system properties, and nothing at all if the typo is in {@code servers}. */
+    /**
+     * Spring Boot checks neither variables nor system properties, and nothing at all if the typo is in {@code servers}. Others also set
+     * variables, as Kubernetes does for each Service, so an unknown variable stops the start only if it looks like a typo.
+     */
     static void checkNames(Environment environment) {
         List<String> known = Stream.of(TransactionProperties.class.getRecordComponents())
                 .map(component -> DataObjectPropertyName.toDashedForm(component.getName()))
                 .toList();
+        String hint = "The names below " + PREFIX + " are " + known;
+        Set<ConfigurationPropertyName> ignored = new TreeSet<>();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource names) {
-                // In a variable, an underscore can stand for a hyphen.
-                String separator = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource ? "" : ".";
+                boolean isVariable = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
                 for (ConfigurationPropertyName name : names.filter(PREFIX::isAncestorOf)) {
+                    // In a variable, an underscore can stand for a hyphen.
                     String key = IntStream.range(PREFIX.getNumberOfElements(), name.getNumberOfElements())
                             .filter(i -> !name.isNumericIndex(i))
                             .mapToObj(i -> name.getElement(i, ConfigurationPropertyName.Form.UNIFORM))
-                            .collect(Collectors.joining(separator));
-                    if (known.stream().noneMatch(each -> each.replace("-", "").equals(key))) {
-                        throw new IllegalStateException(
-                                "the property " + name + " is unknown. The names below " + PREFIX + " are " + known);
+                            .collect(Collectors.joining(isVariable ? "" : "."));
+                    if (known.stream().anyMatch(each -> each.replace("-", "").equals(key))) {
+                        continue;
                     }
+                    if (!isVariable || isTypo(key)) {
+                        throw new IllegalStateException("the property " + name + " is unknown. " + hint);
+                    }
+                    ignored.add(name);
                 }
             }
         }
+        if (!ignored.isEmpty()) {
+            System.getLogger("synod.jta")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "ignoring the environment variables for " + ignored + ". " + hint);
+        }
+    }
+
+    /** Returns true if a known name is at most two edits away. */
+    private static boolean isTypo(String key) {
+        List<String> similar = List.of(
+                PropertyMatches.forField(key, TransactionProperties.class, 2).getPossibleMatches());
+        return Stream.of(TransactionProperties.class.getRecordComponents())
+                .anyMatch(component -> similar.contains(component.getName()));
     }
 
     /** @param defaultRealm applies if the property is missing */

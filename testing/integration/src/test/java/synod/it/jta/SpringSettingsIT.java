@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import jakarta.jms.ConnectionFactory;
+import jakarta.transaction.Status;
+import jakarta.transaction.UserTransaction;
 import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import javax.tools.ToolProvider;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -20,15 +27,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.dao.DuplicateKeyException;
@@ -84,6 +94,39 @@ final class SpringSettingsIT {
                     new LazyConnectionDataSourceProxy(transactions.dataSource("main", Machines.xa(url)));
             proxy.setReadOnlyDataSource(transactions.dataSource("replica", Machines.xa(url)));
             return proxy;
+        }
+    }
+
+    public static class SubclassOfAPool {
+        @Bean(defaultCandidate = false)
+        HikariDataSource stock() {
+            return new HikariDataSource() {};
+        }
+    }
+
+    public static class PoolWithAScope {
+        @Bean(defaultCandidate = false)
+        @Scope("prototype")
+        HikariDataSource stock() {
+            return new HikariDataSource();
+        }
+    }
+
+    public static class OtherJtaManager {
+        @Bean
+        JtaTransactionManager otherManager() {
+            return new JtaTransactionManager((UserTransaction) Proxy.newProxyInstance(
+                    UserTransaction.class.getClassLoader(),
+                    new Class<?>[] {UserTransaction.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("getStatus") ? Status.STATUS_NO_TRANSACTION : null));
+        }
+    }
+
+    public static class OwnJtaManager {
+        @Bean
+        JtaTransactionManager ownManager(SynodTransactions transactions) {
+            return new JtaTransactionManager(transactions, transactions);
         }
     }
 
@@ -171,6 +214,19 @@ final class SpringSettingsIT {
         "synod.transactions.exclude=stok, synod.transactions.exclude has 'stok'",
         "synod.transactions.exclude=dataSource, synod.transactions.exclude has the default data source",
         "synod.transactions.servers=127.0.0.1:99999, synod.transactions.servers is invalid",
+        "synod.transactions.realm=a/b, synod.transactions.realm is invalid",
+        "synod.transactions.auth=bank, synod.transactions.auth is invalid",
+        "synod.transactions.timeout=0s, synod.transactions.timeout is invalid",
+        "synod.transactions.session-timeout=0s, synod.transactions.session-timeout is invalid",
+        "synod.transactions.instance=a/b, synod.transactions.instance is invalid",
+        "narayana.defaultTimeout=60, narayana.default-timeout has no effect",
+        "narayana.recovery-db-credentials.user=admin, narayana.recovery-db-credentials has no effect",
+        "narayana.messaginghub.max-connections=5, narayana.messaginghub has no effect",
+        "spring.datasource.url=${mariadb} spring.datasource.hikari.data-source-properties.password=a&b,"
+                + " has an & in data-source-properties.password",
+        "spring.datasource.url=jdbc:derby:memory:x spring.datasource.driver-class-name=org.h2.Driver"
+                + " spring.datasource.xa.data-source-class-name=org.apache.derby.jdbc.EmbeddedXADataSource,"
+                + " which takes no URL",
         "synod.transactions.max-active=0, synod.transactions.max-active is invalid",
         "spring.datasource.hikari.data-source-class-name=org.postgresql.ds.PGSimpleDataSource"
                 + " spring.datasource.hikari.data-source-properties.url=${spring.datasource.url},"
@@ -181,6 +237,74 @@ final class SpringSettingsIT {
     })
     void settingWithoutEffectStopsTheStart(String settings, String named) {
         assertThatThrownBy(() -> start(settings)).hasStackTraceContaining(named);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {SubclassOfAPool.class, PoolWithAScope.class})
+    void poolThatCannotBeReplacedStopsTheStart(Class<?> beans) {
+        assertThatThrownBy(() -> {
+                    start("", beans);
+                    context.getBean("stock");
+                })
+                .hasStackTraceContaining("'stock' is a subclass of HikariDataSource, or no singleton");
+    }
+
+    @Test
+    void poolWithoutAUrlStopsTheStart() {
+        assertThatThrownBy(() -> start("", FurtherPool.class)).hasStackTraceContaining("'stock' has no JDBC URL");
+    }
+
+    @Test
+    void brokerWithoutItsPoolLibraryStopsTheStart() {
+        context.setClassLoader(new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String className, boolean resolves) throws ClassNotFoundException {
+                if (className.startsWith("org.messaginghub.")) {
+                    throw new ClassNotFoundException(className);
+                }
+                return super.loadClass(className, resolves);
+            }
+        });
+        assertThatThrownBy(() -> start("")).hasStackTraceContaining("Add the dependency org.messaginghub:pooled-jms");
+    }
+
+    /** The check needs only the name of the type, so the test does without the library. */
+    @Test
+    void clientOfNeo4jStopsTheStart(@TempDir Path folder) throws Exception {
+        String type = "org.springframework.data.neo4j.core.Neo4jClient";
+        Path source = Files.writeString(
+                folder.resolve("Neo4jClient.java"),
+                "package org.springframework.data.neo4j.core; public class Neo4jClient {}");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                folder.toString(),
+                                "-d",
+                                folder.toString(),
+                                source.toString()))
+                .isZero();
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+            context.setClassLoader(loader);
+            context.registerBeanDefinition("graph", new RootBeanDefinition(loader.loadClass(type)));
+            assertThatThrownBy(() -> start("")).hasMessageContaining("'graph' uses Neo4j");
+        }
+    }
+
+    @Test
+    void otherManagerForJtaStopsTheStart() {
+        assertThatThrownBy(() -> start("", OtherJtaManager.class))
+                .hasMessageContaining("'otherManager' uses another manager for JTA");
+    }
+
+    @Test
+    void ownBeanForTheManagerOfSynodWorks() {
+        start("narayana.log-dir=logs", OwnJtaManager.class);
+        checkCommitAndRollback(context.getBean(HikariDataSource.class));
     }
 
     @Test
@@ -233,10 +357,34 @@ final class SpringSettingsIT {
                 .replace("systemEnvironment", new SystemEnvironmentPropertySource("systemEnvironment", variables));
     }
 
+    @ParameterizedTest
+    @CsvSource({"RELAM, relam", "SERVER, server", "MAX_ACTIV, max.activ", "EXCLUDES_0, excludes[0]"})
+    void misspeltVariableStopsTheStart(String variable, String property) {
+        setVariables(Map.of("SYNOD_TRANSACTIONS_" + variable, "x"));
+        assertThatThrownBy(() -> start("")).hasStackTraceContaining("synod.transactions." + property + " is unknown");
+    }
+
     @Test
-    void unknownVariableStopsTheStart() {
-        setVariables(Map.of("SYNOD_TRANSACTIONS_RELAM", "x"));
-        assertThatThrownBy(() -> start("")).hasStackTraceContaining("synod.transactions.relam is unknown");
+    void variablesOfOthersDoNotStopTheStart() {
+        Map<String, Object> variables = new HashMap<>(Map.of("SYNOD_TRANSACTIONS_PASSWORD", "secret"));
+        // Kubernetes sets these for each Service of the namespace.
+        for (String service : List.of("", "_SERVERS", "_DATABASE", "_AUTH", "_TIMEOUT", "_0")) {
+            for (String suffix : List.of(
+                    "SERVICE_HOST",
+                    "SERVICE_PORT",
+                    "SERVICE_PORT_CLIENT",
+                    "PORT",
+                    "PORT_2181_TCP",
+                    "PORT_2181_TCP_PROTO",
+                    "PORT_2181_TCP_PORT",
+                    "PORT_2181_TCP_ADDR")) {
+                variables.put("SYNOD_TRANSACTIONS" + service + "_" + suffix, "unused");
+            }
+        }
+        variables.put("NARAYANA_PORT", "unused");
+        setVariables(variables);
+        start("");
+        checkCommitAndRollback(context.getBean(HikariDataSource.class));
     }
 
     @Test
