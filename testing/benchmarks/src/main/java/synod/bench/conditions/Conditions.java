@@ -164,7 +164,7 @@ public final class Conditions {
                         .plays(Faults::restartAll),
                 row(
                                 "former-address",
-                                "a follower restarts, and its own name has its former address for 2 s",
+                                "a follower restarts, and its own name has its former address at first",
                                 BUSY,
                                 NAMES)
                         .measures("it serves")

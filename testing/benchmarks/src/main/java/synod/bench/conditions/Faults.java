@@ -123,10 +123,15 @@ final class Faults {
         stage.begin(RESTART_LIMIT_SECONDS);
         stage.kill(stage.victim);
         stage.machines.giveOwnAddress(stage.victim, false);
-        long begin = System.nanoTime();
         stage.launch(stage.victim);
-        stage.endure(2_000);
+        stage.probes.killHolder();
+        // A fixed time could pass before Java has started. A server may also notice the address without an attempt to
+        // listen.
+        for (int i = 0; i < 100 && !stage.machines.hasTriedLostAddress(stage.victim); i++) {
+            Thread.sleep(100);
+        }
         stage.machines.giveOwnAddress(stage.victim, true);
+        long begin = System.nanoTime();
         stage.awaitServing(stage.victim);
         stage.setFigureSince(begin);
     }

@@ -114,6 +114,11 @@ final class Machines implements Surroundings {
         write(index, "hosts", hosts.toString());
     }
 
+    /** Returns true if a server has tried to listen at the address that its machine has lost. */
+    boolean hasTriedLostAddress(int index) {
+        return Files.exists(machine(index).resolve("refused"));
+    }
+
     /** Fails if the servers have escaped the condition, for example because the library was not loaded. */
     void checkEffect() throws IOException {
         if (network.isBypassed()) {

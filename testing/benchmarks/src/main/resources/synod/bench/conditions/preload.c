@@ -89,6 +89,7 @@ int bind(int descriptor, const struct sockaddr *address, socklen_t length) {
                 ? (const void *) &((const struct sockaddr_in *) address)->sin_addr
                 : (const void *) &((const struct sockaddr_in6 *) address)->sin6_addr.s6_addr[12];
         if (memcmp(host, lost, sizeof lost) == 0) {
+            leave_mark("refused");
             errno = EADDRNOTAVAIL;
             return -1;
         }
