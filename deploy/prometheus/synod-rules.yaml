@@ -78,7 +78,8 @@ groups:
           runbook_url: docs/operate/alerts.md#writesrefused
       - alert: BackupOld
         expr: >-
-          time() - max by (job) (synod_backup_last_success_seconds) > 93600
+          time() - max by (job) (synod_backup_last_success_seconds < time() + 3600) > 93600
+          or min by (job) (synod_backup_last_success_seconds) >= time() + 3600
           or (sum by (job) (synod_backup_failures_total) > 0 unless on (job) synod_backup_last_success_seconds)
         for: 0m
         labels: {severity: warning}

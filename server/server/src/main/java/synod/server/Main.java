@@ -24,7 +24,6 @@ import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
 import synod.server.data.PrivateTmp;
-import synod.server.net.Sockets;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
 import synod.server.process.StopSignal;
@@ -41,7 +40,6 @@ public final class Main {
 
     private static final int SERVING_POLL_MILLIS = 20;
     private static final int MEMBERS_POLL_MILLIS = 100;
-    private static final int NAME_POLL_MILLIS = 1_000;
 
     private Main() {}
 
@@ -65,22 +63,16 @@ public final class Main {
     /** Runs a server with other disks or another clock, for tests. */
     public static int run(List<String> arguments, HostEnvironment environment) {
         Libraries.settle();
-        if (System.getProperty("logback.configurationFile") == null) {
-            Logs.install();
-        }
+        Logs.install();
         Logger log = LoggerFactory.getLogger("synod");
         SystemdReports systemd = new SystemdReports(System.getenv());
         try {
             ServerConfiguration configuration = read(arguments);
             logStart(log, configuration);
             DataProblem.refuse(PrivateTmp.ofProcess(DataPaths.of(configuration)));
-            systemd.status("looking up the names of this server");
-            OwnNames.await(
-                    OwnNames.of(configuration),
-                    address -> !Sockets.resolve(address).isUnresolved(),
-                    () -> pause(NAME_POLL_MILLIS));
             systemd.status("loading the data");
-            Server server = Server.start(configuration, Features.ALL, new ProcessEnd(), environment);
+            Server server = new StartWait(new WaitReports(configuration, systemd), seconds -> pause(1_000 * seconds))
+                    .run(() -> Server.start(configuration, Features.ALL, new ProcessEnd(), environment));
             server.readServerLinesFrom(() -> serverLines(log, arguments));
             if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
                 server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);

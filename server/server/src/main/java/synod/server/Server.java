@@ -172,7 +172,8 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Starts a server.
+     * Starts a server. If the cause of an exception is an {@link synod.server.process.OutageException}, nothing has changed, and a later
+     * start can succeed.
      *
      * @param configuration read by the parser of these features
      * @throws IOException if an address is in use

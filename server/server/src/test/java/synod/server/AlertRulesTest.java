@@ -68,6 +68,9 @@ final class AlertRulesTest extends ApiTestCase {
             synod_backup_last_success_seconds -93000+0x70
 
             BackupOld
+            synod_backup_last_success_seconds 31536000+0x70
+
+            BackupOld
             synod_backup_failures_total 0+1x70
 
             DigestMismatch

@@ -3,6 +3,8 @@ package synod.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.testkit.Await.await;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -11,6 +13,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.audit.Load;
 import synod.it.cluster.Clients;
 import synod.server.process.ExitCode;
@@ -125,12 +129,24 @@ class MachineFaultsIT {
     }
 
     /** Writes far more lines than the pipe and the queue of the log can contain. */
-    @Test
-    void anUnreadLogPipeDoesNotBlockTheServer() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnreadLogPipeDoesNotBlockTheServer(boolean hasOwnConfiguration) throws Exception {
         try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of())) {
             for (ServerProcess server : cluster.servers()) {
                 server.kill();
                 server.useUnreadLogPipe();
+                if (hasOwnConfiguration) {
+                    Path file = Files.writeString(server.folder().resolve("logback.xml"), """
+                            <configuration>
+                              <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                                <encoder><pattern>%d %-5p [%t:%C{1}@%L] - %m%n</pattern></encoder>
+                              </appender>
+                              <root level="INFO"><appender-ref ref="out"/></root>
+                            </configuration>
+                            """);
+                    server.addJavaOptions(List.of("-Dlogback.configurationFile=" + file));
+                }
             }
             cluster.startAll();
             cluster.awaitServing();

@@ -15,6 +15,9 @@ public final class BackupFolder {
     /** Backup in the folder. */
     public record Entry(Path path, BackupName name, long bytes) {}
 
+    /** After a jump of the clock all backups look old. Two for each new one are enough to reach any limit of the age. */
+    private static final int MAX_DELETED_FOR_AGE = 2;
+
     private BackupFolder() {}
 
     /** Returns the backups, newest first. Other files are ignored. */
@@ -40,7 +43,7 @@ public final class BackupFolder {
      *
      * @param newest the backup that was just taken, which is never deleted
      * @param count the number of backups to keep
-     * @param oldestMillis backups before this time are deleted, in milliseconds since 1970
+     * @param oldestMillis backups before this time are deleted, but only the two oldest; in milliseconds since 1970
      * @return the deleted files
      */
     public static List<Path> prune(Path folder, BackupName newest, int count, long oldestMillis)
@@ -49,11 +52,10 @@ public final class BackupFolder {
         int kept = 0;
         List<Entry> entries = list(folder);
         entries.sort(Comparator.comparing(entry -> entry.name.timeMillis() > newest.timeMillis()));
+        entries.removeIf(entry -> entry.name.ensemble() != newest.ensemble());
+        int safe = Math.max(1, Math.min(count, entries.size()) - MAX_DELETED_FOR_AGE);
         for (Entry entry : entries) {
-            if (entry.name.ensemble() != newest.ensemble()) {
-                continue;
-            }
-            boolean isKept = kept == 0 || (kept < count && entry.name.timeMillis() >= oldestMillis);
+            boolean isKept = kept < safe || (kept < count && entry.name.timeMillis() >= oldestMillis);
             if (isKept) {
                 kept++;
             } else {

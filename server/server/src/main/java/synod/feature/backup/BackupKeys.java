@@ -15,8 +15,8 @@ public final class BackupKeys {
             Key.number("synod.backup.everyMinutes", 24 * 60, 1, "time between two backups");
     private static final Key<Integer> KEEP =
             Key.number("synod.backup.keep", 7, 1, "number of backups that stay in the directory");
-    private static final Key<Integer> KEEP_DAYS =
-            Key.number("synod.backup.keepDays", 0, 0, "deletes older backups, but never the newest one; 0: no limit");
+    private static final Key<Integer> KEEP_DAYS = Key.number(
+            "synod.backup.keepDays", 0, 0, "deletes up to two older backups after each new one; 0: no limit");
 
     /** The keys. They give no settings if there are no scheduled backups. */
     public static final KeyGroup<BackupSettings> GROUP =

@@ -130,7 +130,10 @@ public final class Alerts {
                 now.values("synod_role", "role", "(?!leader|standalone).*").sum() > 0;
         double ageSeconds = wallMillis / 1e3 - now.value("synod_backup_last_success_seconds");
         boolean hasNone = Double.isNaN(ageSeconds) && now.value("synod_backup_failures_total") > 0;
-        if (!follows && (hasNone || ageSeconds > 93_600)) {
+        if (!follows && ageSeconds <= -3_600) {
+            all.add(warning(
+                    "BackupOld", "The last backup has a time in the future.", "Check the clocks of the servers."));
+        } else if (!follows && (hasNone || ageSeconds > 93_600)) {
             all.add(warning(
                     "BackupOld",
                     hasNone ? "The first backup has failed." : "The last backup is older than 26 hours.",

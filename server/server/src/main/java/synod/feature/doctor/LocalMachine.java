@@ -181,8 +181,8 @@ public final class LocalMachine implements CheckedMachine {
                 socket.connect(address, CONNECT_MILLIS);
                 fastest = Math.min(fastest, System.nanoTime() - start);
             } catch (IOException e) {
-                boolean isRefused = e instanceof ConnectException
-                        && String.valueOf(e.getMessage()).contains("refused");
+                // A time-out and a missing route have other classes.
+                boolean isRefused = e instanceof ConnectException;
                 return new PortProbe(isRefused ? Reach.REFUSED : Reach.SILENT, 0);
             }
         }

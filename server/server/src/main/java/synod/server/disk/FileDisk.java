@@ -7,6 +7,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
@@ -139,7 +139,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                     afterFsync);
         } catch (IOException e) {
-            throw failure("open", path, e);
+            throw failedChange("open", path, Files.notExists(path), e);
         }
     }
 
@@ -166,7 +166,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             Portable.rename(path(from), path(to));
         } catch (IOException e) {
-            throw failure("rename to " + to, path(from), e);
+            throw failedChange("rename to " + to, path(from), Files.notExists(path(to)), e);
         }
     }
 
@@ -270,16 +270,28 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     private static DiskFailureException failure(String what, Path path, Exception e) {
-        String message = "cannot " + what + " " + path + ": " + e.getMessage();
-        return isFull(e) ? new DiskFullException(message, e) : new DiskFailureException(message, e);
+        return new DiskFailureException(message(what, path, e), e);
     }
 
-    /** Recognizes a full disk by the text of the system's error, because Java has no exception class for it. */
-    private static boolean isFull(Exception e) {
-        String words = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-        return words.contains("no space left")
-                || words.contains("quota exceeded")
-                || words.contains("not enough space");
+    private static String message(String what, Path path, Exception e) {
+        return "cannot " + what + " " + path + ": " + e.getMessage();
+    }
+
+    /**
+     * Returns the exception for a failed change. Java has no class for a full disk, the text depends on the language, and the free space
+     * shows neither quotas nor inodes. So a directory that can still be written counts as full if it refuses more space, or has none.
+     *
+     * @param grows true if the change needs a new name or makes a file longer
+     */
+    private static DiskFailureException failedChange(String what, Path path, boolean grows, IOException e) {
+        // Subclasses name other causes, such as a missing permission or a closed file.
+        boolean isUnnamed = e.getClass() == IOException.class || e.getClass() == FileSystemException.class;
+        Path directory = path.resolveSibling(".");
+        return isUnnamed
+                        && Files.isWritable(directory)
+                        && (grows || directory.toFile().getUsableSpace() < ZEROS_BYTES)
+                ? new DiskFullException(message(what, path, e), e)
+                : failure(what, path, e);
     }
 
     /** File of the folder. */
@@ -303,16 +315,17 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void write(long position, List<ByteBuffer> parts) {
+            long left = parts.stream().mapToLong(ByteBuffer::remaining).sum();
+            long end = position + left;
             try {
                 // Only this method uses the position of the channel. One system call takes many parts.
                 channel.position(position);
                 ByteBuffer[] all = parts.toArray(ByteBuffer[]::new);
-                long left = parts.stream().mapToLong(ByteBuffer::remaining).sum();
                 while (left > 0) {
                     left -= channel.write(all);
                 }
             } catch (IOException e) {
-                throw failure("write", path, e);
+                throw failedChange("write", path, end > size(), e);
             }
         }
 
@@ -324,7 +337,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                     at += channel.write(from, at);
                 }
             } catch (IOException e) {
-                throw failure("write", path, e);
+                throw failedChange("write", path, at + from.remaining() > size(), e);
             }
         }
 

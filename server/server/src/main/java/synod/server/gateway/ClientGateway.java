@@ -164,9 +164,9 @@ public final class ClientGateway implements Clients {
 
     /** Closes connections that have had no session for too long. */
     void sweep() {
-        long oldest = wallMillis() - settings.handshakeTimeoutMillis();
+        long oldest = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(settings.handshakeTimeoutMillis());
         connections.forEach(connection -> {
-            if (connection.isSessionless() && connection.stats().establishedMillis() <= oldest) {
+            if (connection.isSessionless() && connection.stats().establishedNanos() - oldest <= 0) {
                 counters.onSessionlessEnded();
                 connection.closeNow();
             }

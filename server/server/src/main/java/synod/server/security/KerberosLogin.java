@@ -1,5 +1,9 @@
 package synod.server.security;
 
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.security.Principal;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
@@ -24,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.KerberosText;
+import synod.server.process.OutageException;
 
 /** Login of this server at Kerberos, from one section of the JAAS configuration. Its methods can block. */
 final class KerberosLogin {
@@ -54,11 +59,42 @@ final class KerberosLogin {
         try {
             this.subject = logIn();
         } catch (LoginException e) {
-            throw new SaslConfigurationException(
-                    place + ": cannot log in to Kerberos: " + KerberosText.ofLogin(entries, e));
+            throw new SaslConfigurationException(describe(e), outage(e));
         }
         this.due = dueTime(subject, clock.instant());
         this.earliest = clock.instant();
+    }
+
+    private String describe(LoginException failure) {
+        return place + ": cannot log in to Kerberos: " + KerberosText.ofLogin(entries, failure);
+    }
+
+    /**
+     * Returns null for a failure that comes from the section or its keytab. A KDC that refuses can also change its mind, for example when
+     * the clock has been set. Java shows the code of a refusal only in its text, so all refusals count alike.
+     */
+    private @Nullable OutageException outage(LoginException failure) {
+        boolean isSilent = false;
+        boolean isOfKerberos = false;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            isSilent |= cause instanceof SocketException
+                    || cause instanceof SocketTimeoutException
+                    || cause instanceof UnknownHostException;
+            isOfKerberos |=
+                    cause instanceof IOException || cause.getClass().getName().startsWith("sun.security.krb5.");
+        }
+        return isSilent || isOfKerberos
+                ? new OutageException("the KDC", describe(failure), !isSilent, this::presentOutage)
+                : null;
+    }
+
+    private @Nullable OutageException presentOutage() {
+        try {
+            logIn();
+            return null;
+        } catch (LoginException e) {
+            return outage(e);
+        }
     }
 
     static boolean isUsedBy(AppConfigurationEntry entry) {
@@ -102,9 +138,13 @@ final class KerberosLogin {
 
     /** Logs in again if the tickets are old. Only a server that dials needs tickets. */
     synchronized void renew() {
-        if (clock.instant().isBefore(due) || clock.instant().isBefore(earliest)) {
+        Instant now = clock.instant();
+        // After the clock was set back, both times can be far in the future.
+        boolean isSetBack = now.isBefore(earliest.minus(PAUSE));
+        if (!isSetBack && (now.isBefore(due) || now.isBefore(earliest))) {
             return;
         }
+        due = Instant.MIN;
         try {
             subject = logIn();
             due = dueTime(subject, clock.instant());

@@ -1,7 +1,6 @@
 package synod.server.state;
 
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,17 +42,35 @@ public final class HealthPages {
 
     /** Returns the pages. */
     public List<PageRoute> all() {
-        return List.of(
-                check("/health/live", "Checks that the process works", HealthPages::live),
-                check("/health/ready", "Checks that the server serves all clients", this::ready),
-                check("/ready", "Checks that the server serves all clients", this::ready),
-                check("/health/started", "Checks that the server has loaded its data", HealthPages::started),
-                check("/health/quorum", "Checks that the ensemble has a leader", HealthPages::quorum));
+        return pages(
+                () -> live(state.get()),
+                () -> ready(state.get()),
+                () -> started(state.get()),
+                () -> quorum(state.get()));
     }
 
-    private PageRoute check(String path, String description, Function<PublishedState, @Nullable Problem> problem) {
-        return new PageRoute(
-                path, RouteRole.NONE, description, (accept, authorization) -> page(problem.apply(state.get())));
+    /** Returns the pages of a process that waits for something before it can start. A restart would not help, so it is alive. */
+    public static List<PageRoute> whileWaiting(Supplier<String> subject) {
+        Supplier<@Nullable Problem> waiting =
+                () -> new Problem("waiting", "this server waits for " + subject.get() + ": see its log");
+        return pages(() -> null, waiting, waiting, waiting);
+    }
+
+    private static List<PageRoute> pages(
+            Supplier<@Nullable Problem> live,
+            Supplier<@Nullable Problem> ready,
+            Supplier<@Nullable Problem> started,
+            Supplier<@Nullable Problem> quorum) {
+        return List.of(
+                check("/health/live", "Checks that the process works", live),
+                check("/health/ready", "Checks that the server serves all clients", ready),
+                check("/ready", "Checks that the server serves all clients", ready),
+                check("/health/started", "Checks that the server has loaded its data", started),
+                check("/health/quorum", "Checks that the ensemble has a leader", quorum));
+    }
+
+    private static PageRoute check(String path, String description, Supplier<@Nullable Problem> problem) {
+        return new PageRoute(path, RouteRole.NONE, description, (accept, authorization) -> page(problem.get()));
     }
 
     private static @Nullable Problem started(PublishedState latest) {

@@ -55,6 +55,14 @@ final class BackupFolderTest {
     }
 
     @Test
+    void aClockThatIsAheadOnceDoesNotDeleteAllBackups() throws Exception {
+        List<String> before = List.of(add(1, 1), add(1, 2), add(1, 3), add(1, 4), add(1, 5));
+        String ahead = add(1, 370);
+        BackupFolder.prune(folder, new BackupName(1, 370, 370 * DAY), 9, 340 * DAY);
+        assertThat(names()).containsExactly(ahead, before.get(4), before.get(3), before.get(2));
+    }
+
+    @Test
     void aBackupFromTheFutureDoesNotDisplaceTheNewOne() throws Exception {
         add(1, 365);
         String taken = add(1, 2);

@@ -2,6 +2,8 @@ package synod.server.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
+import synod.journal.DiskFullException;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
@@ -29,6 +32,29 @@ import synod.snapshot.Writer;
 class FileDiskTest {
     @TempDir
     Path folder;
+
+    @Test
+    void aFileThatCannotGrowIsAFullDiskWhateverTheSystemCallsIt() {
+        try (FileDisk disk = FileDisk.open(folder)) {
+            DiskFile file = disk.open("a");
+            // The error for this place is "File too large" or "Invalid argument".
+            long far = Long.MAX_VALUE - 100;
+            assumeTrue(catchThrowable(() -> file.write(far, bytes("hello"))) != null, "the file system has no limit");
+            assertThatThrownBy(() -> file.write(far, bytes("hello"))).isInstanceOf(DiskFullException.class);
+            assertThatThrownBy(() -> file.write(far, List.of(bytes("hello")))).isInstanceOf(DiskFullException.class);
+
+            file.close();
+            assertThatThrownBy(() -> file.write(0, bytes("hello"))).isExactlyInstanceOf(DiskFailureException.class);
+        }
+    }
+
+    @Test
+    void anotherFailureIsNoFullDiskWhateverItsText() throws IOException {
+        Files.createDirectory(folder.resolve("no space left"));
+        try (FileDisk disk = FileDisk.open(folder)) {
+            assertThatThrownBy(() -> disk.open("no space left")).isExactlyInstanceOf(DiskFailureException.class);
+        }
+    }
 
     @Test
     void readsWrittenBytes() {

@@ -3,6 +3,7 @@ package synod.it.security;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kerby.kerberos.kerb.KrbException;
@@ -49,6 +50,19 @@ final class Kdc implements AutoCloseable {
                   doNotPrompt=true refreshKrb5Config=true keyTab="%s" principal="%s"; };
                 """.formatted(keys, principal + REALM);
         return Files.writeString(Path.of(keys + ".conf"), "QuorumServer " + section + "QuorumLearner " + section);
+    }
+
+    /** Points the configuration to a port on which nothing listens, or to this KDC again. */
+    void setReachable(boolean isReachable) throws IOException {
+        Path file = Path.of(configuration());
+        Path own = folder.resolve("krb5.own");
+        if (isReachable) {
+            Files.move(own, file, StandardCopyOption.ATOMIC_MOVE);
+        } else {
+            Files.copy(file, own);
+            Files.writeString(
+                    file, Files.readString(own).replaceAll("\\b" + server.getKdcTcpPort() + "\\b", "" + Ports.free()));
+        }
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Clients;
 import synod.it.zab.TreeCopy;
 import synod.kernel.Bytes;
+import synod.server.process.OutageException;
 import synod.server.security.PeerExchange;
 import synod.server.security.PeerLogins;
 import synod.server.security.PeerSaslSettings;
@@ -83,6 +84,24 @@ class PeerSaslIT {
 
     static void awaitLine(ServerProcess server, String text) {
         await("the line \"" + text + "\"").until(() -> server.countInLog(text) > 0);
+    }
+
+    @Test
+    void aServerWaitsForTheKdc() throws Exception {
+        try (Kdc kdc = new Kdc(folder)) {
+            Path jaas = kdc.enroll(OF_SERVERS);
+            Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of());
+            cluster.servers()
+                    .forEach(server -> secure(server, 3, jaas, "-D" + Kdc.PROPERTY + "=" + kdc.configuration()));
+            kdc.setReachable(false);
+            cluster.startAll();
+            cluster.servers().forEach(server -> awaitLine(server, "waiting for the KDC"));
+            assertThat(cluster.servers().get(0).countInLog("no answer from the KDC"))
+                    .isPositive();
+
+            kdc.setReachable(true);
+            cluster.awaitServing();
+        }
     }
 
     @Test
@@ -180,6 +199,35 @@ class PeerSaslIT {
 
             now.updateAndGet(time -> time.plus(Duration.ofDays(3650)));
             logIn(dialling.dial("127.0.0.1"), logins(kdc.enroll(OF_SERVERS), Clock.systemUTC()));
+
+            // The clock was wrong, and is set back.
+            now.set(Instant.now());
+            logIn(dialling.dial("127.0.0.1"), logins(kdc.enroll(OF_SERVERS), Clock.systemUTC()));
+        } finally {
+            System.clearProperty(Kdc.PROPERTY);
+        }
+    }
+
+    @Test
+    void aRefusalOfTheKdcIsOnlyADoubtfulOutage() throws Exception {
+        try (Kdc kdc = new Kdc(folder)) {
+            System.setProperty(Kdc.PROPERTY, kdc.configuration());
+            Path jaas = kdc.enroll(OF_SERVERS);
+            Path keys = folder.resolve("zk-127.0.0.1.keytab");
+            byte[] old = Files.readAllBytes(keys);
+            kdc.enroll(OF_SERVERS);
+            Files.write(keys, old);
+
+            assertThatThrownBy(() -> logins(jaas, Clock.systemUTC()))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            OutageException.class,
+                            outage -> assertThat(outage.isDoubtful()).isTrue());
+
+            Files.delete(keys);
+            assertThatThrownBy(() -> logins(jaas, Clock.systemUTC()))
+                    .hasMessageContaining("does not exist")
+                    .hasNoCause();
         } finally {
             System.clearProperty(Kdc.PROPERTY);
         }

@@ -20,6 +20,7 @@ public final class ConnectionStats {
     private @Nullable ArrivalTimes arrivals;
 
     private final long establishedMillis;
+    private final long establishedNanos = System.nanoTime();
     private long received;
     private long sent;
     private long session;
@@ -127,6 +128,11 @@ public final class ConnectionStats {
 
     public long establishedMillis() {
         return establishedMillis;
+    }
+
+    /** Returns the time of the connect in monotonic nanoseconds, which no correction of the clock changes. */
+    public long establishedNanos() {
+        return establishedNanos;
     }
 
     public long session() {

@@ -1,0 +1,76 @@
+package synod.server;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.server.config.AdminSettings;
+import synod.server.config.ServerConfiguration;
+import synod.server.http.AdminPage;
+import synod.server.http.AdminServer;
+import synod.server.http.AdminTls;
+import synod.server.http.PageRoute;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
+import synod.server.process.OutageException;
+import synod.server.security.AdminPortTls;
+import synod.server.security.Tls;
+import synod.server.state.HealthPages;
+
+/** Shows the reason of a {@link StartWait} to systemd and to the health checks. Until the wait ends, the admin port has only these. */
+final class WaitReports implements StartWait.Display {
+    private record Port(Sockets sockets, Background handshakes, AdminServer server) {}
+
+    private final ServerConfiguration configuration;
+    private final SystemdReports systemd;
+    private volatile String subject = "";
+    private @Nullable Port port;
+
+    WaitReports(ServerConfiguration configuration, SystemdReports systemd) {
+        this.configuration = configuration;
+        this.systemd = systemd;
+    }
+
+    @Override
+    public void show(OutageException outage) {
+        subject = outage.subject();
+        systemd.status("waiting for " + subject + ": " + outage.getMessage());
+        AdminSettings settings = configuration.admin();
+        if (port == null && settings != null) {
+            port = open(settings);
+        }
+    }
+
+    private Port open(AdminSettings settings) {
+        Background handshakes = new Background("synod-tls");
+        AdminPortTls secure = configuration.adminTls();
+        AdminTls tls =
+                secure == null ? null : new AdminTls(Tls.open(secure.settings(), handshakes), secure.acceptsPlain());
+        Map<String, AdminPage> pages = HealthPages.whileWaiting(() -> subject).stream()
+                .collect(Collectors.toMap(PageRoute::path, PageRoute::page));
+        Sockets sockets = Sockets.open(configuration.transport(), "synod-http");
+        AdminServer server = new AdminServer(
+                sockets,
+                settings,
+                pages,
+                new AdminServer.Commands(sockets.loop(), List.of(), () -> false),
+                tls,
+                ConnectionBudget.alone(ConnectionBudget.Port.ADMIN),
+                configuration.memory());
+        server.start();
+        return new Port(sockets, handshakes, server);
+    }
+
+    @Override
+    public void clear() {
+        Port open = port;
+        port = null;
+        if (open != null) {
+            open.server.close();
+            open.sockets.close();
+            open.handshakes.close();
+        }
+        systemd.status("loading the data");
+    }
+}
