@@ -158,7 +158,7 @@ final class Acceptor {
         return wasDamaged;
     }
 
-    /** Promises a ballot without accepting a value, because the slots of the proposal are already in a snapshot. */
+    /** Promises the ballot of a proposal. Its values may be stored already, as learnt ones, and then cause no record. */
     void follow(Ballot ballot, Effects<Message, Record, Value> out) {
         if (ballot.isAbove(promised)) {
             promised = ballot;

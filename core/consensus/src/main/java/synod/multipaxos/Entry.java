@@ -11,7 +11,7 @@ import synod.paxos.Ballot;
  */
 public record Entry(long slot, Ballot ballot, Value value) {
     /** Returns the approximate size of the entry in a message, in bytes. */
-    int weight() {
+    public int weight() {
         return 24 + value.weight();
     }
 }

@@ -1,5 +1,6 @@
 package synod.multipaxos;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
@@ -26,6 +27,8 @@ public sealed interface Event {
         void onChangeMembership(long now, ChangeMembership event, Effects<Message, Record, Value> out);
 
         void onSnapshotSaved(long now, SnapshotSaved event, Effects<Message, Record, Value> out);
+
+        void onRecalled(long now, Recalled event, Effects<Message, Record, Value> out);
 
         void onLinkDown(long now, LinkDown event, Effects<Message, Record, Value> out);
 
@@ -98,6 +101,14 @@ public sealed interface Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onSnapshotSaved(now, this, out);
+        }
+    }
+
+    /** The host has read chosen values from its journal that it had left out of {@link Restored}. A leader ignores them. */
+    record Recalled(List<Entry> entries) implements Event {
+        @Override
+        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
+            handler.onRecalled(now, this, out);
         }
     }
 

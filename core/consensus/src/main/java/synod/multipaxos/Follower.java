@@ -62,7 +62,11 @@ final class Follower {
         }
         if (members.isVoter() && !votingStatus.isVoting()) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
-        } else if (last >= acceptor.log().first() && !acceptor.log().canHold(last)) {
+        } else if (message.firstSlot() < acceptor.log().first()) {
+            // Without the chosen values, this node cannot tell a deposed leader that proposes others. So the leader has
+            // to learn them.
+            learner.tell(from, out);
+        } else if (!acceptor.log().canHold(last)) {
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
         } else if (!hasRoomFor(message)) {
             out.note(Ignored.of(IgnoreReason.LOG_FULL));
@@ -96,15 +100,10 @@ final class Follower {
     }
 
     private void accept(Message.Accept message, Effects<Message, Record, Value> out) {
-        // Slots below the log are chosen and in a snapshot, so they count as accepted. The ballot must be promised all
-        // the same.
         acceptor.follow(message.ballot(), out);
         for (int i = 0; i < message.values().size(); i++) {
             long slot = message.firstSlot() + i;
             Value value = message.values().get(i);
-            if (slot < acceptor.log().first()) {
-                continue;
-            }
             if (slot <= learner.chosenUpTo()) {
                 acceptor.requireSame(LogRule.CHOSEN_STAYS, slot, value);
             }

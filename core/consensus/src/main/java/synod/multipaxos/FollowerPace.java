@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Slows a leader down before a voter falls out of the log. The log in memory covers less than a second of large writes. A voter
- * beyond it must load a snapshot, which disconnects its clients, and under the same load it falls behind again.
+ * Slows a leader down before a voter falls far behind. The clients of that voter wait until it has applied their writes, and under the
+ * same load it never catches up.
  *
- * <p>The leader marks a slot after each twelfth of the log, and then proposals wait until the voters have learnt the mark of half
- * a log ago. A voter that needs too long for that is ignored until it makes progress, and for a time that doubles with each
+ * <p>The leader marks a slot every few megabytes, and then proposals wait until the voters have learnt the mark of six
+ * marks ago. A voter that needs too long for that is ignored until it makes progress, and for a time that doubles with each
  * failure. A voter that was silent, such as a dead or restarted one, is ignored until it has caught up alone.
  */
 final class FollowerPace {
     private static final int MARKS_PER_LOG = 12;
+    private static final long MARK_BYTES = 4L << 20;
     private static final int PATIENCE_TIMEOUTS = 3;
     private static final int MAX_DOUBLINGS = 6;
 
@@ -45,7 +46,8 @@ final class FollowerPace {
 
     /** @param first the first slot that the leader proposes */
     FollowerPace(PaxosSettings settings, int voterCount, long first) {
-        this.bytesPerMark = Math.max(settings.unsavedBytes() / MARKS_PER_LOG, settings.windowBytes());
+        this.bytesPerMark =
+                Math.max(Math.min(settings.unsavedBytes() / MARKS_PER_LOG, MARK_BYTES), settings.windowBytes());
         this.patienceNanos = PATIENCE_TIMEOUTS * settings.electionTimeoutNanos();
         this.voters = Stream.generate(Voter::new).limit(voterCount).toList();
         this.due = first - 1;

@@ -137,6 +137,19 @@ final class Learner {
         knownChosenUpTo = Math.max(knownChosenUpTo, upTo);
     }
 
+    /** After a restart: delivers chosen values that the journal has, and that did not fit into the memory. */
+    void onRecalled(List<Entry> entries, Effects<Message, Record, Value> out) {
+        for (Entry entry : entries) {
+            if (entry.slot() == chosenUpTo + 1) {
+                if (log.ballotAt(entry.slot()).isBelow(entry.ballot()) || !log.isIntact(entry.slot())) {
+                    log.put(entry.slot(), entry.ballot(), entry.value());
+                }
+                acceptor.requireSame(LogRule.CHOSEN_STAYS, entry.slot(), entry.value());
+                deliverNext(out);
+            }
+        }
+    }
+
     /** Notes that another replica knows every slot up to {@code upTo} to be chosen. */
     void onKnownChosen(long upTo) {
         knownChosenUpTo = Math.max(knownChosenUpTo, upTo);
@@ -322,24 +335,10 @@ final class Learner {
     // ---- answering
 
     void onLearnRequest(long now, NodeId from, Message.LearnRequest request, Effects<Message, Record, Value> out) {
-        List<Entry> entries = new ArrayList<>();
-        long weight = 0;
         if (request.firstSlot() < log.first()) {
             memory.keepForPeer(now);
-        } else {
-            for (long slot = request.firstSlot(); slot <= Math.min(request.lastSlot(), chosenUpTo); slot++) {
-                Value value = log.valueAt(slot);
-                if (value == null || value instanceof Value.Damaged) {
-                    throw LogRule.DAMAGE_NEVER_SPREADS.broken("slot " + slot + " was delivered and contains " + value);
-                }
-                Entry entry = new Entry(slot, log.ballotAt(slot), value);
-                weight += entry.weight();
-                if (!entries.isEmpty() && weight > settings.messageBytes()) {
-                    break;
-                }
-                entries.add(entry);
-            }
         }
+        List<Entry> entries = memory.page(request.firstSlot(), request.lastSlot(), settings.messageBytes());
         // Safe before the disk: chosen slots stay chosen.
         out.sendAhead(from, new Message.Learned(request.firstSlot(), entries, log.first(), chosenUpTo));
     }

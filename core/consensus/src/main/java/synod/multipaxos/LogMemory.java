@@ -1,15 +1,17 @@
 package synod.multipaxos;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Limits the values that a replica has in memory. A restart reads the same values from the journal, so the limits also
- * apply to it. The log has three parts:
+ * Limits the values that a replica has in memory, and those that a restart has to apply again.
  *
  * <ul>
- *   <li><i>Saved</i> values are in a snapshot. They stay for peers that lag behind, as long as there is room.
- *   <li><i>Unsaved</i> values are chosen and in no snapshot. At their limit the replica takes no more commands.
  *   <li><i>Open</i> values are accepted, and not known to be chosen. They are limited to the window of a leader.
+ *   <li>The <i>tail</i> has the newest chosen values, for peers that lag behind. It gives way to open values. A chosen value
+ *       leaves it if a snapshot contains it, or if the host {@linkplain #relyOnJournal reads its journal}.
+ *   <li><i>Unsaved</i> values are chosen and in no snapshot. At their limit the replica takes no more commands.
  * </ul>
  *
  * <p>Each part may exceed its limit by one message, so that a value of any size gets through. Only commands wait, so a
@@ -22,13 +24,31 @@ public final class LogMemory {
      */
     private static final long KEPT_FOR_PEER_NANOS = 600_000_000_000L;
 
+    /** The slots since the older of two snapshots must fit into the span of the log. */
+    private static final long MAX_UNSAVED_SLOTS = SlotLog.MAX_SPAN / 8 * 3;
+
+    /** The tail keeps this part of its size, because a candidate that is behind the tail gets no support. */
+    private static final int SHORTEST_TAIL = 4;
+
+    /** The unsaved values outside the memory are counted in this many parts of their limit. */
+    private static final int PARTS = 64;
+
+    /** Consecutive unsaved values that have left the memory. */
+    private static final class Part {
+        long lastSlot;
+        long bytes;
+    }
+
     private final PaxosSettings settings;
     private final SlotLog log;
     private final long maxOpenBytes;
+    private final ArrayDeque<Part> dropped = new ArrayDeque<>();
 
+    private boolean hasJournal;
     private long lastSnapshot;
+    private long lastDelivered;
     private long keptForPeerUntil = Long.MIN_VALUE;
-    private long savedBytes;
+    private long tailBytes;
     private long unsavedBytes;
     private long deliveredBytes;
 
@@ -36,8 +56,43 @@ public final class LogMemory {
         this.settings = settings;
         this.log = log;
         this.lastSnapshot = snapshotSlot;
+        this.lastDelivered = snapshotSlot;
         // A value occupies up to twice its weight.
         this.maxOpenBytes = 2 * settings.windowBytes() + (long) SlotLog.COMMAND_OVERHEAD_BYTES * settings.windowSlots();
+    }
+
+    /** Lets unsaved values leave the memory. The host then has to answer the requests for slots before {@link #firstSlot}. */
+    public void relyOnJournal() {
+        hasJournal = true;
+    }
+
+    /** Returns the first slot of the tail. */
+    public long firstSlot() {
+        return log.first();
+    }
+
+    /** Returns consecutive chosen values of the tail, up to a slot or a size. One value always fits. */
+    public List<Entry> page(long firstSlot, long lastSlot, long maxBytes) {
+        List<Entry> entries = new ArrayList<>();
+        long weight = 0;
+        for (long slot = firstSlot; slot >= log.first() && slot <= Math.min(lastSlot, lastDelivered); slot++) {
+            Value value = log.valueAt(slot);
+            if (value == null || value instanceof Value.Damaged) {
+                throw LogRule.DAMAGE_NEVER_SPREADS.broken("slot " + slot + " was delivered and contains " + value);
+            }
+            Entry entry = new Entry(slot, log.ballotAt(slot), value);
+            weight += entry.weight();
+            if (!entries.isEmpty() && weight > maxBytes) {
+                break;
+            }
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    /** Returns the approximate heap that a value occupies in the log. */
+    public static long bytesOf(Value value) {
+        return SlotLog.heapBytes(value);
     }
 
     /** Returns the approximate heap that all values occupy. */
@@ -47,12 +102,15 @@ public final class LogMemory {
 
     /** Returns the limit of {@link #bytes}. */
     public long maxBytes() {
-        return Math.max(settings.retainedBytes(), settings.unsavedBytes()) + maxOpenBytes;
+        return hasJournal
+                ? Math.max(settings.retainedBytes(), settings.retainedBytes() / SHORTEST_TAIL + maxOpenBytes)
+                : Math.max(settings.retainedBytes(), settings.unsavedBytes()) + maxOpenBytes;
     }
 
     /** Returns true if a snapshot must begin now. The remaining room is for the commands that arrive while it is written. */
     public boolean needsSnapshot() {
-        return unsavedBytes >= settings.unsavedBytes() / 3 * 2;
+        return unsavedBytes >= settings.unsavedBytes() / 3 * 2
+                || lastDelivered - lastSnapshot >= MAX_UNSAVED_SLOTS / 3 * 2;
     }
 
     /** Returns the room for the commands that arrive while a needed snapshot is written. */
@@ -67,17 +125,17 @@ public final class LogMemory {
 
     /** Returns true if further commands wait for a snapshot. */
     public boolean isFull() {
-        return unsavedBytes >= settings.unsavedBytes();
+        return unsavedBytes >= settings.unsavedBytes() || lastDelivered - lastSnapshot >= MAX_UNSAVED_SLOTS;
     }
 
     /** Returns the slot of the newest snapshot on this node's disk. */
-    long lastSnapshot() {
+    public long lastSnapshot() {
         return lastSnapshot;
     }
 
     /** Returns true if there is room for these values in the slots from {@code firstSlot} on. */
     boolean admits(long firstSlot, List<Value> values, long chosenUpTo) {
-        long openBytes = log.weight() - savedBytes - unsavedBytes;
+        long openBytes = log.weight() - tailBytes;
         if (openBytes < maxOpenBytes && unsavedBytes + openBytes < settings.unsavedBytes() + maxOpenBytes) {
             return true;
         }
@@ -106,9 +164,10 @@ public final class LogMemory {
 
     void onDelivered(Value value) {
         long bytes = SlotLog.heapBytes(value);
+        lastDelivered++;
+        tailBytes += bytes;
         unsavedBytes += bytes;
         deliveredBytes += bytes;
-        shrink();
     }
 
     /** Notes that a peer needs a snapshot, and then the slots after it. */
@@ -121,27 +180,39 @@ public final class LogMemory {
         if (slot <= lastSnapshot) {
             return;
         }
-        if (now >= keptForPeerUntil) {
-            trimBelow(lastSnapshot + 1);
+        while (now >= keptForPeerUntil && log.first() <= lastSnapshot) {
+            dropFirst();
         }
-        while (lastSnapshot < slot) {
-            long bytes = SlotLog.heapBytes(log.valueAt(++lastSnapshot));
-            unsavedBytes -= bytes;
-            savedBytes += bytes;
+        while (!dropped.isEmpty() && dropped.getFirst().lastSlot <= slot) {
+            unsavedBytes -= dropped.removeFirst().bytes;
         }
-        shrink();
+        for (long saved = Math.max(lastSnapshot + 1, log.first()); saved <= slot; saved++) {
+            unsavedBytes -= SlotLog.heapBytes(log.valueAt(saved));
+        }
+        lastSnapshot = slot;
     }
 
-    /** Drops old slots until the log fits into its limit. Never drops a slot that is not in a snapshot. */
-    private void shrink() {
-        while (log.weight() > settings.retainedBytes() && log.first() <= lastSnapshot) {
-            trimBelow(log.first() + 1);
+    /** Shortens the tail until the log fits into its limit. Call it between events: a leader needs a value until it has closed the slot. */
+    void shrink() {
+        long last = hasJournal ? lastDelivered : lastSnapshot;
+        while (log.weight() > settings.retainedBytes()
+                && tailBytes > settings.retainedBytes() / SHORTEST_TAIL
+                && log.first() <= last) {
+            dropFirst();
         }
     }
 
-    private void trimBelow(long slot) {
-        long before = log.weight();
-        log.trimBelow(slot);
-        savedBytes -= before - log.weight();
+    private void dropFirst() {
+        long slot = log.first();
+        long bytes = SlotLog.heapBytes(log.valueAt(slot));
+        log.trimBelow(slot + 1);
+        tailBytes -= bytes;
+        if (slot > lastSnapshot) {
+            if (dropped.isEmpty() || dropped.getLast().bytes + bytes > settings.unsavedBytes() / PARTS) {
+                dropped.addLast(new Part());
+            }
+            dropped.getLast().lastSlot = slot;
+            dropped.getLast().bytes += bytes;
+        }
     }
 }

@@ -142,6 +142,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.hasRoom();
     }
 
+    /** Returns the slot up to which the journal had the chosen values at the start; 0 if it may have lost some. */
+    public long recordedUpTo() {
+        return hint;
+    }
+
     /** Returns the memory that the values of the log occupy. */
     public LogMemory memory() {
         return learner.memory();
@@ -191,6 +196,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         steppedAt = now;
         event.handle(this, now, out);
         afterEvent(now, out);
+        learner.memory().shrink();
     }
 
     @Override
@@ -424,6 +430,14 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onSnapshotSaved(long now, Event.SnapshotSaved event, Effects<Message, Record, Value> out) {
         learner.onSnapshotSaved(now, event.slot());
+    }
+
+    @Override
+    public void onRecalled(long now, Event.Recalled event, Effects<Message, Record, Value> out) {
+        if (leader == null) {
+            learner.onRecalled(event.entries(), out);
+            learner.replayHint(hint, out);
+        }
     }
 
     @Override

@@ -16,8 +16,7 @@ package synod.multipaxos;
  * @param windowSlots maximum number of proposals that are not chosen yet
  * @param windowBytes maximum size of the proposals that are not chosen yet; one value always fits
  * @param messageBytes approximate maximum size of a message; one value always fits
- * @param retainedBytes maximum size of the chosen values in memory, which the node keeps for peers that lag behind;
- *     values that are not in a snapshot are always kept
+ * @param retainedBytes maximum size of the values in memory, up to which the node keeps chosen ones for peers that lag behind
  * @param hintSlots number of chosen slots after which the watermark is written to the journal; it is also written after
  *     {@code windowBytes}
  * @param unsavedBytes maximum size of the chosen values that are in no snapshot; further commands wait for a snapshot
@@ -41,6 +40,11 @@ public record PaxosSettings(
     private static final int SLOW_BYTES = 64 << 10;
 
     private static final int MAX_TRANSFER_INTERVALS = 50;
+
+    /** The unsaved values are on the disk. Their limit is about the heap, which is more than a snapshot can have. */
+    private static final int UNSAVED_PER_BYTE = 80;
+
+    private static final long MIN_UNSAVED_BYTES = 512L << 20;
 
     /** @throws IllegalArgumentException when a value is out of range, or two contradict each other */
     public PaxosSettings {
@@ -104,11 +108,10 @@ public record PaxosSettings(
                 1 << 20);
     }
 
-    /** Returns the same settings with sizes for which all values together need about {@code bytes} of the heap. */
+    /** Returns the same settings with sizes for which all values need about {@code bytes} of the heap, if the host reads its journal. */
     public PaxosSettings withMemory(long bytes) {
-        // The window counts twice, see LogMemory.
-        long window = bytes / 14;
-        return withSizes(window, bytes - 2 * window, bytes - 2 * window);
+        // The window counts twice, and the tail keeps a quarter: see LogMemory.
+        return withSizes(bytes / 8 * 3, bytes, Math.max(MIN_UNSAVED_BYTES, UNSAVED_PER_BYTE * bytes));
     }
 
     /** Returns the same settings with other sizes. */

@@ -69,7 +69,7 @@ record ReplayedRecords(
             }
         }
         if (members.isAlone() && members.slot() == 0) {
-            hint = acceptedWithoutGap(log, hint);
+            hint = acceptedWithoutGap(log, hint, lastMissing(log, delivered));
         }
         // If a vote is lost, the log may contain an older value than the chosen one.
         boolean hasNeverVoted = !members.isVoter() && identity.generations().of(self) == 0;
@@ -103,8 +103,8 @@ record ReplayedRecords(
      * Returns the end of the slots that the only voter has chosen by accepting them. To accept them again would write them a second
      * time, which a full disk does not allow. Other voters may count after a change of the members.
      */
-    private static long acceptedWithoutGap(SlotLog log, long hint) {
-        long last = log.first() - 1;
+    private static long acceptedWithoutGap(SlotLog log, long hint, long lastMissing) {
+        long last = Math.max(log.first() - 1, Math.min(lastMissing, hint));
         while (log.isIntact(last + 1) && !(log.valueAt(last + 1) instanceof Value.Configure)) {
             last++;
         }

@@ -15,6 +15,8 @@ final class SlotLog {
     /** The objects around the bytes of a command, and its place in the ring. */
     static final int COMMAND_OVERHEAD_BYTES = 96;
 
+    private static final int KEPT_CAPACITY = 1 << 14;
+
     private @Nullable Ballot[] ballots = new @Nullable Ballot[64];
     private @Nullable Value[] values = new @Nullable Value[64];
 
@@ -101,6 +103,10 @@ final class SlotLog {
         }
         first = Math.max(first, slot);
         last = Math.max(last, first - 1);
+        if (values.length > KEPT_CAPACITY && last - first < values.length / 8) {
+            // A restart or a long absence has made the ring grow.
+            resize(values.length / 2);
+        }
     }
 
     private int index(long slot) {
@@ -116,6 +122,10 @@ final class SlotLog {
         while (capacity < span) {
             capacity *= 2;
         }
+        resize(capacity);
+    }
+
+    private void resize(int capacity) {
         @Nullable Ballot[] newBallots = new @Nullable Ballot[capacity];
         @Nullable Value[] newValues = new @Nullable Value[capacity];
         for (long old = first; old <= last; old++) {

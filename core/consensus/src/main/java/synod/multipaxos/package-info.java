@@ -37,9 +37,8 @@
  * synod.paxos.PaxosRule} also apply to every slot.
  *
  * <p><b>Limits.</b> The proposals of a leader are limited in number and size. The values that it inherits are not part
- * of this limit. Messages are limited in size, but a single value always fits. The log keeps the slots since the
- * previous snapshot in memory, or fewer if they exceed the configured size. It always keeps slots that are not in a
- * snapshot.
+ * of this limit. Messages are limited in size, but a single value always fits. The log keeps a short tail of the
+ * chosen slots in memory. The host supplies older ones, from a snapshot or from its journal.
  *
  * <p><b>Not included.</b> Byzantine faults. Repetition of commands after a change of the leader, which is the task of the proposing
  * client. Batches: a value is opaque and may contain many requests.

@@ -33,6 +33,21 @@ final class FollowerTest {
         assertThat(TestReplica.only(RecordedEffects.Persisted.class, effects)).isEmpty();
     }
 
+    /** With five voters, two such votes would let the deposed leader choose a second value. */
+    @Test
+    void doesNotVoteForASlotThatHasLeftItsMemory() {
+        TestReplica replica = TestReplica.voter(PaxosSettings.tiny(), Damage.NONE);
+        replica.core.memory().relyOnJournal();
+        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 0, List.of()));
+        replica.receive(3, new Message.Learned(1, List.of(entry(1, ballot(2, 3), command("x".repeat(1_000)))), 1, 1));
+        assertThat(replica.core.memory().firstSlot()).isEqualTo(2);
+
+        List<Object> effects = replica.receive(2, new Message.Accept(ballot(1, 2), 1, List.of(command("late")), 0));
+
+        assertThat(messages(Message.Accepted.class, effects)).isEmpty();
+        assertThat(messages(Message.Learned.class, effects)).containsExactly(new Message.Learned(2, List.of(), 2, 1));
+    }
+
     @Test
     void acceptsAChosenValueAgainUnderAHigherBallot() {
         TestReplica replica = TestReplica.voter(accepted(ballot(1, 2), 1, command("chosen")));

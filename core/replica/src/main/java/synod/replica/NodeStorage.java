@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import synod.journal.Disk;
 import synod.journal.Journal;
+import synod.journal.JournalReader;
 import synod.journal.JournalSettings;
 import synod.journal.OpenedJournal;
 import synod.replica.snapshot.SnapshotTransfers;
@@ -54,7 +55,11 @@ public record NodeStorage(OpenedJournal opened, SnapshotTransfers snapshots, Lis
         }
         OpenedJournal opened = Journal.open(journalDisk, journalSettings, start::record);
         start.checkMembers();
-        return new NodeStorage(opened, new SnapshotTransfers(store), store.damaged());
+        return new NodeStorage(
+                opened,
+                new SnapshotTransfers(
+                        store, new JournalReader(journalDisk, opened.journal().identity())),
+                store.damaged());
     }
 
     /** Returns the journal. */

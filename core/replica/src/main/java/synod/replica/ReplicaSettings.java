@@ -43,6 +43,7 @@ public record ReplicaSettings(
         ZooKeeperSettings zookeeper,
         FlowSettings flow) {
     private static final long MILLISECOND = 1_000_000L;
+    private static final long MIN_LOG_BYTES = 4L << 20;
 
     /** @throws IllegalArgumentException if a value is out of range or two contradict each other */
     public ReplicaSettings {
@@ -112,8 +113,8 @@ public record ReplicaSettings(
 
     /** Returns the same settings with sizes of the log and of snapshots that fit their shares of this memory. */
     public ReplicaSettings withLogMemory(MemoryBudget memory) {
-        long logBytes = memory.bytes(MemoryShare.LOG);
-        int waitingBytes = (int) Math.min(logBytes / 8, 1 << 30);
+        long logBytes = Math.max(memory.bytes(MemoryShare.LOG), MIN_LOG_BYTES);
+        int waitingBytes = (int) Math.min(logBytes / 8 * 3, 1 << 30);
         return new ReplicaSettings(
                 self,
                 membership,

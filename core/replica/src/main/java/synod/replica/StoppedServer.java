@@ -78,7 +78,6 @@ public final class StoppedServer implements DiskReader {
         server.isDamaged = !storage.opened().damage().isEmpty();
         storage.journal().close();
         server.applier = server.load(serverLines);
-        server.accepted.headMap(server.state.slot(), true).clear();
         return server;
     }
 
@@ -130,7 +129,8 @@ public final class StoppedServer implements DiskReader {
             case ACCEPTED -> {
                 Record.Accepted value = (Record.Accepted) decoded;
                 Entry known = accepted.get(value.slot());
-                if (known == null || !value.ballot().isBelow(known.ballot())) {
+                if (value.slot() > state.slot()
+                        && (known == null || !value.ballot().isBelow(known.ballot()))) {
                     accepted.put(value.slot(), new Entry(value.slot(), value.ballot(), value.value()));
                 }
             }

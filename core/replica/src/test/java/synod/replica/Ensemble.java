@@ -18,6 +18,8 @@ import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.multipaxos.Entry;
+import synod.replica.catchup.JournalRead;
 import synod.replica.log.CloseReason;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.paxos.Ports;
@@ -495,9 +497,20 @@ final class Ensemble {
 
         @Override
         public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
-            SnapshotTransfers.Chunk chunk = storage().snapshots().read(slot, offset, max);
+            SnapshotTransfers.Chunk chunk = storage().snapshots().read(forPeer, slot, offset, max);
             pending.add(
                     () -> replica().onSnapshotChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+        }
+
+        @Override
+        public void readJournal(NodeId reader, JournalRead read) {
+            List<Entry> entries = storage().snapshots().peerFiles().read(reader, read);
+            pending.add(() -> replica().onJournalRead(reader, read.firstSlot(), entries));
+        }
+
+        @Override
+        public void releaseFiles(NodeId reader) {
+            storage().snapshots().peerFiles().release(reader);
         }
 
         @Override

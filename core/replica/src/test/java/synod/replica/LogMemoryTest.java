@@ -150,6 +150,11 @@ final class LogMemoryTest {
         TestClient writer = writer();
         Ensemble.Node slow = ensemble.follower();
         slow.diskStalledUntil = Long.MAX_VALUE;
+
+        assertThat(writeUntilOneWaits(writer))
+                .as("the leader waits once for it")
+                .isTrue();
+        assertThat(writer.await().error()).isZero();
         assertThat(writeUntilOneWaits(writer)).isFalse();
 
         slow.diskStalledUntil = 0;

@@ -17,6 +17,11 @@ public interface Disk {
     /** Opens a file for reading and writing. Creates an empty file if there is none. */
     DiskFile open(String name);
 
+    /** Opens a file for reading; null if there is none. Another thread may be writing, renaming or deleting it. */
+    default @Nullable DiskFile openExisting(String name) {
+        return exists(name) ? open(name) : null;
+    }
+
     /** Returns true if a file with this name exists. */
     boolean exists(String name);
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The journal of one server. One writer appends records in batches and makes them durable in batches. Records are read
- * only when the journal is opened. Not thread-safe.
+ * when the journal is opened, and later by a {@link JournalReader}. Not thread-safe.
  *
  * <p>After a failed write or fsync the content of the disk is unknown. The journal then refuses every call and does not
  * try again. The only exception is {@link DiskFullException} from {@link #append}, when there is no space for a new

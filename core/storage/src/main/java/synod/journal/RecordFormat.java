@@ -110,6 +110,11 @@ final class RecordFormat {
                 from.getInt(at + 4), from.getLong(at + 24), from.getLong(at + 32), from.getInt(at + 40), body);
     }
 
+    /** Shows the identity in a good header to a receiver, and returns true if it needs the body. */
+    static boolean isWanted(ByteBuffer from, int at, JournalReader.Receiver receiver) {
+        return receiver.wants(from.getInt(at + 4), from.getLong(at + 24), from.getLong(at + 32), from.getInt(at + 40));
+    }
+
     /** Returns the identity of a record with a good header and a bad body. */
     static LostRecords.Body damage(ByteBuffer from, int at) {
         return new LostRecords.Body(

@@ -32,7 +32,7 @@
  * copy, it looks like an earlier state. Only the other replicas can detect the second case.
  *
  * <p><b>Not in this package:</b> threads and clocks (the host decides when to call fsync), retries (a failed write or
- * fsync ends the journal), the meaning of records, and reading while appending.
+ * fsync ends the journal), and the meaning of records.
  */
 @NullMarked
 package synod.journal;

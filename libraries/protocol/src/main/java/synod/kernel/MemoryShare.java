@@ -5,8 +5,8 @@ package synod.kernel;
  * MemoryBudget#poolBytes pool} for the replicated state, from which watches, connections and caches borrow.
  */
 public enum MemoryShare {
-    /** Entries of the log, in every stage from the leader's queue to the next snapshot. */
-    LOG(Pool.HEAP, 12),
+    /** Entries of the log: the leader's queue, the open proposals and the newest chosen ones. The older ones are in the journal. */
+    LOG(Pool.HEAP, 2),
     /** The old versions of znodes that a running snapshot needs, and the pieces of snapshots in transit. */
     SNAPSHOTS(Pool.HEAP, 3),
     /** Requests of ZooKeeper's clients from their first byte to their reply, with their copies. */

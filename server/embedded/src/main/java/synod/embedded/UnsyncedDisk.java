@@ -2,6 +2,7 @@ package synod.embedded;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.DiskFile;
 
@@ -15,6 +16,11 @@ record UnsyncedDisk(Disk disk) implements Disk {
     @Override
     public DiskFile open(String name) {
         return new UnsyncedFile(disk.open(name));
+    }
+
+    @Override
+    public @Nullable DiskFile openExisting(String name) {
+        return disk.openExisting(name);
     }
 
     @Override

@@ -267,6 +267,22 @@ final class ServerTest extends ServersTestCase {
     @Test
     @Tag("full")
     void laggingServerFetchesSnapshotAndReloadsIt() throws IOException {
+        // The values fill the first segment, so the snapshots trim it.
+        assertThat(catchUp(5_000))
+                .anyMatch(line -> line.startsWith("fetched a snapshot of slot "))
+                .contains("reloading all data from disk");
+    }
+
+    @Test
+    @Tag("full")
+    void laggingServerGetsTheJournalOfRestartedServers() throws IOException {
+        assertThat(catchUp(50))
+                .anyMatch(line -> line.startsWith("server 3 is behind: sending it the journal from slot "))
+                .doesNotContain("reloading all data from disk");
+    }
+
+    /** Returns the log of three servers, one of which has missed writes of this length. */
+    private List<String> catchUp(int valueBytes) throws IOException {
         String often = "snapCount=40\n";
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
@@ -284,11 +300,11 @@ final class ServerTest extends ServersTestCase {
         int count = 400;
         try (Wire writer = session(three.get(0).clientPort())) {
             for (int i = 1; i <= count; i++) {
-                writer.frame(create(i, "/n" + i, new byte[50]));
+                writer.frame(create(i, "/n" + i, new byte[valueBytes]));
                 assertThat(errorOf(writer.frame())).isEqualTo(OK);
             }
         }
-        // A restart deletes the log entries that the servers keep in memory for lagging peers. The snapshots remain.
+        // A restart deletes the log entries that the servers keep in memory for lagging peers. The files remain.
         close(three.get(0));
         close(three.get(1));
         Server first = member(1, ports, often);
@@ -304,9 +320,6 @@ final class ServerTest extends ServersTestCase {
         log.detachAppender(lines);
         log.setAdditive(true);
         log.setLevel(null);
-        assertThat(lines.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .anyMatch(line -> line.startsWith("fetched a snapshot of slot "))
-                .contains("reloading all data from disk");
+        return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }

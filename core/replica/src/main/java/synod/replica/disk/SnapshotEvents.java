@@ -1,7 +1,9 @@
 package synod.replica.disk;
 
+import java.util.List;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.multipaxos.Entry;
 
 /** Events of the snapshot thread. It calls these methods itself; an implementation passes them to the event loop. */
 public interface SnapshotEvents {
@@ -24,4 +26,9 @@ public interface SnapshotEvents {
 
     /** Reports the end of {@link SnapshotWork#storeChunk}: the next offset to fetch. */
     void onChunkStored(long slot, long nextOffset, boolean isComplete);
+
+    /** Reports the end of {@link SnapshotWork#readJournal}. Only a node with Multi-Paxos orders it. */
+    default void onJournalRead(NodeId reader, long firstSlot, List<Entry> entries) {
+        throw new UnsupportedOperationException("this node does not read its journal");
+    }
 }

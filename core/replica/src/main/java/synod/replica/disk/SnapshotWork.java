@@ -1,9 +1,13 @@
 package synod.replica.disk;
 
+import java.util.List;
+import java.util.function.Supplier;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.multipaxos.Entry;
+import synod.replica.catchup.JournalRead;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.snapshot.SnapshotInfo;
 
@@ -69,19 +73,40 @@ public final class SnapshotWork {
     }
 
     public void readChunk(NodeId forPeer, long slot, long offset, int max) {
-        SnapshotTransfers.Chunk chunk = read("server " + forPeer.value(), slot, offset, max);
+        SnapshotTransfers.Chunk chunk =
+                read("server " + forPeer.value(), slot, () -> transfers.read(forPeer, slot, offset, max));
         events.onChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes());
     }
 
     /** Returns a part of a snapshot; an empty one if the snapshot does not exist or cannot be read. */
     public SnapshotTransfers.Chunk read(String reader, long slot, long offset, int max) {
+        return read(reader, slot, () -> transfers.read(slot, offset, max));
+    }
+
+    private SnapshotTransfers.Chunk read(String reader, long slot, Supplier<SnapshotTransfers.Chunk> step) {
         try {
-            return transfers.read(slot, offset, max);
+            return step.get();
         } catch (DiskFailureException e) {
             // Do not end the process: the reader can ask again, and this server does not need the file now.
             problems.onUnreadable(reader, e);
             return new SnapshotTransfers.Chunk(slot, 0, Bytes.EMPTY);
         }
+    }
+
+    /** Reads chosen values from the journal. The answer is empty if the disk fails. */
+    public void readJournal(NodeId reader, JournalRead read) {
+        List<Entry> entries = List.of();
+        try {
+            entries = transfers.peerFiles().read(reader, read);
+        } catch (DiskFailureException e) {
+            problems.onUnreadable("server " + reader.value(), e);
+        }
+        events.onJournalRead(reader, read.firstSlot(), entries);
+    }
+
+    /** Stops keeping the journal and a snapshot for a reader. */
+    public void releaseFiles(NodeId reader) {
+        transfers.peerFiles().release(reader);
     }
 
     /** Keeps the file of a snapshot until {@link #release}. Returns its length; 0 if the snapshot no longer exists. */

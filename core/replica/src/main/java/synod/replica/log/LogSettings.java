@@ -45,7 +45,7 @@ public record LogSettings(
 
     /** Returns the length of the request batches that a server may have on their way to the leader; one batch always may. */
     public int submittedBytes() {
-        return waitingBytes / 4;
+        return waitingBytes / 2;
     }
 
     /** Checks a setting that must be positive. */

@@ -1,11 +1,13 @@
 package synod.replica.log;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
+import synod.multipaxos.Entry;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
@@ -43,6 +45,9 @@ public interface OrderedLog {
 
         /** The peers have forgotten the slots that this server needs; {@code from} has a snapshot. */
         void onSnapshotNeeded(NodeId from);
+
+        /** A peer needs a newer snapshot than this server has. */
+        void onSnapshotWanted();
 
         /** The ensemble began with another state than this server. */
         void onWrongState();
@@ -94,10 +99,10 @@ public interface OrderedLog {
     @Nullable
     ChangeRefusal changeMembership(long now, Membership membership, ChangeMode mode);
 
-    /** Returns true if the log needs a snapshot to free its memory. Without one it soon takes no more commands. */
+    /** Returns true if the log needs a snapshot to shorten its journal. Without one it soon takes no more commands. */
     boolean needsSnapshot();
 
-    /** Returns the heap that the log can fill from {@link #needsSnapshot} on. */
+    /** Returns the bytes that the log can take from {@link #needsSnapshot} on. */
     long snapshotRoomBytes();
 
     /** Returns the sum of the heap of all values that the log has delivered. */
@@ -118,15 +123,24 @@ public interface OrderedLog {
     /** Returns how often commands have begun to wait for memory. */
     long memoryWaits();
 
-    /** A snapshot of this slot is durable. */
-    void onSnapshotSaved(long now, long slot);
+    /** A snapshot of this slot and length is durable. */
+    void onSnapshotSaved(long now, long slot, long bytes);
+
+    /** A peer reads a snapshot, and then needs the slots after it. */
+    void onSnapshotRead(long now, NodeId peer);
+
+    /** The disk has read chosen values from the journal, for a peer or for this server. */
+    void onJournalRead(long now, NodeId reader, long firstSlot, List<Entry> entries);
+
+    /** Returns true while this server applies the journal that it has found at its start. */
+    boolean isReplaying();
 
     /**
      * Prepares the journal for a snapshot of the applied state.
      *
      * @return the first position of the journal that a restart with this snapshot needs
      */
-    long beginSnapshot();
+    long beginSnapshot(long now);
 
     /** Records that everything delivered so far is chosen. The next start then delivers it again without other servers. */
     void recordProgress();

@@ -2,7 +2,7 @@ package synod.replica.paxos;
 
 /**
  * The positions in the journal of accepted values that are not applied yet. A restart needs them besides the snapshot.
- * This is a queue in the order of positions; applied slots leave at its head.
+ * This is a queue in the order of positions; applied slots leave at its ends.
  */
 final class AcceptedPositions {
     private long[] slots = new long[64];
@@ -22,6 +22,10 @@ final class AcceptedPositions {
     void onApplied(long appliedSlot) {
         while (size > 0 && slots[head] <= appliedSlot) {
             head = (head + 1) & (slots.length - 1);
+            size--;
+        }
+        // A server that catches up writes and applies old slots, while newer proposals wait at the head.
+        while (size > 0 && slots[(head + size - 1) & (slots.length - 1)] <= appliedSlot) {
             size--;
         }
     }

@@ -141,6 +141,11 @@ final class LogDelivery implements OrderedLog.Listener {
     }
 
     @Override
+    public void onSnapshotWanted() {
+        snapshots.want();
+    }
+
+    @Override
     public void onWrongState() {
         divergence.discardState();
     }

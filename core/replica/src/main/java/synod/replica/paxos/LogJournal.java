@@ -1,26 +1,43 @@
 package synod.replica.paxos;
 
+import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
+import synod.replica.catchup.JournalIndex;
 import synod.replica.log.JournalPort;
 
 /** Writes the records of the log to the journal, and knows their positions. */
 final class LogJournal {
+    /** A shorter backlog would limit the writes during one slow fsync. */
+    private static final long MIN_BACKLOG_BYTES = 4L << 20;
+
     private final JournalPort port;
     private final AcceptedPositions accepted;
     private final JournalBacklog backlog = new JournalBacklog();
     private final long maxBacklogBytes;
+    private final JournalIndex index;
+    private final long leftOutUpTo;
+
     private long persisted;
     private long durable;
 
     /**
      * @param accepted the positions of accepted values that the applied state does not contain yet
+     * @param leftOutUpTo the start has left the values up to this slot in the journal; {@code accepted} lacks them
      * @param position the last position of the journal; everything up to it is durable
-     * @param maxBacklogBytes the limit for values that wait for the disk
      */
-    LogJournal(JournalPort port, AcceptedPositions accepted, long position, long maxBacklogBytes) {
+    LogJournal(
+            JournalPort port,
+            AcceptedPositions accepted,
+            JournalIndex index,
+            long leftOutUpTo,
+            long position,
+            PaxosSettings settings) {
         this.port = port;
         this.accepted = accepted;
-        this.maxBacklogBytes = maxBacklogBytes;
+        this.index = index;
+        this.leftOutUpTo = leftOutUpTo;
+        // The waiting records share their bytes with the newest values of the log.
+        this.maxBacklogBytes = Math.min(settings.unsavedBytes(), Math.max(settings.retainedBytes(), MIN_BACKLOG_BYTES));
         this.persisted = position;
         this.durable = position;
     }
@@ -29,6 +46,7 @@ final class LogJournal {
         persisted++;
         if (entry instanceof Record.Accepted value) {
             accepted.add(value.slot(), persisted);
+            index.put(value.slot(), value.ballot(), persisted, value.value().weight());
             backlog.add(value.value().weight());
         }
         port.persist(JournalEntries.of(entry));
@@ -44,8 +62,33 @@ final class LogJournal {
         return backlog.bytes() >= maxBacklogBytes;
     }
 
-    AcceptedPositions accepted() {
-        return accepted;
+    /** Returns true if the disk is slower than the commands that arrive. */
+    boolean isFilling() {
+        return backlog.bytes() >= maxBacklogBytes / 4;
+    }
+
+    /** Returns true if a peer's window of chosen values has no room any more, on top of a backlog that {@link #isFilling}. */
+    boolean isFarBehind() {
+        return backlog.bytes() >= 2 * maxBacklogBytes;
+    }
+
+    void onApplied(long slot) {
+        accepted.onApplied(slot);
+        index.shrink(slot);
+    }
+
+    /** Returns the first position that a restart needs, besides a snapshot of this slot. */
+    long firstNeeded(long slot) {
+        long first = accepted.first(persisted + 1);
+        return slot < leftOutUpTo ? Math.min(first, index.firstPosition(slot + 1, leftOutUpTo)) : first;
+    }
+
+    JournalIndex index() {
+        return index;
+    }
+
+    long leftOutUpTo() {
+        return leftOutUpTo;
     }
 
     /** Returns the position of the last record. */

@@ -1,6 +1,7 @@
 package synod.replica.paxos;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
@@ -15,6 +16,7 @@ import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.multipaxos.DiskReplacedException;
+import synod.multipaxos.Entry;
 import synod.multipaxos.Event;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
@@ -22,6 +24,9 @@ import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
+import synod.replica.catchup.CatchUpNote;
+import synod.replica.catchup.ChosenPages;
+import synod.replica.catchup.JournalRecall;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
@@ -43,6 +48,8 @@ public final class PaxosLog implements OrderedLog {
     private final boolean isLeaseEnough;
     private final Outbox outbox;
     private final LargeAnswers largeAnswers;
+    private final ChosenPages pages;
+    private final JournalRecall recall;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final ArrayDeque<Note> reports = new ArrayDeque<>();
     private final CoreEffects effects = new CoreEffects();
@@ -58,7 +65,6 @@ public final class PaxosLog implements OrderedLog {
      * @param first the first members, which apply until the log has others
      * @param core restored from the journal
      * @param isLeaseEnough true if a leader may answer {@link #readIndex} from its lease, without a quorum
-     * @param notes receives everything that the operator may want to know
      */
     PaxosLog(
             NodeId self,
@@ -67,17 +73,24 @@ public final class PaxosLog implements OrderedLog {
             PaxosSettings settings,
             LogJournal journal,
             boolean isLeaseEnough,
-            PeerPort peers,
-            Consumer<Note> notes) {
+            Ports ports) {
         this.self = self;
         this.first = first;
         this.core = core;
         this.largeAnswers = new LargeAnswers(settings);
         this.outbox = new Outbox(journal.durable());
         this.isLeaseEnough = isLeaseEnough;
-        this.peers = peers;
+        this.peers = ports;
         this.journal = journal;
-        this.notes = notes;
+        this.notes = ports::note;
+        this.pages = new ChosenPages(core, settings, journal.index(), journal::durable, ports, ports, reports::addLast);
+        this.recall = new JournalRecall(
+                self, core, journal.index(), ports, notes, journal.leftOutUpTo(), settings.messageBytes());
+    }
+
+    /** Returns the transfers to peers that lag behind. */
+    ChosenPages pages() {
+        return pages;
     }
 
     @Override
@@ -87,11 +100,40 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public void onMessage(long now, NodeId from, PeerMessage.Paxos message) {
-        if (waitsForDisk() && hasCommands(message.message())) {
+        Message content = message.message();
+        boolean hasNoRoom = content instanceof Message.Learned ? isHeld || journal.isFarBehind() : waitsForDisk();
+        if (recall.isRunning() || (hasNoRoom && hasCommands(content))) {
             // The leader repeats its proposals, and this server asks again for chosen values.
             return;
         }
-        step(now, new Event.Received(from, message.message()));
+        if (content instanceof Message.LearnRequest request
+                && core.identity().isFormed()
+                && pages.onRequest(now, from, request)) {
+            run(now);
+        } else {
+            step(now, new Event.Received(from, content));
+        }
+    }
+
+    @Override
+    public void onJournalRead(long now, NodeId reader, long firstSlot, List<Entry> entries) {
+        if (reader.equals(self)) {
+            recall.onRead(now, firstSlot, entries);
+            events.addLast(new Event.Recalled(entries));
+        } else {
+            pages.onRead(now, reader, firstSlot, entries);
+        }
+        run(now);
+    }
+
+    @Override
+    public boolean isReplaying() {
+        return recall.isRunning();
+    }
+
+    @Override
+    public void onSnapshotRead(long now, NodeId peer) {
+        pages.onSnapshotRead(now, peer);
     }
 
     private boolean waitsForDisk() {
@@ -114,12 +156,16 @@ public final class PaxosLog implements OrderedLog {
     @Override
     public void onLink(long now, NodeId peer, boolean isUp) {
         largeAnswers.forget(peer);
+        pages.onLink(peer);
         step(now, isUp ? new Event.LinkUp(peer) : new Event.LinkDown(peer));
     }
 
     @Override
     public void onTick(long now, long coin) {
-        step(now, new Event.Tick(coin));
+        // A server that still applies its journal takes no part in elections, and asks no peer for values that it has.
+        if (!recall.isRunning()) {
+            step(now, new Event.Tick(coin));
+        }
     }
 
     @Override
@@ -196,7 +242,8 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public void onSnapshotSaved(long now, long slot) {
+    public void onSnapshotSaved(long now, long slot, long bytes) {
+        pages.onSnapshot(bytes);
         step(now, new Event.SnapshotSaved(slot));
     }
 
@@ -207,8 +254,9 @@ public final class PaxosLog implements OrderedLog {
      * were accepted for slots after the snapshot.
      */
     @Override
-    public long beginSnapshot() {
-        long needed = journal.accepted().first(journal.persisted() + 1);
+    public long beginSnapshot(long now) {
+        pages.releaseUnused(now);
+        long needed = journal.firstNeeded(core.chosenUpTo());
         core.standingRecords().forEach(journal::persist);
         return needed;
     }
@@ -234,11 +282,16 @@ public final class PaxosLog implements OrderedLog {
             }
             Note note = reports.pollFirst();
             if (note == null) {
+                if (!isHeld) {
+                    recall.advance(now, journal.durable());
+                }
                 return;
             }
             notes.accept(note);
             if (note instanceof ConsensusNote consensus) {
                 report(consensus);
+            } else if (note instanceof CatchUpNote.SnapshotWanted) {
+                listener().onSnapshotWanted();
             }
         }
     }
@@ -312,7 +365,7 @@ public final class PaxosLog implements OrderedLog {
             case NO_OP -> listener().onEmptySlot(slot);
             case DAMAGED -> throw new IllegalStateException("slot " + slot + " was delivered without its value");
         }
-        journal.accepted().onApplied(slot);
+        journal.onApplied(slot);
     }
 
     private final class CoreEffects implements Effects<Message, Record, Value> {
@@ -328,7 +381,12 @@ public final class PaxosLog implements OrderedLog {
 
         @Override
         public void sendAhead(NodeId to, Message message) {
-            dispatch(to, new PeerMessage.Paxos(message));
+            if (message instanceof Message.LearnRequest && journal.isFilling()) {
+                // The peer sends further pages for each request, so the requests must follow the disk.
+                send(to, message);
+            } else {
+                dispatch(to, new PeerMessage.Paxos(message));
+            }
         }
 
         @Override
@@ -344,7 +402,7 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public long deadline() {
-        return core.deadline();
+        return recall.isRunning() ? Long.MAX_VALUE : core.deadline();
     }
 
     @Override

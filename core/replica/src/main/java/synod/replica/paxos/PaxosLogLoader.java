@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.LostRecords;
@@ -14,7 +13,6 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.kernel.Note;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.Damage;
 import synod.multipaxos.MultiPaxos;
@@ -24,9 +22,9 @@ import synod.multipaxos.Restored;
 import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
 import synod.replica.SnapshotMembers;
-import synod.replica.log.JournalPort;
+import synod.replica.catchup.JournalIndex;
+import synod.replica.catchup.JournalValues;
 import synod.replica.log.OtherVotersException;
-import synod.replica.log.PeerPort;
 import synod.replica.log.UnusableStateException;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.RecordCodec;
@@ -41,6 +39,11 @@ public final class PaxosLogLoader {
     private final PaxosSettings settings;
     private final boolean isLeaseEnough;
     private final List<Placed> records = new ArrayList<>();
+    private final JournalValues values;
+
+    /** The lowest slot after the snapshot that a record names. */
+    private long firstSlot = Long.MAX_VALUE;
+
     private long lastSlot;
     private Ballot impliedPromise = Ballot.ZERO;
 
@@ -53,6 +56,7 @@ public final class PaxosLogLoader {
         this.configured = configured;
         this.settings = settings;
         this.isLeaseEnough = isLeaseEnough;
+        this.values = new JournalValues(settings);
     }
 
     /**
@@ -64,22 +68,39 @@ public final class PaxosLogLoader {
     public void record(long position, JournalRecord entry, long snapshotSlot) {
         try {
             Record decoded = RecordCodec.decode(entry.kind(), entry.slot(), entry.round(), entry.node(), entry.body());
-            if (decoded instanceof Record.Accepted value && value.slot() <= snapshotSlot) {
-                // The journal reaches back to older snapshots, and all its values would not fit into the memory. The
-                // snapshot contains the value, but not the promise that the acceptance implies.
-                if (value.ballot().isAbove(impliedPromise)) {
-                    impliedPromise = value.ballot();
-                    records.add(new Placed(position, new Record.Promised(impliedPromise)));
-                }
-            } else {
-                records.add(new Placed(position, decoded));
+            if (decoded instanceof Record.Accepted value) {
+                onAccepted(position, value, snapshotSlot);
+                values.onAccepted(position, value, entry.body().length(), snapshotSlot);
+                return;
             }
+            if (decoded instanceof Record.ChosenUpTo chosen) {
+                // Earlier releases do not name the snapshot from which they started, and it may have come from a peer.
+                values.onChosen(entry.body().length() == 0 ? snapshotSlot : chosen.above(), chosen.slot());
+                onSlot(chosen.slot(), snapshotSlot);
+            }
+            records.add(new Placed(position, decoded));
         } catch (MalformedBytesException e) {
             if (ZabRecordCodec.isKind(entry.kind())) {
                 throw UnusableStateException.ofZab();
             }
             throw new UnusableStateException("the journal's record " + position + " cannot be read (" + e.getMessage()
                     + "): another version of Synod wrote it; start that version");
+        }
+    }
+
+    /** The log may not get this value, but it needs the promise that the acceptance implies. */
+    private void onAccepted(long position, Record.Accepted value, long snapshotSlot) {
+        onSlot(value.slot(), snapshotSlot);
+        lastSlot = Math.max(lastSlot, value.slot());
+        if (value.ballot().isAbove(impliedPromise)) {
+            impliedPromise = value.ballot();
+            records.add(new Placed(position, new Record.Promised(impliedPromise)));
+        }
+    }
+
+    private void onSlot(long slot, long snapshotSlot) {
+        if (slot > snapshotSlot) {
+            firstSlot = Math.min(firstSlot, slot);
         }
     }
 
@@ -177,9 +198,7 @@ public final class PaxosLogLoader {
             @Nullable Membership atSnapshot,
             Bytes snapshotState,
             long seed,
-            PeerPort peers,
-            JournalPort journal,
-            Consumer<Note> notes,
+            Ports ports,
             long now,
             long coin) {
         Damage damage = damage(opened, snapshotSlot, hasSnapshot && seed == 0);
@@ -191,15 +210,17 @@ public final class PaxosLogLoader {
         if (isAlone() && configured.indexOf(self) >= 0) {
             refuseLoss(damage, snapshotSlot);
         }
+        values.kept().forEach(kept -> records.add(new Placed(kept.position(), kept.value())));
         records.sort((a, b) -> Long.compare(a.position, b.position));
         AcceptedPositions accepted = new AcceptedPositions();
+        JournalIndex index = values.index();
+        long leftOut = values.leftOutUpTo();
         List<Record> kept = new ArrayList<>(records.size());
-        lastSlot = snapshotSlot;
+        lastSlot = Math.max(lastSlot, snapshotSlot);
         for (Placed placed : records) {
             Record entry = placed.entry;
             if (entry instanceof Record.Accepted value) {
                 accepted.add(value.slot(), placed.position);
-                lastSlot = Math.max(lastSlot, value.slot());
             }
             kept.add(entry);
         }
@@ -208,10 +229,14 @@ public final class PaxosLogLoader {
         Restored restored = new Restored(
                 first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);
         MultiPaxos core = MultiPaxos.restore(self, settings, restored, now);
-        // The waiting records share their bytes with the newest values of the log.
-        LogJournal written =
-                new LogJournal(journal, accepted, opened.journal().lastPosition(), settings.unsavedBytes());
-        return new PaxosLog(self, first, core, settings, written, isLeaseEnough, peers, notes);
+        core.memory().relyOnJournal();
+        if (opened.isForgetful() || damage == Damage.RECORDS) {
+            index.distrust();
+        }
+        index.onRecorded(snapshotSlot, core.recordedUpTo());
+        LogJournal journal =
+                new LogJournal(ports, accepted, index, leftOut, opened.journal().lastPosition(), settings);
+        return new PaxosLog(self, first, core, settings, journal, isLeaseEnough, ports);
     }
 
     /** Stops the only voter before it records a loss. No other server can repair it, but the operator may still have the files. */
@@ -221,15 +246,9 @@ public final class PaxosLogLoader {
         if (damage == Damage.RECORDS) {
             throw new UnusableStateException("the journal has lost records" + advice);
         }
-        long next = records.stream()
-                .filter(placed -> placed.entry instanceof Record.Accepted || placed.entry instanceof Record.ChosenUpTo)
-                .mapToLong(placed -> RecordCodec.slot(placed.entry))
-                .filter(slot -> slot > snapshotSlot)
-                .min()
-                .orElse(snapshotSlot + 1);
-        if (next > snapshotSlot + 1) {
+        if (firstSlot != Long.MAX_VALUE && firstSlot > snapshotSlot + 1) {
             throw new UnusableStateException("the snapshots end at slot " + snapshotSlot
-                    + ", and the journal continues at slot " + next + advice);
+                    + ", and the journal continues at slot " + firstSlot + advice);
         }
     }
 
@@ -242,9 +261,14 @@ public final class PaxosLogLoader {
         Damage worst = Damage.NONE;
         for (LostRecords lost : opened.damage()) {
             if (lost instanceof LostRecords.Body body && body.kind() == RecordCodec.ACCEPTED) {
+                Record.Accepted damaged = damagedEntry(body);
+                values.index().putDamaged(body.slot(), damaged.ballot(), body.position());
                 if (body.slot() > snapshotSlot) {
                     worst = worst == Damage.RECORDS ? worst : Damage.VALUES;
-                    records.add(new Placed(body.position(), damagedEntry(body)));
+                    onAccepted(body.position(), damaged, snapshotSlot);
+                }
+                if (body.slot() > Math.max(snapshotSlot, values.leftOutUpTo())) {
+                    records.add(new Placed(body.position(), damaged));
                 }
             } else if (lost.lastPosition() >= generationBegan) {
                 worst = Damage.RECORDS;
@@ -254,7 +278,7 @@ public final class PaxosLogLoader {
         return opened.isBlank() && hasOwnSnapshot ? Damage.RECORDS : worst;
     }
 
-    private static Record damagedEntry(LostRecords.Body body) {
+    private static Record.Accepted damagedEntry(LostRecords.Body body) {
         try {
             return RecordCodec.decodeDamaged(body.kind(), body.slot(), body.round(), body.node());
         } catch (MalformedBytesException e) {

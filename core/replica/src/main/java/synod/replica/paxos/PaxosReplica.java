@@ -1,5 +1,6 @@
 package synod.replica.paxos;
 
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import synod.kernel.Bytes;
@@ -7,6 +8,7 @@ import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ChangeMode;
+import synod.multipaxos.Entry;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
@@ -153,7 +155,7 @@ public final class PaxosReplica implements Node {
     @Override
     public void onSnapshotSaved(long slot) {
         snapshots.onSaved(slot);
-        log.onSnapshotSaved(now, slot);
+        log.onSnapshotSaved(now, slot, snapshots.lastBytes());
         contact.releaseReads();
     }
 
@@ -171,6 +173,12 @@ public final class PaxosReplica implements Node {
      */
     public void onSnapshotChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
         peers.onSnapshotChunkRead(forPeer, slot, offset, total, bytes);
+    }
+
+    /** Chosen values were read from the journal. The list ends before the first value that is unreadable. */
+    public void onJournalRead(NodeId reader, long firstSlot, List<Entry> entries) {
+        log.onJournalRead(now, reader, firstSlot, entries);
+        contact.releaseReads();
     }
 
     /**

@@ -87,6 +87,7 @@ final class PeerRouter {
                     snapshots.onSuspected(request.slot());
                 }
                 if (divergence.isTrusted()) {
+                    log.onSnapshotRead(now, from);
                     ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
                 }
             }

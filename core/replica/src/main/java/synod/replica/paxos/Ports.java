@@ -1,6 +1,7 @@
 package synod.replica.paxos;
 
 import org.jspecify.annotations.Nullable;
+import synod.replica.catchup.CatchUpPort;
 import synod.replica.log.ClientPort;
 import synod.replica.log.JournalPort;
 import synod.replica.log.PeerPort;
@@ -11,7 +12,7 @@ import synod.service.mirror.tasks.MirrorPort;
  * Everything that a replica does to the world. No call comes back into the replica: a result arrives later, as an input of
  * its own. Only {@link #backlog} shows the world directly. An implementation may end the replica between any two calls by throwing.
  */
-public interface Ports extends PeerPort, JournalPort, SnapshotPort, ClientPort {
+public interface Ports extends PeerPort, JournalPort, SnapshotPort, CatchUpPort, ClientPort {
     /**
      * Returns the connections of the clients of a service other than ZooKeeper's.
      *

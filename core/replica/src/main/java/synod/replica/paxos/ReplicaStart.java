@@ -48,6 +48,7 @@ public final class ReplicaStart implements DiskReader {
     private @Nullable WayBack wayBack;
     private long waitedNanos;
     private long wrongSlot;
+    private long snapshotBytes;
 
     /** Creates a start without data. */
     public ReplicaStart(ReplicaSettings settings) {
@@ -86,6 +87,7 @@ public final class ReplicaStart implements DiskReader {
     @Override
     public void snapshot(SnapshotInfo info) {
         state.begin(info);
+        snapshotBytes = info.length();
     }
 
     @Override
@@ -144,10 +146,9 @@ public final class ReplicaStart implements DiskReader {
                 state.logState(),
                 seed,
                 ports,
-                ports,
-                ports::note,
                 start.now() - waitedNanos,
                 start.coin());
+        paxos.pages().onSnapshot(snapshotBytes);
         PaxosReplica replica = new PaxosReplica(new Wiring(ports, paxos, loaded, start).parts(opened.diskId()), start);
         ZooKeeperState zookeeper = services.zookeeper();
         if (state.isSeed() && zookeeper.isMigrating()) {

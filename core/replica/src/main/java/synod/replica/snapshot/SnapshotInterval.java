@@ -13,12 +13,18 @@ final class SnapshotInterval {
 
     private static final long MIN_NANOS = 1_000_000_000L;
 
+    /** An earlier release takes a snapshot when its log has about this many times the memory of the present one. */
+    private static final int EARLIER_LOG = 5;
+
+    private static final long MIN_EARLIER_LOG_BYTES = 4L << 20;
+
     private final SnapshotSettings settings;
     private final int requestsBetween;
 
     private long requestsAtLast;
     private long logBytes;
     private long snapshotBytes;
+    private long deliveredAtLast;
     private long notBefore = Long.MIN_VALUE;
 
     /**
@@ -52,6 +58,25 @@ final class SnapshotInterval {
         boolean isLowered = settings.requests() < SnapshotSettings.DEFAULTS.requests();
         boolean isWorthIt = isLowered || (now >= notBefore && logBytes >= snapshotBytes / SNAPSHOT_TO_LOG);
         boolean hasManyRequests = requests - requestsAtLast >= requestsBetween;
-        return (hasManyRequests && isWorthIt && !isDelayed) || logBytes >= settings.logBytes();
+        return (hasManyRequests && isWorthIt && !isDelayed)
+                || logBytes >= Math.max(settings.logBytes(), snapshotBytes / 2);
+    }
+
+    /** Notes the heap of all delivered values at the start of a snapshot. */
+    void onDelivered(long bytes) {
+        deliveredAtLast = bytes;
+    }
+
+    /**
+     * Returns true if an earlier release could soon not start from this disk. It loads all values after the snapshot into its memory.
+     *
+     * @param logMemory the memory that this release has for its log
+     */
+    boolean isBeyondMemory(long deliveredBytes, long logMemory) {
+        return deliveredBytes - deliveredAtLast >= Math.max(MIN_EARLIER_LOG_BYTES, EARLIER_LOG * logMemory);
+    }
+
+    long snapshotBytes() {
+        return snapshotBytes;
     }
 }

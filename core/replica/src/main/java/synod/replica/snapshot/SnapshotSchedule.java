@@ -22,7 +22,7 @@ import synod.snapshot.SnapshotInfo;
 public final class SnapshotSchedule {
     private static final int MAX_PENDING_BLOCKS = 8;
 
-    /** Slices per batch while the log runs out of memory. The batches of a busy server are few and long. */
+    /** Slices per batch while the log or the old versions run out of room. The batches of a busy server are few and long. */
     private static final int URGENT_SLICES = 16;
 
     /** A snapshot that the disk had no room for is tried again after this many {@link SnapshotSettings#retransmitNanos}. */
@@ -111,6 +111,11 @@ public final class SnapshotSchedule {
         }
     }
 
+    /** Returns the length of the last snapshot that this server has written. */
+    public long lastBytes() {
+        return interval.snapshotBytes();
+    }
+
     /** A command of this length was applied. */
     public void onApplied(int commandBytes) {
         interval.onApplied(commandBytes);
@@ -168,7 +173,9 @@ public final class SnapshotSchedule {
         if (snapshot == null && !saving && isDue(now, isDelayed) && applier.end() == null) {
             begin(now);
         }
-        int slices = log.needsSnapshot() ? URGENT_SLICES : 1;
+        boolean isUrgent =
+                log.needsSnapshot() || (snapshot != null && snapshot.waitingBytes() >= settings.memoryBytes() / 4);
+        int slices = isUrgent ? URGENT_SLICES : 1;
         for (int i = 0; i < slices && snapshot != null && canAdvance(); i++) {
             boolean isComplete = snapshot.advance(settings.sliceItems(), this::write);
             if (isComplete) {
@@ -181,14 +188,18 @@ public final class SnapshotSchedule {
 
     private boolean isDue(long now, boolean isDelayed) {
         boolean isNeeded = retryAt == Long.MAX_VALUE && log.needsSnapshot();
-        return wanted || isNeeded || interval.isOver(now, applier.requests(), isDelayed);
+        boolean mayGoBack = applier.featureLevel() < FeatureLevel.THIRD;
+        boolean isTooLong = mayGoBack && interval.isBeyondMemory(log.deliveredBytes(), log.maxMemoryBytes());
+        return !log.isReplaying()
+                && (wanted || isNeeded || isTooLong || interval.isOver(now, applier.requests(), isDelayed));
     }
 
     private void begin(long now) {
         interval.onBegun(now, applier.requests());
+        interval.onDelivered(log.deliveredBytes());
         wanted = false;
         snapshotSlot = applier.appliedSlot();
-        long neededPosition = log.beginSnapshot();
+        long neededPosition = log.beginSnapshot(now);
         notes.accept(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid.getAsLong()));
         long ensembleId = applier.featureLevel() >= FeatureLevel.THIRD ? log.ensembleId() : 0;
         disk.beginSnapshot(SnapshotInfo.of(

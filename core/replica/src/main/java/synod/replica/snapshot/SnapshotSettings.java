@@ -7,7 +7,7 @@ import synod.replica.log.LogSettings;
  *
  * @param requests a snapshot is taken after this many requests, at random between half and all of them; {@link
  *     SnapshotInterval} has the exceptions
- * @param logBytes a snapshot is also taken after this many bytes of commands
+ * @param logBytes a snapshot is also taken after this many bytes of commands, or half the length of the last one if that is more
  * @param sliceItems the number of znodes or other items that are written between two batches of inputs
  * @param retransmitNanos a piece of a peer's snapshot is asked for again after this time without an answer
  * @param memoryBytes writes wait while the running snapshot has this many bytes in memory
@@ -17,7 +17,7 @@ public record SnapshotSettings(int requests, long logBytes, int sliceItems, long
 
     /** The settings of a server without other configuration. */
     public static final SnapshotSettings DEFAULTS =
-            new SnapshotSettings(100_000, 256L << 20, 250, 500 * MILLISECOND, 64L << 20);
+            new SnapshotSettings(100_000, 128L << 20, 250, 500 * MILLISECOND, 64L << 20);
 
     /** Limits so small that tests reach them. */
     public static final SnapshotSettings TINY = new SnapshotSettings(40, 8_192, 3, 300 * MILLISECOND, 64L << 10);

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFullException;
+import synod.journal.JournalReader;
 import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.replica.catchup.PeerFiles;
 import synod.snapshot.Receiver;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
@@ -33,12 +36,19 @@ public final class SnapshotTransfers {
     public record Stored(long nextOffset, boolean complete) {}
 
     private final SnapshotStore store;
+    private final PeerFiles peerFiles;
     private @Nullable Writer writer;
     private @Nullable Receiver receiver;
     private boolean isWrongAgain;
 
-    public SnapshotTransfers(SnapshotStore store) {
+    public SnapshotTransfers(SnapshotStore store, JournalReader journal) {
         this.store = store;
+        this.peerFiles = new PeerFiles(store, journal);
+    }
+
+    /** Returns the files that peers read. */
+    public PeerFiles peerFiles() {
+        return peerFiles;
     }
 
     /**
@@ -82,11 +92,11 @@ public final class SnapshotTransfers {
 
     /** Returns the position below which the journal is not needed any more. */
     public long trimmableBelow() {
-        return store.trimmableBelow();
+        return peerFiles.trimmableBelow();
     }
 
     /**
-     * Reads a piece for a peer.
+     * Reads a piece.
      *
      * @param slot of the snapshot, or 0 for the newest
      */
@@ -100,6 +110,13 @@ public final class SnapshotTransfers {
                 info.slot(),
                 info.length(),
                 store.readChunk(info.slot(), offset, max).orElse(Bytes.EMPTY));
+    }
+
+    /** Reads a piece for a peer. The file and the journal after it then stay, even if newer snapshots replace it. */
+    public Chunk read(NodeId peer, long slot, long offset, int max) {
+        Chunk chunk = read(slot, offset, max);
+        peerFiles.keepSnapshot(peer, chunk.slot());
+        return chunk;
     }
 
     /**

@@ -36,9 +36,19 @@ class SnapshotIntervalTest {
 
     @Test
     void aLongLogIsEnough() {
+        SnapshotInterval interval = afterSnapshot(100_000, MIB);
+        interval.onApplied(127 * MIB);
+        assertThat(interval.isOver(0, 1, true)).isFalse();
+        interval.onApplied(MIB);
+        assertThat(interval.isOver(0, 1, true)).isTrue();
+    }
+
+    @Test
+    void aLongLogOfALargeTreeHasHalfItsLength() {
         SnapshotInterval interval = afterSnapshot(100_000, 2_000 * MIB);
-        interval.onWritten(2_000 * MIB);
-        interval.onApplied(256 * MIB);
+        interval.onApplied(999 * MIB);
+        assertThat(interval.isOver(0, 1, true)).isFalse();
+        interval.onApplied(MIB);
         assertThat(interval.isOver(0, 1, true)).isTrue();
     }
 

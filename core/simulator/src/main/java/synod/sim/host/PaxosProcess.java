@@ -6,6 +6,7 @@ import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.NodeStorage;
 import synod.replica.ReplicaSettings;
+import synod.replica.catchup.JournalRead;
 import synod.replica.migration.SwitchPort;
 import synod.replica.migration.WayBack;
 import synod.replica.paxos.Ports;
@@ -69,6 +70,19 @@ final class PaxosProcess extends SimProcess implements Ports {
     public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
         server.effect();
         files().snapshots.readChunk(forPeer, slot, offset, Math.min(max, LARGEST_CHUNK));
+    }
+
+    @Override
+    public void readJournal(NodeId reader, JournalRead read) {
+        server.effect();
+        server.owner.count(reader.equals(server.id) ? "journal read after a start" : "journal read for a peer");
+        files().snapshots.readJournal(reader, read);
+    }
+
+    @Override
+    public void releaseFiles(NodeId reader) {
+        server.effect();
+        files().snapshots.releaseFiles(reader);
     }
 
     @Override

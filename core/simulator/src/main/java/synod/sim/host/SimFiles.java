@@ -1,6 +1,7 @@
 package synod.sim.host;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import synod.journal.DiskFailureException;
@@ -8,6 +9,7 @@ import synod.journal.DiskFullException;
 import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.multipaxos.Entry;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
 import synod.replica.disk.JournalGrowth;
@@ -165,6 +167,11 @@ final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Probl
     @Override
     public void onChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
         process.answerLater(node -> ((PaxosReplica) node).onSnapshotChunkRead(forPeer, slot, offset, total, bytes));
+    }
+
+    @Override
+    public void onJournalRead(NodeId reader, long firstSlot, List<Entry> entries) {
+        process.answerLater(node -> ((PaxosReplica) node).onJournalRead(reader, firstSlot, entries));
     }
 
     @Override

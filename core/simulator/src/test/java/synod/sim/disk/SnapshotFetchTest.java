@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import synod.journal.DiskFullException;
+import synod.journal.JournalReader;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -38,9 +39,11 @@ final class SnapshotFetchTest {
         Bytes content = Bytes.wrap(new byte[3_000]);
         writer.write(content);
         writer.commit();
-        Bytes file = new SnapshotTransfers(origin).read(SLOT, 0, 1 << 20).bytes();
+        Bytes file = new SnapshotTransfers(origin, new JournalReader(newDisk(), 1))
+                .read(SLOT, 0, 1 << 20)
+                .bytes();
         SimDisk disk = newDisk();
-        SnapshotTransfers transfers = new SnapshotTransfers(SnapshotStore.open(disk));
+        SnapshotTransfers transfers = new SnapshotTransfers(SnapshotStore.open(disk), new JournalReader(disk, 1));
         int next = file.length() - 1;
         transfers.store(SLOT, 0, file.slice(0, next));
 

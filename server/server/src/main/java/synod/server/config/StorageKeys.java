@@ -24,7 +24,7 @@ final class StorageKeys {
             "snapCount",
             100_000,
             2,
-            "approximate number of requests between two snapshots. Large writes, a small heap or a small disk"
+            "approximate number of requests between two snapshots. Large writes or a small disk"
                     + " cause them earlier. From 100000 on, a snapshot also waits for a second, and for a log of an"
                     + " eighth of its length");
     static final Key<Integer> FSYNC_WARNING =

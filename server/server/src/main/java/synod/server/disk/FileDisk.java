@@ -143,6 +143,18 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
+    @Override
+    public @Nullable DiskFile openExisting(String name) {
+        Path path = path(name);
+        try {
+            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ), () -> {});
+        } catch (NoSuchFileException gone) {
+            return null;
+        } catch (IOException e) {
+            throw failure("open", path, e);
+        }
+    }
+
     /**
      * Opens any file for reading only.
      *

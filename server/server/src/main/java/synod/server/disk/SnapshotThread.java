@@ -9,6 +9,7 @@ import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.replica.catchup.JournalRead;
 import synod.replica.disk.SnapshotEvents;
 import synod.replica.disk.SnapshotWork;
 import synod.replica.snapshot.SnapshotTransfers;
@@ -18,10 +19,10 @@ import synod.snapshot.SnapshotInfo;
 
 /**
  * Thread that owns the snapshot files. It writes snapshots of this server, reads parts of them for peers and backups,
- * and stores parts that are fetched from a peer.
+ * and stores parts that are fetched from a peer. It also reads chosen values from the journal.
  *
  * <p>The queue has no limit of its own. It stays short: the replica has only a few blocks in progress, and each peer
- * and each backup asks for one part at a time.
+ * and each backup asks for a limited number of parts at a time.
  *
  * <p>Never interrupt this thread, because an interrupt during file I/O closes the file. If the disk is full, the thread
  * deletes the unfinished snapshot and continues. Any other failed write ends the process.
@@ -94,6 +95,14 @@ public final class SnapshotThread implements AutoCloseable {
         queue.add(() -> work.release(slot));
     }
 
+    public void readJournal(NodeId reader, JournalRead read) {
+        queue.add(() -> work.readJournal(reader, read));
+    }
+
+    public void releaseFiles(NodeId reader) {
+        queue.add(() -> work.releaseFiles(reader));
+    }
+
     public void markWrongState(long slot) {
         queue.add(() -> transfers.markWrongState(slot));
     }
@@ -117,7 +126,7 @@ public final class SnapshotThread implements AutoCloseable {
 
         @Override
         public void onUnreadable(String reader, DiskFailureException cause) {
-            log.warn("cannot read a snapshot for {}: {}", reader, cause.getMessage());
+            log.warn("cannot read a snapshot or the journal for {}: {}", reader, cause.getMessage());
         }
     }
 

@@ -7,6 +7,7 @@ import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.replica.catchup.JournalRead;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReplyBacklog;
@@ -256,6 +257,20 @@ final class NodeOrders implements Ports, ZabPorts {
     public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
         if (snapshots != null) {
             snapshots.readChunk(forPeer, slot, offset, max);
+        }
+    }
+
+    @Override
+    public void readJournal(NodeId reader, JournalRead read) {
+        if (snapshots != null) {
+            snapshots.readJournal(reader, read);
+        }
+    }
+
+    @Override
+    public void releaseFiles(NodeId reader) {
+        if (snapshots != null) {
+            snapshots.releaseFiles(reader);
         }
     }
 

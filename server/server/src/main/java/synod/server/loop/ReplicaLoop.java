@@ -1,9 +1,11 @@
 package synod.server.loop;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
+import synod.multipaxos.Entry;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.server.loop.notes.PeerProgress;
@@ -102,6 +104,11 @@ final class ReplicaLoop extends NodeLoop<PaxosReplica> implements PeerEvents {
     @Override
     public void onChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
         onLoop("chunk read", slot, node -> node.onSnapshotChunkRead(forPeer, slot, offset, total, bytes));
+    }
+
+    @Override
+    public void onJournalRead(NodeId reader, long firstSlot, List<Entry> entries) {
+        onLoop("journal read", firstSlot, node -> node.onJournalRead(reader, firstSlot, entries));
     }
 
     @Override

@@ -10,8 +10,10 @@ import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.multipaxos.Entry;
 import synod.replica.NodeStorage;
 import synod.replica.ReplicaSettings;
+import synod.replica.catchup.JournalRead;
 import synod.replica.log.CloseReason;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.paxos.Ports;
@@ -160,6 +162,17 @@ final class SingleReplica implements Ports {
     public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
         SnapshotTransfers.Chunk chunk = storage.snapshots().read(slot, offset, max);
         inputs.add(() -> replica.onSnapshotChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+    }
+
+    @Override
+    public void readJournal(NodeId reader, JournalRead read) {
+        List<Entry> entries = storage.snapshots().peerFiles().read(reader, read);
+        inputs.add(() -> replica.onJournalRead(reader, read.firstSlot(), entries));
+    }
+
+    @Override
+    public void releaseFiles(NodeId reader) {
+        storage.snapshots().peerFiles().release(reader);
     }
 
     @Override

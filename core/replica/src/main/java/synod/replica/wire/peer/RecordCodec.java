@@ -26,7 +26,7 @@ public final class RecordCodec {
     /** The number for {@link Record.Accepted}. It has a slot and a ballot, and the body is the value. */
     public static final int ACCEPTED = 2;
 
-    /** The number for {@link Record.ChosenUpTo}. It has a slot. The body is {@code above}, or empty for 0. */
+    /** The number for {@link Record.ChosenUpTo}. It has a slot. The body is {@code above}; earlier releases may leave it empty. */
     public static final int CHOSEN_UP_TO = 3;
 
     /** The number for {@link Record.Identified}. It has only a body. */
@@ -74,9 +74,6 @@ public final class RecordCodec {
 
     /** Earlier releases ignore this body, so they still read the journal. */
     private static Bytes encodeAbove(long slot) {
-        if (slot == 0) {
-            return Bytes.EMPTY;
-        }
         ByteWriter out = new ByteWriter(Long.BYTES);
         out.writeLong(slot);
         return out.toBytes();

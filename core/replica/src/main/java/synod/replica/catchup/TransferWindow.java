@@ -1,0 +1,78 @@
+package synod.replica.catchup;
+
+/**
+ * The number of bytes that one transfer may have on its way. It grows until the bytes begin to queue up before the link, which shows as a
+ * longer round trip. So a long link is full, and heartbeats on a slow one wait only briefly.
+ */
+public final class TransferWindow {
+    private static final long MIN_BYTES = 32 << 10;
+    private static final long MAX_BYTES = 32 << 20;
+
+    /** The time that a piece may wait in queues, besides a quarter of the round trip. */
+    private static final long QUEUE_NANOS = 40_000_000L;
+
+    private static final int PIECES = 4;
+
+    /** A slow link carries this many bytes in one {@code retransmitNanos}. */
+    private static final long SLOW_BYTES = 64 << 10;
+
+    private static final int MAX_DOUBLINGS = 3;
+
+    private final long minBytes;
+    private final long maxBytes;
+    private final long maxPieceBytes;
+    private final long retransmitNanos;
+
+    private long bytes;
+
+    /** The round trip without queues, as far as it is known. */
+    private long emptyNanos = Long.MAX_VALUE;
+
+    /** The longest recent round trip. */
+    private long longestNanos;
+
+    private int doublings;
+
+    /** @param retransmitNanos the shortest time after which a piece counts as lost */
+    public TransferWindow(long maxBytes, long maxPieceBytes, long retransmitNanos) {
+        this.maxBytes = Math.min(maxBytes, MAX_BYTES);
+        this.minBytes = Math.min(maxBytes, MIN_BYTES);
+        this.maxPieceBytes = maxPieceBytes;
+        this.retransmitNanos = retransmitNanos;
+        this.bytes = Math.min(this.maxBytes, 2 * minBytes);
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns the size for the next piece. */
+    public int pieceBytes() {
+        return (int) Math.max(1, Math.min(maxPieceBytes, bytes / PIECES));
+    }
+
+    /** Notes that a piece has arrived, and was sent only once. */
+    public void onArrived(long pieceBytes, long roundTripNanos) {
+        doublings = 0;
+        longestNanos = Math.max(roundTripNanos, longestNanos - longestNanos / 8);
+        if (roundTripNanos < emptyNanos || (bytes == minBytes && pieceBytes <= minBytes)) {
+            // The smallest window causes no queue. So a longer time is due to the path, or to other traffic.
+            emptyNanos = roundTripNanos;
+        }
+        double target = emptyNanos + emptyNanos / 4.0 + QUEUE_NANOS;
+        double growth = Math.max(-0.5, Math.min(1, 2 * (target / Math.max(1, roundTripNanos) - 1)));
+        bytes = Math.max(minBytes, Math.min(maxBytes, bytes + (long) (growth * Math.min(pieceBytes, bytes))));
+    }
+
+    /** Notes that pieces are sent again. */
+    public void onLost() {
+        doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+        bytes = Math.max(minBytes, bytes / 2);
+    }
+
+    /** Returns the time without progress after which a piece of this size counts as lost. */
+    public long timeoutNanos(long pieceBytes) {
+        long transferNanos = Math.min(pieceBytes / SLOW_BYTES, 50) * retransmitNanos;
+        return (Math.max(retransmitNanos, 2 * longestNanos) + transferNanos) << doublings;
+    }
+}
