@@ -28,8 +28,8 @@ public record ZabMemory(
     /** Limits so small that tests reach them. */
     public static final ZabMemory TINY = new ZabMemory(1_000, 4_000, 16_000, 4_000, 64_000, 8_000, 512);
 
-    /** ZAB does not read its journal for learners, so it needs more of the heap than {@link MemoryShare#LOG}. */
-    private static final int LOG_PERCENT = 12;
+    /** ZAB does not read its journal for learners, so it needs more than its share. It has no lock port, and no mirrors. */
+    private static final int LOG_SHARES = 3;
 
     /** The objects around a transaction or a packet. */
     private static final int ITEM_BYTES = 160;
@@ -46,7 +46,7 @@ public record ZabMemory(
      * @param frameBytes the length of the longest request
      */
     public static ZabMemory of(MemoryBudget budget, int frameBytes) {
-        long log = budget.heapBytes() / 100 * LOG_PERCENT;
+        long log = LOG_SHARES * budget.bytes(MemoryShare.LOG);
         long open = log / 8;
         // The open proposals alone must not fill the backlog of a follower that the quorum needs.
         long backlog = Math.max(budget.bytes(MemoryShare.SNAPSHOTS) / 2, 2 * (open + frameBytes));
