@@ -244,12 +244,14 @@ final class FailureDetector {
         }
     }
 
-    /** Delays the own election once, because this node has agreed to elect another voter. */
-    void onOtherCandidate(long now, long waitNanos) {
-        if (!hasDelayed) {
-            hasDelayed = true;
-            deadline = Math.max(deadline, now + waitNanos + randomTimeout());
+    /** Delays the own election once, because this node has agreed to elect another voter. Returns false the second time. */
+    boolean onOtherCandidate(long now, long waitNanos) {
+        if (hasDelayed) {
+            return false;
         }
+        hasDelayed = true;
+        deadline = Math.max(deadline, now + waitNanos + randomTimeout());
+        return true;
     }
 
     /** Delays the own election, because this node has promised the ballot of another voter. */

@@ -1,6 +1,7 @@
 package synod.multipaxos;
 
 import java.util.Arrays;
+import java.util.List;
 import synod.kernel.NodeId;
 
 /** Tracks the signs that voters follow a leader. Unlike an answered round of heartbeats, such a sign says nothing about a lease. */
@@ -12,7 +13,10 @@ final class Following {
     /** Time at which each voter last showed that it follows this leader, by index. */
     private final long[] followedAt;
 
-    /** The voters whose connections have broken since then. */
+    /** The time from a heartbeat to the answer of each voter, by index; 0 before its first answer. */
+    private final List<RecentPeak> roundTrips;
+
+    /** The voters whose connections have broken since they last followed. */
     private long disconnected;
 
     Following(MembershipIndex members, PaxosSettings settings, long now) {
@@ -21,11 +25,37 @@ final class Following {
         this.pauses = new PauseDetector(settings.electionTimeoutNanos(), now);
         this.followedAt = new long[members.voters().size()];
         Arrays.fill(followedAt, now);
+        this.roundTrips = members.voters().stream()
+                .map(voter -> new RecentPeak(settings, now))
+                .toList();
     }
 
     void onFollowed(long now, NodeId voter) {
         followedAt[members.indexOf(voter)] = now;
         disconnected &= ~members.bit(voter);
+    }
+
+    void onRoundTrip(long now, NodeId voter, long nanos) {
+        roundTrips.get(members.indexOf(voter)).add(now, nanos);
+    }
+
+    long roundTripNanos(NodeId voter) {
+        return roundTrips.get(members.indexOf(voter)).nanos();
+    }
+
+    /** Returns the round trip in which an accept quorum answers. Jitter delays an answer by at most as much. */
+    long quorumRoundTripNanos() {
+        long shortest = Long.MAX_VALUE;
+        for (int i = 0; i < roundTrips.size(); i++) {
+            long nanos = roundTrips.get(i).nanos();
+            long set = members.bit(members.self());
+            for (int j = 0; j < roundTrips.size(); j++) {
+                long other = roundTrips.get(j).nanos();
+                set |= other > 0 && other <= nanos ? 1L << j : 0;
+            }
+            shortest = members.quorums().isAcceptQuorum(set) ? Math.min(shortest, nanos) : shortest;
+        }
+        return shortest == Long.MAX_VALUE ? 0 : shortest;
     }
 
     void onLinkDown(NodeId voter) {

@@ -2,7 +2,6 @@ package synod.multipaxos;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +73,6 @@ final class Heartbeats {
 
     private final Following following;
 
-    /** The time from a heartbeat to the answer of each voter, by index. */
-    private final List<RecentPeak> roundTrips;
-
     Heartbeats(MembershipIndex members, PaxosSettings settings, Acceptor acceptor, Ballot ballot, long now) {
         this.members = members;
         this.settings = settings;
@@ -90,9 +86,6 @@ final class Heartbeats {
         this.confirmedSentAt = now;
         this.dueAt = now;
         this.following = new Following(members, settings, now);
-        this.roundTrips = members.voters().stream()
-                .map(voter -> new RecentPeak(settings, now))
-                .toList();
     }
 
     long dueAt() {
@@ -182,7 +175,7 @@ final class Heartbeats {
 
     /** Returns the longest recent time from a heartbeat to the answer of a voter. */
     long roundTripNanos(NodeId voter) {
-        return roundTrips.get(members.indexOf(voter)).nanos();
+        return following.roundTripNanos(voter);
     }
 
     /** Notes that this node has a membership on its disk. */
@@ -249,7 +242,7 @@ final class Heartbeats {
         if (ack.round() > ackedRound[index] && round - ack.round() < MAX_ROUNDS) {
             ackedRound[index] = ack.round();
             ackedSentAt[index] = sentAt[(int) (ack.round() % MAX_ROUNDS)];
-            roundTrips.get(index).add(now, now - ackedSentAt[index]);
+            following.onRoundTrip(now, from, now - ackedSentAt[index]);
             count(now, out);
         }
     }
@@ -310,21 +303,9 @@ final class Heartbeats {
      * on a link whose round trip is longer than a lease.
      */
     boolean isFollowed(long now) {
-        return !isReleased && hasLease && now - confirmedAt < settings.usableLeaseNanos() + quorumRoundTripNanos();
-    }
-
-    /** Returns the round trip in which an accept quorum answers. Jitter delays an answer by at most as much. */
-    private long quorumRoundTripNanos() {
-        long shortest = Long.MAX_VALUE;
-        for (int i = 0; i < roundTrips.size(); i++) {
-            long nanos = roundTrips.get(i).nanos();
-            long set = members.bit(members.self());
-            for (int j = 0; j < roundTrips.size(); j++) {
-                set |= ackedRound[j] != 0 && roundTrips.get(j).nanos() <= nanos ? 1L << j : 0;
-            }
-            shortest = members.quorums().isAcceptQuorum(set) ? Math.min(shortest, nanos) : shortest;
-        }
-        return shortest == Long.MAX_VALUE ? 0 : shortest;
+        return !isReleased
+                && hasLease
+                && now - confirmedAt < settings.usableLeaseNanos() + following.quorumRoundTripNanos();
     }
 
     /** Returns the signs that the voters follow this leader. */

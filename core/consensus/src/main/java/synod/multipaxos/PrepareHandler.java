@@ -58,8 +58,12 @@ final class PrepareHandler {
         return true;
     }
 
-    /** Answers whether this replica would promise the ballot. Changes no durable state. */
-    void onPreVote(
+    /**
+     * Answers whether this replica would promise the ballot. Changes no durable state.
+     *
+     * @return true if this replica has agreed, and delays its own election for the sender
+     */
+    boolean onPreVote(
             long now, NodeId from, Message.PreVote message, boolean isLeader, Effects<Message, Record, Value> out) {
         // The sender may know a newer membership, or lack it.
         learner.onKnownChosen(message.chosenUpTo());
@@ -76,10 +80,11 @@ final class PrepareHandler {
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
         } else {
             long waitNanos = acceptor.waitNanos(now, from, Ballot.ZERO);
-            detector.onOtherCandidate(now, waitNanos);
             // Safe before the disk: the answer is not a promise.
             out.sendAhead(from, new Message.PreVoteReply(message.ballot(), waitNanos));
+            return detector.onOtherCandidate(now, waitNanos);
         }
+        return false;
     }
 
     /**

@@ -21,7 +21,7 @@ final class ConditionsPlantedBugTest {
                         "the duties of the leader need a lease",
                         "the end of a dead session",
                         "Heartbeats",
-                        "now - confirmedAt < settings.usableLeaseNanos() + quorumRoundTripNanos()",
+                        "now - confirmedAt < settings.usableLeaseNanos() + following.quorumRoundTripNanos()",
                         "now - confirmedSentAt < settings.usableLeaseNanos()"),
                 PlantedBug.of(
                         "a distant voter counts as silent",
