@@ -25,7 +25,7 @@ final class ServingState {
      * No other server would serve a client better during an election, and no session expires. The time counts all the same, but so
      * many times more slowly, because an election can fail for ever.
      */
-    private static final int ELECTION_SLOWNESS = 4;
+    private static final int RECOVERY_SLOWNESS = 4;
 
     private final ZooKeeperClients clients;
     private final PeerPort peers;
@@ -52,6 +52,9 @@ final class ServingState {
     private boolean isDraining;
 
     private long cutOffNanos;
+
+    /** True if the leader has not heard this server since it last began to serve. */
+    private boolean isUnheard;
 
     /** @param modes receives each change of the clients that are served */
     ServingState(
@@ -113,6 +116,7 @@ final class ServingState {
         }
         isReadOnly = false;
         isDraining = false;
+        isUnheard = false;
         serving = true;
         announce(ServingMode.ALL);
         notes.accept(new ReplicaNote.Serving(leader));
@@ -140,7 +144,7 @@ final class ServingState {
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
         if (!removed) {
-            checkLeader(log, isInTouch, log.isElecting(now) ? ranNanos / ELECTION_SLOWNESS : ranNanos);
+            checkLeader(log, isInTouch, log.isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
         }
         return returns;
     }
@@ -155,11 +159,13 @@ final class ServingState {
     private void checkLeader(OrderedLog log, boolean isInTouch, long ranNanos) {
         NodeId leader = log.leader();
         missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
-        cutOffNanos += ranNanos;
+        // A server that hears its leader again serves after the next round trip.
+        cutOffNanos += isInTouch && !isUnheard ? ranNanos / RECOVERY_SLOWNESS : ranNanos;
         if (leader != null && log.unheardNanos() >= unheardNanos) {
             // The leader learns neither of requests nor of living sessions.
             notes.accept(new ReplicaNote.NotHeard(leader, log.unheardNanos()));
             peers.relink(leader);
+            isUnheard = true;
             drain(log.unheardNanos());
         }
         if (serving && missedNanos >= leaderlessNanos) {

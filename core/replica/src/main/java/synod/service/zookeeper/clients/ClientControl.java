@@ -141,9 +141,8 @@ public final class ClientControl {
         clients.forEachWaiting(connection -> {
             boolean isLong = waitedNanos >= connection.timeoutMillis * MILLISECOND / SIGNS_PER_TIMEOUT;
             if (connection.state == ClientState.State.OPEN && isLong) {
-                if (connection.readingStopped) {
-                    touches.onHeard(connection);
-                }
+                // The client takes this for an answer, so its timeout begins again.
+                touches.onHeard(connection);
                 router.answerPing(connection);
             }
         });
