@@ -216,7 +216,7 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void begin(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false), then)
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false, true), then)
                 .start(log.deliveredMembership());
         run(now);
     }
@@ -228,7 +228,7 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void beginWithQuorum(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), true), then)
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), true, true), then)
                 .start(log.deliveredMembership());
         run(now);
     }
@@ -241,14 +241,14 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void beginSteadily(long now, ServerList wanted, long patienceNanos, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos, false), then)
+        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos, false, false), then)
                 .start(log.deliveredMembership());
         run(now);
     }
 
     /** Asks the leader whether a change could begin. Nothing changes. Only for a server without another change. */
     public void check(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false), then);
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false, true), then);
         run(now);
     }
 

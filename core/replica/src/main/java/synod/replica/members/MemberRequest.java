@@ -49,8 +49,9 @@ final class MemberRequest {
      * @param steadyNanos new voters must keep up with the log for this time
      * @param patienceNanos the change is given up if it has not been proposed after this time
      * @param needsOnlyQuorum false if every new voter must catch up
+     * @param isOfClient true if the same members get a new version too, as in ZooKeeper. Clients wait for the event of that
      */
-    record Limits(long steadyNanos, long patienceNanos, boolean needsOnlyQuorum) {}
+    record Limits(long steadyNanos, long patienceNanos, boolean needsOnlyQuorum, boolean isOfClient) {}
 
     private final ServerList present;
     private final long version;
@@ -92,7 +93,7 @@ final class MemberRequest {
 
     /** Starts to change these members. Without this call, the request only checks whether the change is possible. */
     void start(Membership current) {
-        if (wanted.equals(ServerList.of(current))) {
+        if (!limits.isOfClient && wanted.equals(ServerList.of(current))) {
             moveTo(Step.AWAIT_COMPLETION);
         } else if (!wanted.voters().stream().allMatch(current::contains)) {
             moveTo(Step.ADD_LEARNERS);

@@ -8,6 +8,7 @@ import synod.kernel.LogLine;
 import synod.kernel.Note;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.tree.SoftLimit;
+import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.tree.Reply;
 import synod.tree.Request;
@@ -23,6 +24,7 @@ public sealed interface ClientNote extends Note {
         CONNECTION_ENDED,
         CLIENT_MALFORMED,
         CLIENT_AHEAD,
+        RECONFIG_REFUSED,
         ENSEMBLE_NAMED,
         AUDITED,
         EPHEMERALS_ENDED,
@@ -128,6 +130,19 @@ public sealed interface ClientNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.warn("cannot read a request of a client: {}", reason).limited();
+        }
+    }
+
+    /** This server has refused a {@code reconfig}. The client gets only the code. */
+    record ReconfigRefused(ErrorCode code, String reason) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.RECONFIG_REFUSED;
+        }
+
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn("refused a reconfig with {}: {}", code, reason).limited();
         }
     }
 

@@ -21,7 +21,6 @@ public record ServerEdit(int fewestVoters, boolean needsClientPort) {
     /** The rules for operators, who may also leave one server alone. */
     public static final ServerEdit OF_OPERATOR = new ServerEdit(1, false);
 
-    private static final List<String> EVERYWHERE = List.of("", "0.0.0.0", "::");
     private static final List<String> LOOPBACK = List.of("localhost", "::1");
 
     /**
@@ -107,7 +106,7 @@ public record ServerEdit(int fewestVoters, boolean needsClientPort) {
         boolean hasRemote = next.servers().stream().anyMatch(server -> !isLoopback(server));
         for (ServerLine server : next.servers()) {
             String host = server.peerAddress().host();
-            if (EVERYWHERE.contains(host) || (hasRemote && isLoopback(server))) {
+            if (hasRemote && isLoopback(server)) {
                 throw refused("server." + server.id().value() + " has the address " + host
                         + ", at which the other servers do not reach it");
             }
@@ -123,9 +122,10 @@ public record ServerEdit(int fewestVoters, boolean needsClientPort) {
         }
     }
 
+    /** A connection to 0.0.0.0 also stays on its machine. */
     private static boolean isLoopback(ServerLine server) {
         String host = server.peerAddress().host();
-        return LOOPBACK.contains(host) || host.startsWith("127.");
+        return LOOPBACK.contains(host) || ServerLine.isEverywhere(host) || host.startsWith("127.");
     }
 
     private static InvalidServersException refused(String message) {

@@ -10,6 +10,7 @@ import synod.replica.log.CloseReason;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.InvalidServersException;
 import synod.replica.members.list.ServerList;
+import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ReconfigRules;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.Tree;
@@ -63,7 +64,7 @@ final class Reconfigurations {
         try {
             wanted = check(request);
         } catch (InvalidServersException e) {
-            refuse(connection, xid, e.code());
+            refuse(connection, xid, e.code(), String.valueOf(e.getMessage()));
             return;
         }
         if (wanted == null) {
@@ -108,6 +109,19 @@ final class Reconfigurations {
     }
 
     private void refuse(ClientState connection, int xid, ErrorCode code) {
+        String reason = switch (code) {
+            case RECONFIG_DISABLED -> "reconfigEnabled is false";
+            case UNIMPLEMENTED -> "this server is standalone: set standaloneEnabled=false";
+            case BAD_VERSION -> "the members have changed since the client has read them";
+            case NO_AUTH -> "the client may not write /zookeeper/config";
+            case NEW_CONFIG_NO_QUORUM -> "no quorum of the new voters is connected and has caught up";
+            default -> "another change of the members is not complete";
+        };
+        refuse(connection, xid, code, reason);
+    }
+
+    private void refuse(ClientState connection, int xid, ErrorCode code, String reason) {
+        server.held.note(new ClientNote.ReconfigRefused(code, reason));
         router.answerInTurn(connection, xid, new ClientRequest.Refused(Reply.Failed.of(code)));
     }
 

@@ -60,6 +60,7 @@ class ServerEditTest {
                 "server.x=d:2888:3888;2181",
                 // The other servers would reach themselves.
                 "server.4=0.0.0.0:2888:3888;2181",
+                "server.4=[0:0:0:0:0:0:0:0]:2888:3888;2181",
                 "server.4=127.0.0.1:2888:3888;2181",
                 "server.4=localhost:2888:3888;2181",
                 // These ports are in use.
@@ -68,6 +69,13 @@ class ServerEditTest {
             })
     void refusesServersThatNobodyCanReach(String joining) {
         assertRefused(joining, null, null, ErrorCode.BAD_ARGUMENTS);
+    }
+
+    @Test
+    void serversOnOneMachineMayUseTheAddressOfAllInterfaces() throws InvalidServersException {
+        ServerList local = ServerList.parse("server.1=127.0.0.1:1:2;3\nserver.2=localhost:4:5;6");
+        assertThat(CLIENT.apply(local, "server.3=0.0.0.0:7:8;9", null, null).voters())
+                .hasSize(3);
     }
 
     @Test

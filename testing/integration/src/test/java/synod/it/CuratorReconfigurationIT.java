@@ -1,0 +1,69 @@
+package synod.it;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.curator.framework.imps.TestReconfiguration;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingCluster;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
+
+/** Runs the tests of {@code reconfig} from Curator's own test jar, with real servers in the place of its embedded ensemble. */
+@Tag("full")
+@ExtendWith(ClusterLogs.class)
+class CuratorReconfigurationIT {
+    /** The identity with which these tests log in. */
+    private static final String SUPER_USER =
+            "-Dzookeeper.DigestAuthenticationProvider.superDigest=curator-test:zghsj3JfJqK7DbWf0RQ1BgbJH9w=";
+
+    @Nested
+    class WithSynod extends TestReconfiguration {
+        @Override
+        public TestingCluster createAndStartCluster(int size) throws IOException {
+            return start(new Shape(Product.SYNOD, size));
+        }
+    }
+
+    @Nested
+    class WithZooKeeper extends TestReconfiguration {
+        @Override
+        public TestingCluster createAndStartCluster(int size) throws IOException {
+            return start(new Shape(Product.APACHE, size));
+        }
+    }
+
+    private static TestingCluster start(Shape shape) throws IOException {
+        Cluster cluster = Cluster.prepare(shape, List.of("reconfigEnabled=true", "maxSessionTimeout=60000"));
+        List<InstanceSpec> specs = new ArrayList<>();
+        for (ServerProcess server : cluster.servers()) {
+            // Curator expects the client ports in the server lines.
+            Path file = server.folder().resolve("zoo.cfg");
+            List<String> lines = new ArrayList<>(Files.readAllLines(file));
+            lines.removeIf(line -> line.startsWith("server."));
+            cluster.servers().forEach(member -> lines.addAll(cluster.serverLines(member.id())));
+            Files.write(file, lines);
+            server.addJavaOptions(List.of(SUPER_USER));
+            specs.add(new InstanceSpec(server.folder().toFile(), server.clientPort(), -1, -1, false, server.id()));
+        }
+        // Curator numbers the servers that the tests add with a counter, which must be above these.
+        InstanceSpec.reset();
+        specs.forEach(spec -> InstanceSpec.newInstanceSpec().getDataDirectory().deleteOnExit());
+        cluster.startAndWait();
+        return new TestingCluster(specs) {
+            @Override
+            public void close() throws IOException {
+                cluster.close();
+                super.close();
+            }
+        };
+    }
+}
