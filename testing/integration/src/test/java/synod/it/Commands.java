@@ -17,6 +17,7 @@ import synod.testkit.JavaCommand;
 public final class Commands {
     private final Path folder;
     private final String servers;
+    private final List<String> javaOptions;
 
     /** Exit code and output of a command. */
     public record Outcome(int code, String out, String err) {}
@@ -27,6 +28,12 @@ public final class Commands {
      * @param folder for the state of the commands and their error output
      */
     public Commands(Path folder, String servers) {
+        this(folder, servers, List.of());
+    }
+
+    /** @param javaOptions further options of the commands' JVM */
+    public Commands(Path folder, String servers, List<String> javaOptions) {
+        this.javaOptions = javaOptions;
         this.folder = folder;
         this.servers = servers;
     }
@@ -34,6 +41,7 @@ public final class Commands {
     /** Starts a command. */
     public Process start(String... words) throws IOException {
         List<String> command = JavaCommand.ofSynod();
+        command.addAll(1, javaOptions);
         command.addAll(Arrays.asList(words));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("SYNOD_SERVER", servers);

@@ -1,9 +1,12 @@
 package synod.cli.migration;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.output.JsonText;
 import synod.cli.status.ServerStatus;
+import synod.client.Auth;
 import synod.client.Client;
 import synod.client.FourLetterCommand;
 import synod.client.NotConnectedException;
@@ -18,6 +21,15 @@ record OptionsAccess(ConnectionOptions options, Servers servers) implements Live
     @Override
     public Transport transport() {
         return options.transport();
+    }
+
+    @Override
+    public List<Auth> logins() {
+        try {
+            return ConnectionOptions.credentials(options.logins());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package synod.feature.migration;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -12,10 +13,14 @@ import synod.kernel.JsonPart;
  * leave a server when it is replaced, and come back only when the next one is.
  */
 final class ClientTrouble {
+    /** A server reports this many of the newest expired sessions. */
+    static final int NAMED_SESSIONS = 5;
+
     private final int tolerated;
     private final Map<String, JsonPart> before = new HashMap<>();
     private final Map<String, Long> failedLogins = new TreeMap<>();
     private long expiredSessions;
+    private List<String> expiredIds = List.of();
 
     /** @param tolerated the number of failed logins, and of expired sessions, that is usual for the ensemble */
     ClientTrouble(int tolerated) {
@@ -31,7 +36,13 @@ final class ClientTrouble {
     void onReport(String server, JsonPart report) {
         failedLogins.merge(server, growth(server, report, "failed_logins"), Math::max);
         // All servers see the end of the same sessions.
-        expiredSessions = Math.max(expiredSessions, growth(server, report, "expired_sessions"));
+        long expired = growth(server, report, "expired_sessions");
+        if (expired > expiredSessions) {
+            expiredSessions = expired;
+            expiredIds = report.at("last_expired_sessions").texts().stream()
+                    .limit(expired)
+                    .toList();
+        }
     }
 
     private long growth(String server, JsonPart report, String counter) {
@@ -55,7 +66,8 @@ final class ClientTrouble {
         }
         return expiredSessions > tolerated
                 ? "sessions have expired since this step began: " + expiredSessions
-                        + ". The log of Synod names them. Check that their clients can reach all servers, and log in there."
+                        + (expiredIds.isEmpty() ? "" : ", such as " + String.join(" ", expiredIds))
+                        + ". The log of the leader names them. Check that their clients can reach all servers, and log in there."
                         + usual
                 : null;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import synod.client.Auth;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.Event;
@@ -33,6 +34,9 @@ public final class LiveEnsemble implements AutoCloseable {
         JsonPart report(Servers.Address address);
 
         Transport transport();
+
+        /** Returns the logins of the sessions that {@link #connect} opens. */
+        List<Auth> logins();
 
         Client connect(Servers.Address address, Client.Listener listener) throws IOException, InterruptedException;
     }

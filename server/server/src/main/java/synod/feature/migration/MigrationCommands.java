@@ -25,6 +25,7 @@ import synod.server.http.AdminRequest;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
+import synod.server.loop.notes.SessionEnd;
 import synod.service.zookeeper.session.Sessions;
 
 /** Commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
@@ -119,6 +120,13 @@ final class MigrationCommands {
             fields.put("has_sasl", hasSasl);
             fields.put("failed_logins", failedLogins);
             fields.put("expired_sessions", node.stats().expiriesSinceStart());
+            fields.put(
+                    "last_expired_sessions",
+                    node.sessionHistory().ends().stream()
+                            .filter(SessionEnd::isExpired)
+                            .limit(ClientTrouble.NAMED_SESSIONS)
+                            .map(end -> "0x" + Long.toHexString(end.session()))
+                            .toList());
         }
         return fields;
     }

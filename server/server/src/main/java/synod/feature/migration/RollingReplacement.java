@@ -118,7 +118,7 @@ public final class RollingReplacement {
     private boolean offersSasl(LiveServer server) {
         return server.isSynod()
                 ? access.report(server.address()).flag("has_sasl")
-                : server.isMember() && SaslProbe.isOffered(server.address(), access.transport());
+                : server.isMember() && SaslProbe.isOffered(server.address(), access.transport(), access.logins());
     }
 
     /** Compares all servers, and fails if they differ. */

@@ -6,58 +6,107 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import synod.client.Auth;
 import synod.client.NotConnectedException;
+import synod.client.SaslMechanism;
 import synod.client.Servers;
 import synod.client.Transport;
 
 /**
  * Finds out without a password if a server of Apache ZooKeeper offers SASL. It sends an empty first token. A server without SASL
  * answers with success and no token, DIGEST-MD5 with a challenge, and Kerberos with a refusal.
+ *
+ * <p>The probe must end its session, because one that expires later would stop the move.
  */
 final class SaslProbe {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int MAX_FRAME_BYTES = 1 << 16;
     private static final int PASSWORD_BYTES = 16;
+    private static final int AUTH_XID = -4;
+    private static final int AUTH = 100;
     private static final int SASL = 102;
     private static final int CLOSE_SESSION = -11;
 
     private SaslProbe() {}
 
-    /** @throws NotConnectedException if the server opens no session */
-    static boolean isOffered(Servers.Address server, Transport transport) {
-        try (Socket plain = new Socket()) {
-            plain.connect(new InetSocketAddress(server.host(), server.port()), TIMEOUT_MILLIS);
-            plain.setSoTimeout(TIMEOUT_MILLIS);
-            Socket socket = transport.wrap(plain, server);
-            ByteBuffer connect =
-                    frame().putInt(0).putLong(0).putInt(TIMEOUT_MILLIS).putLong(0);
-            call(socket, connect.putInt(PASSWORD_BYTES).put(new byte[PASSWORD_BYTES]));
-            return logIn(socket);
+    /**
+     * @param logins the operator's logins. A server may require one before it lets a client end its session
+     * @throws NotConnectedException if the server opens no session
+     */
+    static boolean isOffered(Servers.Address server, Transport transport, List<Auth> logins) {
+        if (logins.stream().anyMatch(login -> login.scheme().equals(SaslMechanism.SCHEME))) {
+            // The command's own sessions would have failed at a server without SASL.
+            return true;
+        }
+        try {
+            ByteBuffer granted;
+            try (Socket plain = new Socket()) {
+                Socket socket = open(plain, server, transport);
+                granted = connect(socket, 0, new byte[PASSWORD_BYTES]);
+                ByteBuffer reply = call(socket, frame(0).putInt(1).putInt(SASL).putInt(0));
+                // The reply has the xid, the zxid, the error, and the length of the token.
+                reply.position(Integer.BYTES + Long.BYTES);
+                if (reply.getInt() == 0) {
+                    closeSession(socket, logins);
+                    return reply.getInt() > 0;
+                }
+            }
+            // The refusal has closed only the connection. Its reply has the version, the timeout, the id and the
+            // password.
+            try (Socket plain = new Socket()) {
+                Socket socket = open(plain, server, transport);
+                long session = granted.position(2 * Integer.BYTES).getLong();
+                byte[] password = new byte[PASSWORD_BYTES];
+                granted.position(granted.position() + Integer.BYTES).get(password);
+                if (connect(socket, session, password).getInt(Integer.BYTES) > 0) {
+                    closeSession(socket, logins);
+                }
+            }
+            return true;
         } catch (IOException e) {
             throw new NotConnectedException(server + ": " + e);
         }
     }
 
-    private static boolean logIn(Socket socket) throws IOException {
-        ByteBuffer reply = call(socket, frame().putInt(1).putInt(SASL).putInt(0));
-        // The reply has the xid, the zxid, the error, and the length of the token.
-        reply.position(Integer.BYTES + Long.BYTES);
-        if (reply.getInt() != 0) {
-            // The server has ended the session.
-            return true;
+    private static Socket open(Socket plain, Servers.Address server, Transport transport) throws IOException {
+        plain.connect(new InetSocketAddress(server.host(), server.port()), TIMEOUT_MILLIS);
+        plain.setSoTimeout(TIMEOUT_MILLIS);
+        return transport.wrap(plain, server);
+    }
+
+    private static ByteBuffer connect(Socket socket, long session, byte[] password) throws IOException {
+        ByteBuffer request =
+                frame(0).putInt(0).putLong(0).putInt(TIMEOUT_MILLIS).putLong(session);
+        return call(socket, request.putInt(password.length).put(password));
+    }
+
+    private static void closeSession(Socket socket, List<Auth> logins) throws IOException {
+        for (Auth login : logins) {
+            byte[] scheme = login.scheme().getBytes(StandardCharsets.UTF_8);
+            byte[] secret = login.secret().getBytes(StandardCharsets.UTF_8);
+            ByteBuffer request = frame(scheme.length + secret.length)
+                    .putInt(AUTH_XID)
+                    .putInt(AUTH)
+                    .putInt(0);
+            call(
+                    socket,
+                    request.putInt(scheme.length)
+                            .put(scheme)
+                            .putInt(secret.length)
+                            .put(secret));
         }
-        boolean hasChallenge = reply.getInt() > 0;
         try {
-            call(socket, frame().putInt(2).putInt(CLOSE_SESSION));
+            call(socket, frame(0).putInt(2).putInt(CLOSE_SESSION));
         } catch (EOFException e) {
-            // A server that requires a login ends the session by itself.
+            // A server can close the connection before its reply has left.
         }
-        return hasChallenge;
     }
 
     /** Returns an empty frame with room for its length. */
-    private static ByteBuffer frame() {
-        return ByteBuffer.allocate(64).putInt(0);
+    private static ByteBuffer frame(int textBytes) {
+        return ByteBuffer.allocate(64 + textBytes).putInt(0);
     }
 
     private static ByteBuffer call(Socket socket, ByteBuffer frame) throws IOException {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import synod.feature.migration.SavedState;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
+import synod.it.cluster.Logins;
 import synod.it.thirdparty.SteadyWriters;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -86,6 +87,37 @@ class MigrationIT {
             for (ZooKeeper client : idle) {
                 client.close();
             }
+        }
+    }
+
+    /** The command asks each server whether it offers SASL. A server that requires a login does not let a stranger end that session. */
+    @Test
+    void theSessionsOfTheCommandItselfDoNotStopAMoveWithRequiredLogins() throws Exception {
+        for (ServerProcess server : cluster.servers()) {
+            server.addJavaOptions(Logins.serverOptions());
+            server.addJavaOptions(List.of("-Dzookeeper.sessionRequireClientSASLAuth=true"));
+        }
+        cluster.startAndWait();
+        Process command = new Commands(first.folder().resolve(".."), cluster.connectString(), Logins.serverOptions())
+                .start(
+                        "migrate",
+                        "replace",
+                        "--auth=sasl:bob:bobs-secret",
+                        "--config=" + MigrationSteps.fileOf(first),
+                        "--wait=120",
+                        "--watch=12",
+                        "--exec=echo " + REQUEST + "$SYNOD_ID");
+        try (BufferedReader lines = command.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith(REQUEST)) {
+                    replace(cluster.servers().get(Integer.parseInt(line.substring(REQUEST.length())) - 1));
+                }
+            }
+            assertThat(command.waitFor())
+                    .as(Files.readString(first.folder().resolve("../err")))
+                    .isZero();
+        } finally {
+            command.destroyForcibly();
         }
     }
 
