@@ -106,6 +106,39 @@ final class BrowserLoginTest extends ServersTestCase {
         assertThat(ask("GET /api/v1/login", ORIGIN, link(Instant.now()))).startsWith("HTTP/1.1 405 ");
     }
 
+    /** As behind nginx with {@code auth_basic}, on another port, with a header Host that lacks the port or names the server. */
+    @Test
+    void consoleWorksBehindAProxyWithItsOwnLoginAndHost() throws IOException {
+        serve("");
+        String origin = "Origin: http://proxy:8443";
+        String console = "Synod-" + origin;
+        String basic = "Authorization: Basic YWRhOnNlY3JldA==";
+        String answer = ask("POST /api/v1/login", origin, console, basic, "Synod-" + link(Instant.now()));
+        assertThat(answer).contains("set-cookie: synod-8443=");
+
+        Login login = Login.of(answer);
+        String create = "POST /api/v1/tree/a";
+        assertThat(ask(create, origin, console, basic, login.cookie, login.key)).startsWith("HTTP/1.1 200 ");
+        assertThat(ask(create, "Origin: http://evil.example", console, login.cookie, login.key))
+                .startsWith("HTTP/1.1 403 ");
+        assertThat(ask(create, origin, console, "Sec-Fetch-Site: same-site", login.cookie, login.key))
+                .startsWith("HTTP/1.1 403 ");
+        assertThat(ask(
+                        "OPTIONS /api/v1/tree/a",
+                        "Origin: http://evil.example",
+                        "Access-Control-Request-Headers: synod-origin"))
+                .doesNotContainIgnoringCase("access-control-allow");
+    }
+
+    @Test
+    void optionsChecksTheHealthAndRunsNoCommand() throws IOException {
+        serve("");
+        assertThat(ask("OPTIONS /health/live"))
+                .startsWith("HTTP/1.1 200 ")
+                .endsWith(ask("GET /health/live").split("\r\n\r\n", 2)[1]);
+        assertThat(ask("OPTIONS /commands/ruok")).startsWith("HTTP/1.1 200 ").doesNotContain("ruok");
+    }
+
     @Test
     void cookieGivesNoRightsToAGetThatChangesSomething() throws IOException {
         serve("admin.commandURL=/do\nsynod.admin.open=health\n");

@@ -45,6 +45,9 @@ import synod.server.http.CrossSite;
 final class BrowserHandler extends ChannelDuplexHandler {
     static final String KEY_HEADER = "x-synod-key";
 
+    /** The console sends its credentials in this header, because a proxy may need {@code Authorization} for its own login. */
+    private static final String CREDENTIALS_HEADER = "synod-authorization";
+
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final String LOGIN = "/api/v1/login";
     private static final String LOGOUT = "/api/v1/logout";
@@ -106,6 +109,10 @@ final class BrowserHandler extends ChannelDuplexHandler {
             send(context, answer(file, headers));
             return true;
         }
+        if (headers.contains(CrossSite.CONSOLE_HEADER)) {
+            // The browser adds the login of a proxy to each request.
+            headers.remove(HttpHeaderNames.AUTHORIZATION);
+        }
         BrowserLogins.Secrets secrets = secrets(headers);
         boolean isLogin = path.equals(LOGIN) || path.equals(LOGOUT);
         if (isLogin && !request.method().equals(HttpMethod.POST)) {
@@ -131,7 +138,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
     }
 
     private void logIn(ChannelHandlerContext context, HttpHeaders headers, BrowserLogins.@Nullable Secrets former) {
-        String given = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+        String given = headers.get(CREDENTIALS_HEADER, headers.get(HttpHeaderNames.AUTHORIZATION, ""));
         String identity = headers.get(Credentials.IDENTITY_HEADER);
         boolean hasPassword = identity != null || !(given.startsWith(BEARER) || given.startsWith(LINK));
         Consumer<String> check = authorization -> {
@@ -211,7 +218,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
 
     /** Browsers share cookies between the ports of a host, so the name contains the port that the browser uses. */
     private static String cookieName(HttpHeaders headers) {
-        String host = headers.get(HttpHeaderNames.HOST, "");
+        String host = headers.get(CrossSite.CONSOLE_HEADER, headers.get(HttpHeaderNames.HOST, ""));
         String port = host.substring(host.lastIndexOf(':') + 1);
         return port.matches("[0-9]{1,5}") ? "synod-" + port : "synod";
     }

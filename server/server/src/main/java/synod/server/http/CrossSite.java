@@ -6,6 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Detects requests that a page of another site makes with the browser of an operator. */
 public final class CrossSite {
+    /**
+     * The console repeats its origin in this header, because proxies often replace {@code Host} or drop its port. A page of another site
+     * cannot send the header: the browser would first ask for a permission that this server never gives.
+     */
+    public static final String CONSOLE_HEADER = "synod-origin";
+
     private CrossSite() {}
 
     public static boolean isForeign(HttpHeaders headers) {
@@ -15,6 +21,9 @@ public final class CrossSite {
         }
         @Nullable String origin = headers.get(HttpHeaderNames.ORIGIN);
         @Nullable String host = headers.get(HttpHeaderNames.HOST);
-        return origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host);
+        return origin != null
+                && !origin.equals(headers.get(CONSOLE_HEADER))
+                && !origin.equals("http://" + host)
+                && !origin.equals("https://" + host);
     }
 }

@@ -46,8 +46,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final int PIECE_BYTES = HttpConnections.SHORT_ANSWER_BYTES;
 
-    /** The codec removes the body from the answer to HEAD. */
-    private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST);
+    /** The codec removes the body from the answer to HEAD. HAProxy checks the health with OPTIONS. */
+    private static final Set<HttpMethod> METHODS =
+            Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.OPTIONS);
 
     private static final Set<HttpMethod> WRITING_METHODS = Set.of(HttpMethod.PUT, HttpMethod.DELETE);
 
@@ -145,12 +146,15 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     private void onRequest(ChannelHandlerContext context, HttpRequest request) {
         HttpMethod method = request.method();
         if (request.decoderResult().isFailure() || !isDecodable(request.uri())) {
-            refuse(context, HttpResponseStatus.BAD_REQUEST);
+            answerWithStatus(context, HttpResponseStatus.BAD_REQUEST);
         } else if (method.equals(HttpMethod.TRACE)) {
-            refuse(context, HttpResponseStatus.FORBIDDEN);
+            answerWithStatus(context, HttpResponseStatus.FORBIDDEN);
+        } else if (method.equals(HttpMethod.OPTIONS) && !routes.isPage(request.uri())) {
+            // As in ZooKeeper, this runs no command.
+            answerWithStatus(context, HttpResponseStatus.OK);
         } else if (!METHODS.contains(method)
                 && !(WRITING_METHODS.contains(method) && routes.bodyBytes(request.uri()) > 0)) {
-            refuse(context, HttpResponseStatus.METHOD_NOT_ALLOWED);
+            answerWithStatus(context, HttpResponseStatus.METHOD_NOT_ALLOWED);
         } else if (CrossSite.isForeign(request.headers())) {
             isReceived = true;
             answer(
@@ -162,7 +166,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         } else if (routes.bodyBytes(request.uri()) > 0) {
             incomplete = request;
         } else if (HttpUtil.getContentLength(request, 0L) > maxBodyBytes && !routes.isUpload(request.uri())) {
-            refuse(context, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+            answerWithStatus(context, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         } else {
             route(context, request, Bytes.EMPTY);
         }
@@ -181,7 +185,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         ByteBuf bytes = content.content();
         int max = routes.bodyBytes(request.uri());
         if (content.decoderResult().isFailure()) {
-            refuse(context, HttpResponseStatus.BAD_REQUEST);
+            answerWithStatus(context, HttpResponseStatus.BAD_REQUEST);
         } else if (bytes.readableBytes() > max - receivedBytes) {
             String error = "the body is longer than " + max + " bytes, see jute.maxbuffer";
             refuseBody(context, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "too_large", error);
@@ -266,7 +270,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void refuse(ChannelHandlerContext context, HttpResponseStatus status) {
+    private void answerWithStatus(ChannelHandlerContext context, HttpResponseStatus status) {
         // Ignore the rest of the input.
         isReceived = true;
         answer(context, Routes.Page.of(status, "text/plain; charset=utf-8", status.reasonPhrase() + "\n"));

@@ -35,7 +35,7 @@ export async function send(method, path, {query = {}, body, headers, signal = Ab
             method,
             body,
             signal,
-            headers: {[KEY_HEADER]: localStorage.getItem(KEY) ?? '', ...headers},
+            headers: {[KEY_HEADER]: localStorage.getItem(KEY) ?? '', 'Synod-Origin': location.origin, ...headers},
             // With the policy of the page, some browsers would send "Origin: null".
             referrerPolicy: 'same-origin',
         });

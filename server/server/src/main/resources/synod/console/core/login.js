@@ -14,7 +14,7 @@ async function logInWith(headers) {
 export function logIn({token, user, password}) {
     const identity = user && header(`digest ${user}:${password}`);
     const bearer = token && header(`Bearer ${token.trim().replace(/^bearer[: ]/i, '')}`);
-    return logInWith({Authorization: bearer || identity, ...(bearer && identity && {'Synod-Login': identity})});
+    return logInWith({'Synod-Authorization': bearer || identity, ...(bearer && identity && {'Synod-Login': identity})});
 }
 
 export async function logOut() {
@@ -33,7 +33,7 @@ async function useLink() {
     adjust({code: null});
     location.replace('#/now');
     try {
-        await logInWith({Authorization: `Link ${query.code}`});
+        await logInWith({'Synod-Authorization': `Link ${query.code}`});
     } catch (error) {
         const reason = error.status === 401 ? 'This link was used already, or is older than 15 minutes.' : error.message;
         login.set({phase: hasKey() ? 'in' : 'out', reason});
