@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteReader;
@@ -16,10 +17,12 @@ import synod.kernel.Membership;
 import synod.replica.log.UpgradeSettings;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.ProtocolOptions;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.tree.ErrorCode;
+import synod.wire.zookeeper.KeeperFlag;
 import synod.wire.zookeeper.OpCode;
 
 /** The operations of ClickHouse Keeper as bytes. The tests write and read them without the codecs of the product. */
@@ -103,6 +106,28 @@ final class KeeperClientsTest {
         assertThat(client.get("/keeper/availability_zone", false).error()).isEqualTo(NO_NODE);
         assertThat(flags(connectAlone(settings -> settings.withRules(ClientRules.DEFAULTS))))
                 .isEqualTo("fff4");
+    }
+
+    private TestClient connectWith(Set<KeeperFlag> disabled) {
+        return connectAlone(settings -> settings.withProtocol(new ProtocolOptions(false, "", disabled, 200, 5_000)));
+    }
+
+    @Test
+    void disabledFlagsAreNotAnnouncedAndLowerTheVersion() {
+        TestClient client = connectWith(Set.of(KeeperFlag.MULTI_READ, KeeperFlag.TRY_REMOVE));
+        assertThat(flags(client)).isEqualTo("bfbc");
+        assertThat(TestClient.data(client.get("/keeper/api_version", false))).isEqualTo("1");
+    }
+
+    @Test
+    void onlyAMultiReadMayBeLongerThanOtherRequests() {
+        TestClient client = connectWith(Set.of());
+        assertThat(TestClient.data(client.get("/keeper/max_request_size", false)))
+                .isEqualTo("5000");
+        flags(client);
+        String path = "/" + "p".repeat(300);
+        assertThat(client.create(path, "", 0).error()).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
+        assertBody(client.call(22, multi(part(3, path, false))), multi(body(3, false, NO_NODE)));
     }
 
     @Test

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public enum ErrorCode {
     /** Success. In a refused multi: an operation before the one that failed. */
     OK(0),
-    /** The server accepts no such write now: it lacks disk space, or cannot write its audit log. */
+    /** The server accepts no such write now: it lacks disk space or memory, or cannot write its audit log. */
     SYSTEM_ERROR(-1),
     /** In a refused multi: an operation after the one that failed. It was not checked. */
     RUNTIME_INCONSISTENCY(-2),
@@ -14,6 +14,8 @@ public enum ErrorCode {
     MARSHALLING_ERROR(-5),
     /** The operation is unknown, or this server does not support it. */
     UNIMPLEMENTED(-6),
+    /** The server is busy and has not run the request. For clients that may not know {@link #THROTTLED_OP}. */
+    OPERATION_TIMEOUT(-7),
     /** The path is malformed or reserved, or the arguments contradict each other. */
     BAD_ARGUMENTS(-8),
     /** The requested members could not form a quorum that is up to date. */

@@ -90,6 +90,13 @@ final class KeeperExtensionsTest extends ServersTestCase {
     }
 
     @Test
+    void aKeyTurnsSingleFlagsOff() throws IOException {
+        Server server = alone(ALL_WORDS + "synod.keeper.disabledFlags=multi_read, TRY_REMOVE\n");
+        assertThat(ask(server, "ftfl").lines()).contains("multi_read\t0", "try_remove\t0", "filtered_list\t1");
+        assertThat(ask(server, "apiv")).isEqualTo("1");
+    }
+
+    @Test
     void commandsShowTheFlagsAndTakeASnapshot() throws IOException {
         Server server = alone(ALL_WORDS);
         assertThat(ask(server, "apiv")).isEqualTo("2");

@@ -6,7 +6,8 @@ import synod.kernel.Note;
 /** The connections of a server's clients, as a service uses them. A gateway implements it. */
 public interface ClientPort {
     /**
-     * Writes whole frames to a client, length prefixes included.
+     * Writes whole frames to a client, length prefixes included. Only a long reply to a client of ClickHouse Keeper comes in pieces:
+     * the first call has its header, and the other calls follow at once.
      *
      * @param buffer valid during the call only
      */

@@ -117,9 +117,9 @@ final class RequestResolver {
         return new OrderedTransaction(session, request.cxid(), zxid, timeMillis, type, 0, change);
     }
 
-    /** Returns the transaction for a request that the leader had no memory for. */
+    /** Returns the transaction for a request that the leader had no memory for. Old clients and followers do not know ThrottledOp. */
     OrderedTransaction throttle(ForwardedRequest request, long zxid, long timeMillis) {
-        Txn failed = new Txn.Failed(zxid, timeMillis, ErrorCode.THROTTLED_OP);
+        Txn failed = new Txn.Failed(zxid, timeMillis, ErrorCode.SYSTEM_ERROR);
         outstanding.push(failed);
         return new OrderedTransaction(request.session(), request.cxid(), zxid, timeMillis, request.type(), 0, failed);
     }

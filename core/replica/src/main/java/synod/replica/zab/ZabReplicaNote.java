@@ -64,7 +64,7 @@ public sealed interface ZabReplicaNote extends Note {
                     "closed the connection to server {}: it does not read, and its backlog has reached the limit of {} bytes."
                             + " Check that server and the network. A higher -Xmx raises the limit";
                 case FORWARDED ->
-                    "refused a write from server {} with THROTTLEDOP: its waiting requests have reached the limit of {} bytes."
+                    "refused a write from server {} with SYSTEMERROR: its waiting requests have reached the limit of {} bytes."
                             + " A higher -Xmx raises the limit";
                 case FORWARDED_HEADERS ->
                     "closed the connection to server {}: its waiting requests have reached the limit of {} bytes."

@@ -11,8 +11,15 @@ public enum ClientLimit {
     SESSIONS("refused a new session", "sessions", "Raise -Xmx or synod.memory.dataMiB on all voters"),
     /** The watches of this server are full, or a connection has its share. */
     WATCHES("refused a watch", "watches", "Raise -Xmx or synod.memory.watchesMiB"),
+    /** A client of ClickHouse Keeper has sent a request that is too long, and no multi read. */
+    REQUEST_LENGTH("refused a request that is too long", "one request", "Write less at once, or raise jute.maxbuffer"),
     /** One reply would be too long. */
     REPLY_LENGTH("refused a read whose reply is too long", "one reply", "Read less at once, or raise -Xmx"),
+    /** The reply to a multi read of ClickHouse would be too long. */
+    BATCH_LENGTH(
+            "refused a multi read whose reply is too long",
+            "one batch of ClickHouse",
+            "Raise -Xmx, or let ClickHouse send single reads with synod.keeper.disabledFlags=multi_read"),
     /** A client has left too much unread. */
     UNREAD_REPLIES(
             "closed a connection that does not read",

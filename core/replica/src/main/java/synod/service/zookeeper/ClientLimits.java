@@ -118,6 +118,11 @@ public record ClientLimits(
         return replyBytes / 4;
     }
 
+    /** Returns the maximum length of the reply to a multi read of ClickHouse. It leaves the heap in pieces, but in one turn. */
+    public long longestBatchBytes() {
+        return Math.max(longestReplyBytes(), Math.min(replyBytes - longestReplyBytes(), 256L << 20));
+    }
+
     /** Returns true if a multi or a multiRead may have this many parts. */
     public static boolean admitsParts(int parts, int identities) {
         return (long) parts * identities <= ACL_CHECKS;

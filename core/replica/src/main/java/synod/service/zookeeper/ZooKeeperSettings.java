@@ -20,7 +20,7 @@ import synod.replica.log.LogSettings;
  * @param expiry the removal of containers and of znodes with a time to live
  * @param reconfig the rules for clients that change the members
  * @param limits the memory that clients may use
- * @param zone the availability zone that clients of ClickHouse Keeper read; empty for none
+ * @param protocol the parts of the protocol that only some clients know
  */
 public record ZooKeeperSettings(
         ReadMode reads,
@@ -36,7 +36,7 @@ public record ZooKeeperSettings(
         ZnodeExpirySettings expiry,
         ReconfigRules reconfig,
         ClientLimits limits,
-        String zone) {
+        ProtocolOptions protocol) {
     private static final long MILLISECOND = 1_000_000L;
     /** The secret of all servers, so that a session can move between them, and into an ensemble that begins with a snapshot. */
     public static final Bytes DEFAULT_SESSION_SECRET =
@@ -70,7 +70,7 @@ public record ZooKeeperSettings(
                 ZnodeExpirySettings.DEFAULTS,
                 ReconfigRules.DEFAULTS,
                 ClientLimits.NONE,
-                "");
+                ProtocolOptions.DEFAULTS);
     }
 
     /** Returns limits so small that tests reach them. */
@@ -89,7 +89,7 @@ public record ZooKeeperSettings(
                 new ZnodeExpirySettings(300 * MILLISECOND, 6_000, 1_500),
                 new ReconfigRules(true, true),
                 ClientLimits.NONE,
-                "");
+                ProtocolOptions.DEFAULTS.withExactCodes());
     }
 
     /** Returns the same settings with another guarantee for reads. */
@@ -122,6 +122,25 @@ public record ZooKeeperSettings(
         return with(reads, sessionSecret, rules, sessions, expiry, other);
     }
 
+    /** Returns the same settings with other options of the protocol. */
+    public ZooKeeperSettings withProtocol(ProtocolOptions other) {
+        return new ZooKeeperSettings(
+                reads,
+                minSessionTimeoutMillis,
+                maxSessionTimeoutMillis,
+                tickNanos,
+                touchNanos,
+                connectionRequests,
+                totalRequests,
+                sessionSecret,
+                rules,
+                sessions,
+                expiry,
+                reconfig,
+                limits,
+                other);
+    }
+
     private ZooKeeperSettings with(
             ReadMode newReads,
             Bytes newSecret,
@@ -143,6 +162,6 @@ public record ZooKeeperSettings(
                 newExpiry,
                 reconfig,
                 newLimits,
-                zone);
+                protocol);
     }
 }

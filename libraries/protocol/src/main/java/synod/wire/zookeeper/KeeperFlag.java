@@ -2,6 +2,7 @@ package synod.wire.zookeeper;
 
 import java.util.EnumSet;
 import java.util.Set;
+import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 
 /** The feature flags of ClickHouse Keeper, in the order of their numbers. A server announces its flags as the data of {@link #PATH}. */
@@ -27,6 +28,12 @@ public enum KeeperFlag {
     /** The version for clients from before the flags. It stands for the first two. */
     public static final String API_VERSION = "2";
 
+    /** The znode with the version. */
+    public static final String API_VERSION_PATH = "/keeper/api_version";
+
+    private static final Bytes READ_FLAGS = read(PATH);
+    private static final Bytes READ_VERSION = read(API_VERSION_PATH);
+
     private final boolean entersLog;
 
     KeeperFlag(boolean entersLog) {
@@ -43,6 +50,24 @@ public enum KeeperFlag {
         Set<KeeperFlag> flags = EnumSet.allOf(KeeperFlag.class);
         flags.removeIf(flag -> (flag.entersLog && !hasKeeperWrites) || (flag == CREATE_TTL && !hasTtl));
         return flags;
+    }
+
+    /** Returns the type and the path of a getData. */
+    private static Bytes read(String path) {
+        ByteWriter out = new ByteWriter(32);
+        out.writeInt(OpCode.GET_DATA);
+        out.writeText(path);
+        return out.toBytes();
+    }
+
+    /** Returns true if a frame reads the flags or the version. Its client then expects the behaviour of Keeper. */
+    public static boolean isDiscovery(Bytes frame) {
+        // Nearly all requests differ in their length. The xid comes first, and the flag for the watch last.
+        int length = frame.length() - Integer.BYTES - 1;
+        return (length == READ_FLAGS.length()
+                        && frame.slice(Integer.BYTES, length).equals(READ_FLAGS))
+                || (length == READ_VERSION.length()
+                        && frame.slice(Integer.BYTES, length).equals(READ_VERSION));
     }
 
     /** Returns a bit set that begins with the highest bit of its first byte. */

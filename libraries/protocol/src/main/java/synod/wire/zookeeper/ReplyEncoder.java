@@ -277,8 +277,13 @@ public final class ReplyEncoder {
 
     /** Ends the reply that {@link #beginMultiRead} began. */
     public static void endMultiRead(ByteWriter out, int start) {
-        multiHeader(out, OpCode.ERROR, true, OpCode.ERROR);
+        endOfParts(out);
         end(out, start);
+    }
+
+    /** Ends the reply to a multiRead whose length the caller has set. */
+    public static void endOfParts(ByteWriter out) {
+        multiHeader(out, OpCode.ERROR, true, OpCode.ERROR);
     }
 
     /** Appends the result of a call of another service. */

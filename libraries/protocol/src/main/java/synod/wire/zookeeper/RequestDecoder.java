@@ -22,6 +22,9 @@ import synod.tree.WatchKind;
  * the log. {@link #write} does not depend on settings, so all replicas decode the same bytes in the same way.
  */
 public final class RequestDecoder {
+    /** The maximum number of parts of a multi read. A decoded part can need four times the memory of its bytes. */
+    public static final int MAX_READS = 250_000;
+
     /** The maximum time to live of a znode, in milliseconds: 40 bits. */
     public static final long MAX_TTL_MILLIS = (1L << 40) - 1;
 
@@ -344,6 +347,9 @@ public final class RequestDecoder {
     private static ClientRequest multiRead(JuteReader in, boolean isKeeperClient) throws MalformedBytesException {
         List<ClientRequest.Read> reads = new ArrayList<>();
         for (int type = nextPart(in); type != OpCode.ERROR; type = nextPart(in)) {
+            if (reads.size() == MAX_READS) {
+                return refused(ErrorCode.BAD_ARGUMENTS);
+            }
             if (type == OpCode.GET_DATA
                     || type == OpCode.GET_CHILDREN
                     || (type == OpCode.GET_CHILDREN2 && isKeeperClient)) {

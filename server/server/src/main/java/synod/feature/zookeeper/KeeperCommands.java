@@ -8,6 +8,7 @@ import synod.replica.Node;
 import synod.replica.Status;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.keeper.KeeperZnodes;
 import synod.wire.zookeeper.KeeperFlag;
 
 /** The four-letter commands of ClickHouse Keeper. Scripts of operators compare their answers. For the event loop only. */
@@ -21,12 +22,12 @@ final class KeeperCommands {
     }
 
     String answer(String word) {
-        if (word.equals("apiv")) {
-            return KeeperFlag.API_VERSION;
-        }
         Node replica = node.replica();
         if (replica == null) {
             return word + " is not executed because this server is still loading its data.\n";
+        }
+        if (word.equals("apiv")) {
+            return KeeperZnodes.apiVersion(replica.front().clients().keeperFlags());
         }
         if (word.equals("ftfl")) {
             return flags(replica);

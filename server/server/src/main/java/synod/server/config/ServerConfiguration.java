@@ -17,6 +17,7 @@ import synod.server.security.PeerSaslSettings;
 import synod.server.security.SaslSettings;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.ProtocolOptions;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.ReconfigRules;
 import synod.service.zookeeper.SessionRules;
@@ -41,7 +42,7 @@ import synod.service.zookeeper.ZnodeExpirySettings;
  * @param access the rules for callers of the HTTP server
  * @param metrics the settings of the additional port for metrics; null for none
  * @param reads the consistency of reads
- * @param zone the availability zone of this server; empty for none
+ * @param protocolOptions the parts of the client protocol that only some clients know
  * @param rules the rights of clients; the server adds the SASL mode, and the reports for an audit log
  * @param sessions the rules for sessions
  * @param znodeExpiry the settings for the removal of containers and znodes with a time to live
@@ -74,7 +75,7 @@ public record ServerConfiguration(
         AdminAccess access,
         @Nullable MetricsSettings metrics,
         ReadMode reads,
-        String zone,
+        ProtocolOptions protocolOptions,
         ClientRules rules,
         SessionRules sessions,
         ZnodeExpirySettings znodeExpiry,

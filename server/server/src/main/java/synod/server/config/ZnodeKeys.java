@@ -4,15 +4,23 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.Security;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import synod.kernel.Bytes;
 import synod.server.config.PropertiesText.Entry;
+import synod.server.gateway.GatewaySettings;
 import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.ProtocolOptions;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.SaslMode;
 import synod.service.zookeeper.ZnodeExpirySettings;
+import synod.wire.zookeeper.KeeperFlag;
 
 /** The configuration keys of reads, permissions and the expiry of znodes. */
 final class ZnodeKeys {
@@ -21,8 +29,16 @@ final class ZnodeKeys {
             ReadMode.LOCAL,
             "consistency of reads. `local`: as in ZooKeeper. `lease` and `quorum`: linearizable; `quorum` does"
                     + " not depend on clocks");
-    static final Key<String> ZONE = Key.text(
+    private static final Key<String> ZONE = Key.text(
             "synod.availabilityZone", "", "zone of this server. ClickHouse can prefer the servers of its own zone");
+    private static final Key<Boolean> EXACT_CODES = Key.flag(
+            "synod.exactErrorCodes",
+            false,
+            "sends QuotaExceeded and ThrottledOp to all clients, although some fail on these codes: see compatibility");
+    private static final Key<String> DISABLED_FLAGS = Key.text(
+            "synod.keeper.disabledFlags",
+            "",
+            "features that the server does not announce to ClickHouse, with commas between them, such as `multi_read`");
     private static final Key<String> SUPER_DIGEST = Key.text(
             "DigestAuthenticationProvider.superDigest", "", "`user:hash` of the super user, who may do everything");
     private static final Key<String> ALGORITHM = Key.text(
@@ -63,6 +79,8 @@ final class ZnodeKeys {
     static final List<Key<?>> KEYS = List.of(
             READS,
             ZONE,
+            EXACT_CODES,
+            DISABLED_FLAGS,
             SUPER_DIGEST,
             ALGORITHM,
             HAS_DIGEST,
@@ -110,6 +128,25 @@ final class ZnodeKeys {
                 sasl.ensembleNames(),
                 values.get(EAGER_ACL),
                 false);
+    }
+
+    ProtocolOptions protocolOptions(GatewaySettings gateway) {
+        Map<String, KeeperFlag> known = new LinkedHashMap<>();
+        for (KeeperFlag flag : KeeperFlag.values()) {
+            known.put(flag.name().toLowerCase(Locale.ROOT), flag);
+        }
+        Set<KeeperFlag> disabled = EnumSet.noneOf(KeeperFlag.class);
+        for (String name : values.get(DISABLED_FLAGS).split(",", -1)) {
+            KeeperFlag flag = known.get(name.strip().toLowerCase(Locale.ROOT));
+            if (flag != null) {
+                disabled.add(flag);
+            } else if (!name.isBlank()) {
+                values.problem(DISABLED_FLAGS + ": unknown flag " + name.strip() + "; the flags are "
+                        + String.join(", ", known.keySet()));
+            }
+        }
+        return new ProtocolOptions(
+                values.get(EXACT_CODES), values.get(ZONE), disabled, gateway.maxFrameBytes(), gateway.maxBatchBytes());
     }
 
     ZnodeExpirySettings expiry() {

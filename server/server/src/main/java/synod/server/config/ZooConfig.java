@@ -146,7 +146,7 @@ public final class ZooConfig {
                 new AdminKeys(values).access(folders.data()),
                 new MetricsKeys(values).settings(),
                 reads,
-                values.get(ZnodeKeys.ZONE),
+                new ZnodeKeys(values).protocolOptions(gateway),
                 new ZnodeKeys(values).rules(sasl),
                 new SessionKeys(values).sessions(isAlone, timing.tickMillis()),
                 new ZnodeKeys(values).expiry(),

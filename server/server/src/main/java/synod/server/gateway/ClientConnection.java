@@ -17,6 +17,7 @@ import synod.server.gateway.stats.RequestClass;
 import synod.server.net.FrameCutter;
 import synod.server.net.MalformedFrameException;
 import synod.tree.Identity;
+import synod.wire.zookeeper.KeeperFlag;
 import synod.wire.zookeeper.Xid;
 
 /**
@@ -88,6 +89,12 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     private byte pauses;
     private boolean isKnown;
     private boolean isFlushPending;
+
+    /** True if the client has asked for the features of ClickHouse Keeper. Its requests and replies can then be longer. */
+    private boolean isKeeperClient;
+
+    /** The missing bytes of a reply that the replica writes in pieces. */
+    private int replyBytesLeft;
 
     /** Creates the socket of a connection. */
     interface SocketFactory<L extends ClientSocket> {
@@ -245,7 +252,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
                 if (!fill(start, in, KeeperFraming.handshakeBytes(version))) {
                     return false;
                 }
-                framing = new KeeperFraming(start, gateway.settings().maxFrameBytes());
+                framing = new KeeperFraming(start, gateway.settings().maxBatchBytes());
             }
         }
         opening = null;
@@ -261,6 +268,8 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
 
     private void cut(ByteBuf in) throws MalformedFrameException {
         FrameCutter mine = cutter == null ? gateway.lendCutter(MIN_FRAME_BYTES) : cutter;
+        GatewaySettings settings = gateway.settings();
+        mine.setMaxBodyBytes(isKeeperClient ? settings.maxBatchBytes() : settings.maxFrameBytes());
         mine.accept(in, this);
         if (mine.isBetweenFrames()) {
             cutter = null;
@@ -288,6 +297,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         } else {
             long now = gateway.events().now();
             stats.onRequest(body, now, gateway.arrivals());
+            isKeeperClient |= KeeperFlag.isDiscovery(body);
             TrafficSampler traffic = gateway.traffic();
             if (traffic != null) {
                 traffic.onRequest(clientAddress.literal(), stats.session(), body, now);
@@ -297,11 +307,28 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         return phase != Phase.CLOSING;
     }
 
-    /** Adds complete frames to the next flush. */
+    boolean isKeeperClient() {
+        return isKeeperClient;
+    }
+
+    /** Adds complete frames to the next flush, or a piece of a long reply to a client of Keeper. */
     void reply(byte[] buffer, int offset, int length) {
         if (!socket.isOpen()) {
             return;
         }
+        int rest = Math.min(replyBytesLeft, length);
+        if (rest > 0) {
+            replyBytesLeft -= rest;
+            Bytes piece =
+                    framing == null ? Bytes.wrap(buffer, offset, rest) : framing.restToClient(buffer, offset, rest);
+            send(piece.array(), piece.offset(), piece.length());
+        }
+        if (rest < length) {
+            sendFrames(buffer, offset + rest, length - rest);
+        }
+    }
+
+    private void sendFrames(byte[] buffer, int offset, int length) {
         count(buffer, offset, length);
         if (framing == null) {
             send(buffer, offset, length);
@@ -369,7 +396,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         TrafficSampler traffic = gateway.traffic();
         while (at < end) {
             int frameLength = intAt(buffer, at);
-            if (frameLength < 16 || frameLength > end - at - 4) {
+            if (frameLength < 16 || (frameLength > end - at - 4 && !isKeeperClient)) {
                 throw new InvariantViolationException("a reply of " + frameLength + " bytes does not fit the "
                         + (end - at - 4) + " bytes that were handed over");
             }
@@ -399,6 +426,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
             }
             at += 4 + frameLength;
         }
+        replyBytesLeft = at - end;
     }
 
     /** Returns true for watch events, and for answers to pings that the client has not sent. */

@@ -89,7 +89,7 @@ public final class ClientGateway implements Clients {
         this.limits = new ConnectionLimits(settings, counters, this::warn);
         this.listeners = new ClientListeners(this, sockets, settings, secure, limits);
         this.requests = new RequestLimits(
-                RequestMemory.Sizes.of(settings.maxOutstandingBytes(), settings.maxFrameBytes()),
+                RequestMemory.Sizes.of(settings.maxOutstandingBytes(), settings.maxBatchBytes()),
                 settings.throttle(),
                 new Host(),
                 System.nanoTime());
@@ -325,7 +325,10 @@ public final class ClientGateway implements Clients {
     }
 
     void onMalformed(ClientConnection connection, MalformedFrameException e) {
-        String advice = e.isTooLong() ? ". jute.maxbuffer sets the maximum" : "";
+        String limit = connection.isKeeperClient()
+                ? ". Raise jute.maxbuffer, or let ClickHouse send single reads with synod.keeper.disabledFlags=multi_read"
+                : ". jute.maxbuffer sets the maximum";
+        String advice = e.isTooLong() ? limit : "";
         warn("malformed", "closed a connection from {}: {}", connection.address(), e.getMessage() + advice);
     }
 

@@ -37,6 +37,9 @@ public record GatewaySettings(
     /** ZooKeeper's default for {@code jute.maxbuffer}. */
     public static final int DEFAULT_FRAME_BYTES = 0xfffff;
 
+    /** A multi read runs in one turn of the event loop, so a larger heap does not allow a longer one. */
+    private static final int MAX_BATCH_BYTES = 16 << 20;
+
     /** @throws IllegalArgumentException if a value is outside its range */
     public GatewaySettings {
         check(backlog == -1 || backlog > 0, "clientPortListenBacklog must be -1 or positive", backlog);
@@ -98,6 +101,14 @@ public record GatewaySettings(
     /** Returns {@code maxOutstandingBytes} for a budget. Very many connections can use twice as much, and the log has copies. */
     public static long outstandingBytes(MemoryBudget memory) {
         return memory.bytes(MemoryShare.REQUESTS) / 3;
+    }
+
+    /**
+     * Returns the maximum length of a frame from a client of ClickHouse Keeper. That client packs all reads of a batch into one multi
+     * read, which it sends to ZooKeeper one by one.
+     */
+    public int maxBatchBytes() {
+        return (int) Math.max(maxFrameBytes, Math.min(MAX_BATCH_BYTES, 2 * maxOutstandingBytes));
     }
 
     /** Returns the length at which a list in the answer to a four-letter command is cut. The answer is copied several times. */

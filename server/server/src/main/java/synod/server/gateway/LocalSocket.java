@@ -46,7 +46,8 @@ final class LocalSocket implements ClientSocket {
         timeout = loop.schedule(connection::closeNow, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         connection.onProved(identities);
         ByteWriter out = new ByteWriter(64);
-        RequestEncoder.connect(out, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, Bytes.wrap(new byte[16]), false, true));
+        RequestEncoder.connect(
+                out, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, Bytes.wrap(new byte[16]), false, true).withRefusals());
         send(out);
     }
 

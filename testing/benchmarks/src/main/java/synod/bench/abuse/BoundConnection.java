@@ -89,7 +89,8 @@ final class BoundConnection implements AutoCloseable {
     }
 
     private ConnectReply greet(ConnectRequest request) throws IOException {
-        RequestEncoder.connect(out, request);
+        // The word of Synod's client gives the exact error codes. No request is marked as refusable.
+        RequestEncoder.connect(out, request.withRefusals());
         flush();
         try {
             return ConnectReply.decode(Bytes.wrap(in.readNBytes(in.readInt())));

@@ -11,11 +11,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.MultiOperationRecord;
+import org.apache.zookeeper.MultiResponse;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -47,7 +53,8 @@ import synod.testkit.Shape;
 class ClientMemoryIT {
     private static final int MB = 1_000_000;
     private static final int TIMEOUT_MILLIS = 120_000;
-    private static final List<String> SETTINGS = List.of("maxClientCnxns=0", "maxSessionTimeout=" + TIMEOUT_MILLIS);
+    private static final List<String> SETTINGS =
+            List.of("synod.exactErrorCodes=true", "maxClientCnxns=0", "maxSessionTimeout=" + TIMEOUT_MILLIS);
 
     /** The collector of {@code bin/synod}, in which large arrays need the most memory. */
     private static final List<String> OPTIONS =
@@ -182,6 +189,26 @@ class ClientMemoryIT {
                 .isInstanceOf(KeeperException.MarshallingErrorException.class);
         awaitLine(server, "the limit for one reply is 12 MiB. Read less at once, or raise -Xmx");
         assertThat(zk.getData("/big", false, null)).hasSize(MB);
+    }
+
+    @Test
+    void answersLongBatchesOfClickHouseOneAfterTheOther() throws Exception {
+        ServerProcess server = withBigZnode();
+        MultiOperationRecord batch = new MultiOperationRecord(Collections.nCopies(30, Op.getData("/big")));
+        List<Callable<Integer>> readers = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            RawClient client = session(server);
+            client.call(1, OpCode.getData, new GetDataRequest("/keeper/feature_flags", false));
+            readers.add(() -> {
+                client.send(2, OpCode.multiRead, batch);
+                return client.receive().read(new MultiResponse()).size();
+            });
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        opened.add(threads::shutdownNow);
+        for (Future<Integer> parts : threads.invokeAll(readers)) {
+            assertThat(parts.get()).isEqualTo(30);
+        }
     }
 
     @Test

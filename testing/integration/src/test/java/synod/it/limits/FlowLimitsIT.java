@@ -176,7 +176,7 @@ class FlowLimitsIT {
         ZooKeeper ann = logIn("ann:secret");
         try {
             ann.exists("/a", true);
-            assertThatThrownBy(() -> ann.exists("/b", true)).isInstanceOf(KeeperException.QuotaExceededException.class);
+            assertThatThrownBy(() -> ann.exists("/b", true)).isInstanceOf(KeeperException.SystemErrorException.class);
             assertThat(ann.exists("/list", false)).isNotNull();
         } finally {
             ann.close();

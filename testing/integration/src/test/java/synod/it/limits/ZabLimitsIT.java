@@ -108,7 +108,7 @@ class ZabLimitsIT {
             ZooKeeper flooding = Clients.connect(servers.get(0).address());
             create(flooding, "/big", MEGABYTE);
             List<Code> results = overwrite(flooding, 100, 100);
-            assertThat(results).contains(Code.OK).isSubsetOf(Code.OK, Code.THROTTLEDOP);
+            assertThat(results).contains(Code.OK).isSubsetOf(Code.OK, Code.SYSTEMERROR);
             assertThat(client.exists("/big", false).getVersion()).isEqualTo(Collections.frequency(results, Code.OK));
             assertThat(leader.countInLog("elected as leader")).isEqualTo(elections);
             flooding.close();

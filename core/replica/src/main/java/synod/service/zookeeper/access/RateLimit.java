@@ -24,7 +24,7 @@ public record RateLimit(
     public enum Refusal {
         /** The request waits, and the session stays open. Works with every client. */
         WAIT,
-        /** The request gets the error ThrottledOp. Java clients before 3.7 and kazoo before 2.11 fail on it. */
+        /** The request gets the error ThrottledOp, or an older one if its client may not know that code. */
         CODE,
         /** The server closes the connection. The requests that waited are not executed. */
         CLOSE

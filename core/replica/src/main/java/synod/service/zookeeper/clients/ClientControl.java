@@ -92,7 +92,8 @@ public final class ClientControl {
             return false;
         }
         touches.onHeard(connection);
-        router.answerInTurn(connection, xid, new ClientRequest.Refused(Reply.Failed.of(error)));
+        router.answerInTurn(
+                connection, xid, new ClientRequest.Refused(Reply.Failed.of(connection.codes.atOwnLimit(error))));
         backpressure.limit(connection);
         return true;
     }
@@ -126,8 +127,7 @@ public final class ClientControl {
     public void refuse(long id, Bytes request, int retryAfterMillis, int overloadStep) {
         ClientState connection = clients.find(id);
         if (connection != null) {
-            connection.retryAfterMillis = retryAfterMillis;
-            connection.overloadStep = overloadStep;
+            connection.retry = new ClientState.Retry(retryAfterMillis, overloadStep);
             onLateRequest(id, request);
         }
     }

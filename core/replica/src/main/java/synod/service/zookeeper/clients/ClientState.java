@@ -30,6 +30,11 @@ final class ClientState extends PendingRequests implements ClientView {
         CLOSING
     }
 
+    /** The time after which a client may repeat a refused request, and the overload step of the server. */
+    record Retry(int afterMillis, int overloadStep) {
+        static final Retry WITHOUT_ESTIMATE = new Retry(100, 0);
+    }
+
     final long id;
     State state = State.GREETING;
     long session;
@@ -56,10 +61,11 @@ final class ClientState extends PendingRequests implements ClientView {
     /** True if the client has asked for the features of ClickHouse Keeper. Its requests then have Keeper's meaning. */
     boolean isKeeperClient;
 
-    /** The contents of the next refusal. Flow control replaces them with its estimates. */
-    int retryAfterMillis = 100;
+    KnownCodes codes = KnownCodes.UNCERTAIN;
 
-    int overloadStep;
+    /** The estimates of flow control for its last refusal; null if it has refused nothing. */
+    @Nullable
+    Retry retry;
 
     /** True if requests of this connection wait for their admission. */
     boolean isHeld;

@@ -1,6 +1,7 @@
 package synod.service.zookeeper.clients;
 
 import java.util.List;
+import java.util.Objects;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -32,6 +33,9 @@ import synod.wire.zookeeper.Xid;
 
 /** Answers reads from the applied state of this server, with the checks in ZooKeeper's order. */
 final class Reads {
+    /** A longer reply to a multi read of ClickHouse is written in pieces. */
+    private static final int WHOLE_BYTES = 1 << 20;
+
     private final ReadMode mode;
     private final Tree tree;
     private final ClientWatches desk;
@@ -46,15 +50,17 @@ final class Reads {
 
     private final KeeperZnodes keeper;
     private final Listings listings;
+    private final Replies replies;
 
-    Reads(ServerContext server, ClientWatches desk, Authentication authentication) {
+    Reads(ServerContext server, ClientWatches desk, Authentication authentication, Replies replies) {
+        this.replies = replies;
         ZooKeeperSettings settings = server.settings;
         this.port = server.held;
         this.tree = server.state.tree();
         this.keeper = server.keeper;
         this.mode = settings.reads();
         this.longestBytes = settings.limits().longestReplyBytes();
-        this.sizes = new ReplySizes(tree, longestBytes);
+        this.sizes = new ReplySizes(tree, settings.limits());
         this.watchBudget = new WatchBudget(server.loans, desk.watches(), port);
         this.listings = new Listings(tree, longestBytes);
         this.desk = desk;
@@ -132,10 +138,11 @@ final class Reads {
             case ADD_WATCH -> {
                 ClientRequest.AddWatch add = (ClientRequest.AddWatch) request;
                 WatchKind kind = add.recursive() ? WatchKind.PERSISTENT_RECURSIVE : WatchKind.PERSISTENT;
-                if (watch(connection, kind, add.path()) == ErrorCode.OK) {
+                ErrorCode refusal = watch(connection, kind, add.path());
+                if (refusal == ErrorCode.OK) {
                     ReplyEncoder.watchAdded(out, xid, zxid);
                 } else {
-                    ReplyEncoder.failed(out, xid, zxid, ErrorCode.QUOTA_EXCEEDED);
+                    ReplyEncoder.failed(out, xid, zxid, refusal);
                 }
             }
             case CHECK_WATCHES -> {
@@ -162,9 +169,10 @@ final class Reads {
 
     private void refuse(ClientState connection, ByteWriter out, int xid, long zxid, Reply reply) {
         if (connection.acceptsRefusals && reply.equals(Reply.Failed.of(ErrorCode.THROTTLED_OP))) {
-            ReplyEncoder.refused(out, xid, zxid, connection.retryAfterMillis, connection.overloadStep);
+            ClientState.Retry retry = Objects.requireNonNullElse(connection.retry, ClientState.Retry.WITHOUT_ESTIMATE);
+            ReplyEncoder.refused(out, xid, zxid, retry.afterMillis(), retry.overloadStep());
         } else {
-            ReplyEncoder.written(out, xid, zxid, reply);
+            ReplyEncoder.written(out, xid, zxid, connection.codes.shown(reply));
         }
     }
 
@@ -193,7 +201,7 @@ final class Reads {
     /** Sets a watch, or returns the error if there is no room for it. */
     private ErrorCode watch(ClientState connection, WatchKind kind, Bytes path) {
         if (!watchBudget.admits(connection, kind, path)) {
-            return ErrorCode.QUOTA_EXCEEDED;
+            return connection.codes.atOwnLimit(ErrorCode.QUOTA_EXCEEDED);
         }
         watches.add(kind, path.compact(), connection.id);
         return ErrorCode.OK;
@@ -201,7 +209,7 @@ final class Reads {
 
     private ErrorCode tooLong(ClientState connection) {
         port.note(new ClientNote.LimitReached(ClientLimit.REPLY_LENGTH, connection.address(), longestBytes));
-        return ErrorCode.MARSHALLING_ERROR;
+        return connection.codes.ofLongReply();
     }
 
     private void answerEphemerals(
@@ -226,7 +234,7 @@ final class Reads {
             return;
         }
         if (read.watch() && watch(connection, WatchKind.DATA, read.path()) != ErrorCode.OK) {
-            refusal = ErrorCode.QUOTA_EXCEEDED;
+            refusal = connection.codes.atOwnLimit(ErrorCode.QUOTA_EXCEEDED);
         }
         if (refusal == ErrorCode.OK) {
             ReplyEncoder.exists(out, xid, zxid, znode);
@@ -281,32 +289,66 @@ final class Reads {
             ReplyEncoder.failed(out, xid, zxid, ErrorCode.BAD_ARGUMENTS);
             return;
         }
-        if (sizes.of(connection, request) > longestBytes) {
-            ReplyEncoder.failed(out, xid, zxid, tooLong(connection));
+        long bound = sizes.of(connection, request);
+        if (bound > sizes.longestMultiRead(connection)) {
+            ClientLimit limit = connection.isKeeperClient ? ClientLimit.BATCH_LENGTH : ClientLimit.REPLY_LENGTH;
+            port.note(new ClientNote.LimitReached(limit, connection.address(), sizes.longestMultiRead(connection)));
+            ReplyEncoder.failed(out, xid, zxid, connection.codes.ofLongReply());
             return;
         }
         int start = ReplyEncoder.beginMultiRead(out, xid, zxid);
+        if (connection.isKeeperClient && bound > WHOLE_BYTES) {
+            writeInPieces(connection, out, start, request.reads());
+            return;
+        }
         for (ClientRequest.Read read : request.reads()) {
             // ZooKeeper ignores the watches of the parts.
             boolean watches = read.watch() && (connection.isKeeperClient || read instanceof ClientRequest.ListChildren);
-            ErrorCode refusal = admit(connection, read, watches);
-            if (refusal != ErrorCode.OK && connection.isKeeperClient) {
-                ReplyEncoder.multiReadFailed(out, RequestEncoder.typeOf(read), refusal);
-            } else if (refusal != ErrorCode.OK) {
-                ReplyEncoder.multiReadFailed(out, refusal);
-            } else if (read instanceof ClientRequest.GetData) {
-                ReplyEncoder.multiReadData(out, znode);
-            } else if (read instanceof ClientRequest.GetChildren children) {
-                ReplyEncoder.multiReadChildren(out, znode, children.withStat());
-            } else if (read instanceof ClientRequest.Exists) {
-                ReplyEncoder.multiReadResult(out, OpCode.EXISTS);
-                ReplyEncoder.stat(out, znode);
-            } else {
-                ReplyEncoder.multiReadResult(out, RequestEncoder.typeOf(read));
-                writeList(connection, out, read);
-            }
+            writePart(connection, out, read, admit(connection, read, watches));
         }
         ReplyEncoder.endMultiRead(out, start);
+    }
+
+    /** Writes the parts twice, because the length of a frame comes first. The heap holds only one piece at a time. */
+    private void writeInPieces(ClientState connection, ByteWriter out, int start, List<ClientRequest.Read> reads) {
+        ErrorCode[] results = new ErrorCode[reads.size()];
+        ByteWriter part = new ByteWriter(256);
+        ReplyEncoder.endOfParts(part);
+        int length = out.length() - start - Integer.BYTES + part.length();
+        for (int i = 0; i < results.length; i++) {
+            results[i] = admit(connection, reads.get(i), reads.get(i).watch());
+            part.reset();
+            writePart(connection, part, reads.get(i), results[i]);
+            length += part.length();
+        }
+        out.setInt(start, length);
+        for (int i = 0; i < results.length; i++) {
+            tree.find(reads.get(i).path(), znode);
+            writePart(connection, out, reads.get(i), results[i]);
+            replies.onPiece(connection, out);
+        }
+        ReplyEncoder.endOfParts(out);
+        tree.work().add(0, length);
+        replies.onPieces(connection, length);
+    }
+
+    /** Writes one result of a multi read, for the znode that was looked up last. */
+    private void writePart(ClientState connection, ByteWriter out, ClientRequest.Read read, ErrorCode refusal) {
+        if (refusal != ErrorCode.OK && connection.isKeeperClient) {
+            ReplyEncoder.multiReadFailed(out, RequestEncoder.typeOf(read), refusal);
+        } else if (refusal != ErrorCode.OK) {
+            ReplyEncoder.multiReadFailed(out, refusal);
+        } else if (read instanceof ClientRequest.GetData) {
+            ReplyEncoder.multiReadData(out, znode);
+        } else if (read instanceof ClientRequest.GetChildren children) {
+            ReplyEncoder.multiReadChildren(out, znode, children.withStat());
+        } else if (read instanceof ClientRequest.Exists) {
+            ReplyEncoder.multiReadResult(out, OpCode.EXISTS);
+            ReplyEncoder.stat(out, znode);
+        } else {
+            ReplyEncoder.multiReadResult(out, RequestEncoder.typeOf(read));
+            writeList(connection, out, read);
+        }
     }
 
     private void answerList(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.Read read) {
@@ -345,7 +387,9 @@ final class Reads {
         }
         if (setsWatch && (refusal == ErrorCode.OK || (isExists && refusal == ErrorCode.NO_NODE))) {
             WatchKind kind = isExists || read instanceof ClientRequest.GetData ? WatchKind.DATA : WatchKind.CHILDREN;
-            return watch(connection, kind, read.path()) == ErrorCode.OK ? refusal : ErrorCode.QUOTA_EXCEEDED;
+            return watch(connection, kind, read.path()) == ErrorCode.OK
+                    ? refusal
+                    : connection.codes.atOwnLimit(ErrorCode.QUOTA_EXCEEDED);
         }
         return refusal;
     }

@@ -103,6 +103,18 @@ final class Replies {
         }
     }
 
+    /** Writes the start or the next piece of a long reply, if it has enough bytes. The buffer stays that of the connection. */
+    void onPiece(ClientState connection, ByteWriter out) {
+        withRoom(connection, out);
+    }
+
+    /** A reply was written in pieces. */
+    void onPieces(ClientState connection, int replyBytes) {
+        handOut(connection);
+        connection.largeReplyBytes = replyBytes;
+        longBytes += replyBytes;
+    }
+
     /** Writes the frames of a connection if they are long, so that they count as its backlog before the next read is answered. */
     void onAnswered(ClientState connection) {
         ByteWriter out = connection.out;

@@ -59,6 +59,9 @@ final class ReplyBudget {
     /** The connection whose turn it is to get one large reply. */
     private @Nullable ClientState served;
 
+    /** The room that the first waiting connection needs for a batch of ClickHouse; 0 if it has not asked for any. */
+    private long batchBytes;
+
     private long checkedNanos;
 
     ReplyBudget(
@@ -91,12 +94,14 @@ final class ReplyBudget {
         if (backlog.bytes() >= smallBytes && !backlog.isWritable(connection.id)) {
             return false;
         }
-        if (!(isOthersTurn || isScarce()) || isSmall(connection, request, before)) {
+        boolean isBatch = connection.isKeeperClient && request instanceof ClientRequest.MultiRead;
+        if (!(isOthersTurn || isScarce() || (isBatch && backlog.bytes() > limit / 4))
+                || isSmall(connection, request, before)) {
             return true;
         }
         if (connection == served) {
             served = null;
-            return true;
+            return !isBatch || hasRoomForBatch(connection, request);
         }
         if (!connection.awaitsTurn) {
             connection.awaitsTurn = true;
@@ -111,8 +116,20 @@ final class ReplyBudget {
                 && sizes.of(connection, request) <= smallBytes;
     }
 
+    /** A batch can need more than the last quarter. Then it stays the first in the queue until there is enough room. */
+    private boolean hasRoomForBatch(ClientState connection, ClientRequest request) {
+        long bytes = sizes.of(connection, request);
+        if (backlog.bytes() + bytes <= limit || bytes > sizes.longestMultiRead(connection)) {
+            return true;
+        }
+        batchBytes = bytes;
+        connection.awaitsTurn = true;
+        waiting.addFirst(connection);
+        return false;
+    }
+
     private boolean isScarce() {
-        return backlog.bytes() >= limit - limit / 4;
+        return backlog.bytes() >= limit - Math.max(limit / 4, batchBytes);
     }
 
     /** Lets the waiting connections go on, one large reply each, while there is room. The first needs no budget, so writes cannot starve them. */
@@ -126,6 +143,7 @@ final class ReplyBudget {
         for (int i = 0; i < count && !isScarce() && (i == 0 || !work.isSpent()); i++) {
             ClientState next = waiting.removeFirst();
             next.awaitsTurn = false;
+            batchBytes = 0;
             served = next;
             proceed.accept(next);
             served = null;
@@ -166,9 +184,12 @@ final class ReplyBudget {
                 stalled.add(connection);
             }
         }
+        if (!waiting.isEmpty() && waiting.getFirst().gone) {
+            batchBytes = 0;
+        }
         waiting.removeIf(connection -> connection.gone);
         if (!waiting.isEmpty()) {
-            dropLargest(stalled, limit / 2);
+            dropLargest(stalled, Math.min(limit / 2, limit - batchBytes - 1));
             List.copyOf(waiting).forEach(keepAlive);
         }
     }

@@ -3,6 +3,7 @@ package synod.service.zookeeper.clients;
 import java.util.List;
 import synod.kernel.Bytes;
 import synod.service.work.WorkMeter;
+import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.keeper.Listings;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -19,16 +20,22 @@ final class ReplySizes {
 
     private final Tree tree;
     private final long longestBytes;
+    private final long longestBatchBytes;
     private final Znode znode = new Znode();
     private final Listings listings;
 
     private long nameBytes;
 
-    /** @param longestBytes the measuring of a multiRead ends above this length */
-    ReplySizes(Tree tree, long longestBytes) {
+    ReplySizes(Tree tree, ClientLimits limits) {
+        this.longestBytes = limits.longestReplyBytes();
+        this.longestBatchBytes = limits.longestBatchBytes();
         this.tree = tree;
         this.listings = new Listings(tree, longestBytes);
-        this.longestBytes = longestBytes;
+    }
+
+    /** Returns the maximum length of the reply to a multi read. The measuring ends above it. */
+    long longestMultiRead(ClientState connection) {
+        return connection.isKeeperClient ? longestBatchBytes : longestBytes;
     }
 
     /** Returns true if a read visits so much that even its measuring must wait for room in a turn. */
@@ -134,13 +141,14 @@ final class ReplySizes {
 
     private long ofParts(ClientState connection, List<ClientRequest.Read> reads) {
         long sum = 0;
-        for (int i = 0; i < reads.size() && sum <= longestBytes; i++) {
+        long longest = longestMultiRead(connection);
+        for (int i = 0; i < reads.size() && sum <= longest; i++) {
             ClientRequest.Read read = reads.get(i);
-            if (read instanceof ClientRequest.GetChildren) {
-                sum += FIXED_BYTES + (tree.find(read.path(), znode) ? exactly(znode) : 0);
-            } else {
-                sum += of(connection, read);
-            }
+            long part = read instanceof ClientRequest.GetChildren
+                    ? FIXED_BYTES + (tree.find(read.path(), znode) ? exactly(znode) : 0)
+                    : of(connection, read);
+            // Each part is built in the heap as a whole.
+            sum += part > longestBytes ? Math.max(part, longest) : part;
         }
         return sum;
     }

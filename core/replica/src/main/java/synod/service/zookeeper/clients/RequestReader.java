@@ -4,12 +4,14 @@ import java.util.List;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.ClientPort;
+import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.keeper.KeeperZnodes;
 import synod.tree.ErrorCode;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.KeeperFlag;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.RequestDecoder;
 import synod.wire.zookeeper.RequestHeader;
@@ -18,8 +20,9 @@ import synod.wire.zookeeper.RequestHeader;
 final class RequestReader {
     private static final ClientRequest UNREADABLE =
             new ClientRequest.Refused(Reply.Failed.of(ErrorCode.MARSHALLING_ERROR));
-    private static final ClientRequest READS_FILE = new ClientRequest.Refused(Reply.Failed.of(ErrorCode.BAD_ARGUMENTS));
-    private static final ClientRequest THROTTLED = new ClientRequest.Refused(Reply.Failed.of(ErrorCode.THROTTLED_OP));
+    private static final ClientRequest BAD_ARGUMENTS =
+            new ClientRequest.Refused(Reply.Failed.of(ErrorCode.BAD_ARGUMENTS));
+    private static final Reply THROTTLED = Reply.Failed.of(ErrorCode.THROTTLED_OP);
     private static final ClientRequest NOT_READ_ONLY =
             new ClientRequest.Refused(Reply.Failed.of(ErrorCode.NOT_READ_ONLY));
 
@@ -27,36 +30,52 @@ final class RequestReader {
     private final ClientPort ports;
 
     private final KeeperZnodes keeper;
+    private final int maxRequestBytes;
 
-    RequestReader(RequestDecoder decoder, KeeperZnodes keeper, ClientPort ports) {
-        this.keeper = keeper;
-        this.decoder = decoder;
-        this.ports = ports;
+    RequestReader(ServerContext server) {
+        this.keeper = server.keeper;
+        this.decoder = new RequestDecoder(server.settings.rules().extendedTypes());
+        this.ports = server.held;
+        this.maxRequestBytes = server.settings.protocol().maxRequestBytes();
     }
 
     /**
-     * Returns the request. These become a refusal: a request that cannot be decoded; a late request, except for pings,
+     * Returns the request. These become a refusal: a request that is too long or cannot be decoded; a late request, except for pings,
      * the end of a session and authentication; and a request that needs other servers while this one can only read.
      *
      * @param tooLate true if the request has waited longer than the configured limit
      * @throws MalformedBytesException if credentials cannot be decoded, which ends the connection
      */
-    ClientRequest read(ClientState connection, RequestHeader header, Bytes body, boolean tooLate)
+    ClientRequest read(ClientState connection, RequestHeader header, Bytes frame, boolean tooLate)
             throws MalformedBytesException {
         int type = header.type();
         if (tooLate && !isExempt(type)) {
-            return THROTTLED;
+            // Without flow control, the cause is ZooKeeper's throttled_op_wait_time.
+            return new ClientRequest.Refused(
+                    connection.retry == null ? THROTTLED : connection.codes.atOwnLimit(THROTTLED));
+        }
+        if (frame.length() > maxRequestBytes && type != OpCode.MULTI_READ) {
+            // The port takes longer frames from clients of Keeper, for the sake of their multi reads.
+            ports.note(new ClientNote.LimitReached(ClientLimit.REQUEST_LENGTH, connection.address(), maxRequestBytes));
+            return BAD_ARGUMENTS;
         }
         if (connection.isReadOnly && needsOthers(type, connection)) {
             return NOT_READ_ONLY;
         }
         try {
-            ClientRequest request = decoder.decode(type, body, keeper.hasWrites(), connection.isKeeperClient);
-            if (request instanceof ClientRequest.GetData read && KeeperZnodes.isDiscovery(read.path())) {
+            ClientRequest request =
+                    decoder.decode(type, RequestHeader.body(frame), keeper.hasWrites(), connection.isKeeperClient);
+            if (KeeperFlag.isDiscovery(frame)) {
                 connection.isKeeperClient = true;
+                connection.codes = connection.codes.ofKeeperClient();
+            } else if (type == OpCode.WHO_AM_I && connection.codes == KnownCodes.UNCERTAIN) {
+                connection.codes = KnownCodes.ALL;
+            } else if (type == OpCode.MULTI_READ && request instanceof ClientRequest.Refused) {
+                ports.note(
+                        new ClientNote.LimitReached(ClientLimit.PARTS, connection.address(), RequestDecoder.MAX_READS));
             }
             return request instanceof ClientRequest.Write write && keeper.couldDiverge(write.request())
-                    ? READS_FILE
+                    ? BAD_ARGUMENTS
                     : request;
         } catch (MalformedBytesException e) {
             if (type == OpCode.AUTH || type == OpCode.SASL) {

@@ -25,7 +25,6 @@ import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.ReplyEncoder;
-import synod.wire.zookeeper.RequestDecoder;
 import synod.wire.zookeeper.RequestHeader;
 import synod.wire.zookeeper.Xid;
 
@@ -87,8 +86,7 @@ final class RequestRouter {
         this.logins = logins;
         this.reads = reads;
         this.touches = connections.touches();
-        this.reader = new RequestReader(
-                new RequestDecoder(server.settings.rules().extendedTypes()), server.keeper, server.held);
+        this.reader = new RequestReader(server);
         this.budget = budget;
         this.blocked = blocked;
         this.dataLimit = new DataLimit(server);
@@ -134,14 +132,18 @@ final class RequestRouter {
             return;
         }
         Bytes body = RequestHeader.body(frame);
-        ClientRequest request = reader.read(connection, header, body, isLate);
+        ClientRequest request = reader.read(connection, header, frame, isLate);
         if (mayPassReads(request) && blocked.blocks(connection, frame, isLate)) {
             return;
         }
         if (request.kind() != ClientRequest.Kind.AUTH
                 && request.kind() != ClientRequest.Kind.SASL
                 && !authentication.isProvedEnough(connection)) {
-            ReplyEncoder.failed(replies.to(connection), header.xid(), 0, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH);
+            ReplyEncoder.failed(
+                    replies.to(connection),
+                    header.xid(),
+                    0,
+                    connection.codes.shown(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH));
             clients.close(connection, CloseReason.AUTHENTICATION_REQUIRED);
             return;
         }
@@ -297,7 +299,10 @@ final class RequestRouter {
         ErrorCode excess = dataLimit.refusal(connection, write.request());
         if (excess != ErrorCode.OK) {
             audit(connection, write.request(), Reply.Failed.of(excess));
-            defer(connection, header.xid(), new ClientRequest.Refused(Reply.Failed.of(excess)));
+            defer(
+                    connection,
+                    header.xid(),
+                    new ClientRequest.Refused(Reply.Failed.of(connection.codes.atOwnLimit(excess))));
             return true;
         }
         // Check early only if the connection has no pending request: a pending request could change the caller's

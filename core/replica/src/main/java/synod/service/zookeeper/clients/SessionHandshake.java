@@ -246,6 +246,7 @@ final class SessionHandshake {
         connection.acceptsReadOnly = request.readOnly();
         connection.timeoutMillis = timeoutMillis;
         connection.acceptsRefusals = request.acceptsRefusals();
+        connection.codes = KnownCodes.of(request, server.settings.protocol().hasExactCodes());
         if (connection.state != ClientState.State.JOINING) {
             connection.state = ClientState.State.OPEN;
         }

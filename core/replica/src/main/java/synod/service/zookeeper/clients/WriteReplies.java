@@ -36,6 +36,9 @@ final class WriteReplies implements WriteResults {
     /** The request of the next result, if writes are audited. */
     private @Nullable Request decoded;
 
+    /** True if the next result is a refusal because the data is full, and not because of a quota. */
+    private boolean isDataFull;
+
     WriteReplies(
             ServerContext server,
             Connections connections,
@@ -91,11 +94,13 @@ final class WriteReplies implements WriteResults {
             if (reply instanceof Reply.Configured) {
                 answerWithMembers(connection, xid, zxid);
             } else {
-                ReplyEncoder.written(replies.to(connection), xid, zxid, reply);
+                Reply shown = isDataFull ? connection.codes.atOwnLimit(reply) : connection.codes.shown(reply);
+                ReplyEncoder.written(replies.to(connection), xid, zxid, shown);
             }
             router.onAnswered(connection);
             audit(connection, reply);
         }
+        isDataFull = false;
         if (LimitPaths.areIn(changes)) {
             limitsChanged.run();
         }
@@ -166,6 +171,7 @@ final class WriteReplies implements WriteResults {
 
     @Override
     public void onDataFull() {
+        isDataFull = true;
         ClientState connection = waiter();
         if (connection != null) {
             router.dataLimit().onWriteRefused(connection);

@@ -85,7 +85,7 @@ public final class ZooKeeperClients implements ClientSide {
                 replies,
                 state.zxid(),
                 settings.sessions().keptChanges());
-        Reads reads = new Reads(server, watches, authentication);
+        Reads reads = new Reads(server, watches, authentication, replies);
         this.budget = new ReplyBudget(
                 settings.limits(),
                 server.held,

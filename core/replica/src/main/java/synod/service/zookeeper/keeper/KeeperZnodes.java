@@ -17,8 +17,9 @@ import synod.wire.zookeeper.KeeperFlag;
  */
 public final class KeeperZnodes {
     private static final Bytes FLAGS = Paths.of(KeeperFlag.PATH);
-    private static final Bytes API_VERSION = Paths.of("/keeper/api_version");
+    private static final Bytes API_VERSION = Paths.of(KeeperFlag.API_VERSION_PATH);
     private static final Bytes ZONE = Paths.of("/keeper/availability_zone");
+    private static final Bytes MAX_REQUEST_SIZE = Paths.of("/keeper/max_request_size");
 
     private final CommandLog log;
     private final ZooKeeperSettings settings;
@@ -26,13 +27,6 @@ public final class KeeperZnodes {
     public KeeperZnodes(ZooKeeperSettings settings, CommandLog log) {
         this.settings = settings;
         this.log = log;
-    }
-
-    /** Returns true if a read of this path shows that the client expects the behaviour of Keeper. */
-    public static boolean isDiscovery(Bytes path) {
-        // Nearly all paths differ in their length.
-        return (path.length() == FLAGS.length() && path.equals(FLAGS))
-                || (path.length() == API_VERSION.length() && path.equals(API_VERSION));
     }
 
     /** Returns true if all servers can apply Keeper's writes. The log of ZAB always has the first level. */
@@ -47,7 +41,9 @@ public final class KeeperZnodes {
 
     /** Returns the features that work now. */
     public Set<KeeperFlag> flags() {
-        return KeeperFlag.offered(hasWrites(), settings.rules().extendedTypes());
+        Set<KeeperFlag> flags = KeeperFlag.offered(hasWrites(), settings.rules().extendedTypes());
+        flags.removeIf(settings.protocol().disabledFlags()::contains);
+        return flags;
     }
 
     /** Returns the data of a znode; null if this server has none of that path. */
@@ -56,8 +52,20 @@ public final class KeeperZnodes {
             return KeeperFlag.encode(flags());
         }
         if (path.equals(API_VERSION)) {
-            return Paths.of(KeeperFlag.API_VERSION);
+            return Paths.of(apiVersion(flags()));
         }
-        return path.equals(ZONE) && !settings.zone().isEmpty() ? Paths.of(settings.zone()) : null;
+        if (path.equals(MAX_REQUEST_SIZE)) {
+            return Paths.of(Integer.toString(settings.protocol().maxBatchBytes()));
+        }
+        String zone = settings.protocol().zone();
+        return path.equals(ZONE) && !zone.isEmpty() ? Paths.of(zone) : null;
+    }
+
+    /** Returns the version for clients from before the flags. Version 1 stands for the first flag, and 2 for the first two. */
+    public static String apiVersion(Set<KeeperFlag> flags) {
+        if (!flags.contains(KeeperFlag.FILTERED_LIST)) {
+            return "0";
+        }
+        return flags.contains(KeeperFlag.MULTI_READ) ? KeeperFlag.API_VERSION : "1";
     }
 }

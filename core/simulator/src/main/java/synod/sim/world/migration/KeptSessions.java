@@ -86,6 +86,6 @@ public final class KeptSessions implements Workload {
                 usual.expiry(),
                 usual.reconfig(),
                 usual.limits(),
-                usual.zone()));
+                usual.protocol()));
     }
 }

@@ -170,11 +170,21 @@ public final class KeeperFraming {
         }
     }
 
-    /** Returns complete frames of the replica as the client expects them. The first one is the reply to the handshake. */
+    /** Returns frames of the replica as the client expects them. The first one is the reply to the handshake. The last one may be incomplete after its header. */
     public Bytes toClient(byte[] buffer, int offset, int length) {
         boolean hasHandshake = !isGreeted;
         Bytes frames = translate(buffer, offset, length);
         return blocks == null ? frames : compress(frames, hasHandshake);
+    }
+
+    /** Returns further bytes of an incomplete frame as the client expects them. */
+    public Bytes restToClient(byte[] buffer, int offset, int length) {
+        if (blocks == null) {
+            return Bytes.wrap(buffer, offset, length);
+        }
+        ByteWriter out = new ByteWriter(Math.min(length, 16 << 10) + 64);
+        CompressedBlocks.write(out, buffer, offset, length);
+        return Bytes.wrap(out.array(), 0, out.length());
     }
 
     /** Each frame ends a block: after a frame the client waits at its socket, even if its last block has more bytes. */
@@ -183,7 +193,7 @@ public final class KeeperFraming {
         ByteWriter out = new ByteWriter(Math.min(frames.length(), 16 << 10) + 64);
         while (in.hasRemaining()) {
             int at = in.position();
-            int length = Integer.BYTES + in.getInt(at);
+            int length = Math.min(Integer.BYTES + in.getInt(at), in.remaining());
             if (hasHandshake && at == frames.offset()) {
                 out.write(frames.array(), at, length);
             } else {
@@ -213,8 +223,9 @@ public final class KeeperFraming {
                 out.writeInt(isGreeted ? first : version);
                 isGreeted = true;
             }
-            out.write(buffer, in.position(), frameLength - Integer.BYTES);
-            in.position(in.position() + frameLength - Integer.BYTES);
+            int rest = Math.min(frameLength - Integer.BYTES, in.remaining());
+            out.write(buffer, in.position(), rest);
+            in.position(in.position() + rest);
         }
         return Bytes.wrap(out.array(), 0, out.length());
     }

@@ -127,7 +127,7 @@ public final class NodeConfiguration {
                 configuration.znodeExpiry(),
                 configuration.reconfig(),
                 configuration.limits(),
-                configuration.zone());
+                configuration.protocolOptions());
     }
 
     private static PaxosSettings paxos(Timing timing) {

@@ -1,0 +1,29 @@
+package synod.service.zookeeper;
+
+import java.util.Set;
+import synod.wire.zookeeper.KeeperFlag;
+
+/**
+ * The choices of a server in the parts of the protocol that only some clients know.
+ *
+ * @param hasExactCodes true if all clients get QuotaExceeded and ThrottledOp, although some fail on these codes
+ * @param zone the availability zone that clients of ClickHouse Keeper read; empty for none
+ * @param disabledFlags the features of ClickHouse Keeper that this server does not announce
+ * @param maxRequestBytes the maximum length of a request
+ * @param maxBatchBytes the maximum length of a multi read from a client of ClickHouse Keeper
+ */
+public record ProtocolOptions(
+        boolean hasExactCodes, String zone, Set<KeeperFlag> disabledFlags, int maxRequestBytes, int maxBatchBytes) {
+    /** The options of a replica that is not part of a server. It takes requests of any length. */
+    public static final ProtocolOptions DEFAULTS =
+            new ProtocolOptions(false, "", Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+
+    public ProtocolOptions {
+        disabledFlags = Set.copyOf(disabledFlags);
+    }
+
+    /** Returns the same options with the exact error codes for all clients. */
+    public ProtocolOptions withExactCodes() {
+        return new ProtocolOptions(true, zone, disabledFlags, maxRequestBytes, maxBatchBytes);
+    }
+}
