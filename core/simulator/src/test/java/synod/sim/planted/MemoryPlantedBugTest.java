@@ -51,13 +51,13 @@ final class MemoryPlantedBugTest {
                         "a read passes a blocked write",
                         "got a reply with xid",
                         "RequestRouter",
-                        "if (blocked.follows(connection, frame, isLate)) {",
-                        "if (header.type() != OpCode.GET_DATA && blocked.follows(connection, frame, isLate)) {"),
+                        "if (backpressure.follows(connection, frame, isLate)) {",
+                        "if (header.type() != OpCode.GET_DATA && backpressure.follows(connection, frame, isLate)) {"),
                 PlantedBug.of(
                         "a blocked write is never released",
                         "after the election of a new leader",
                         "RequestRouter",
-                        "        blocked.onReadsAnswered(connection);\n",
+                        "        backpressure.onReadsAnswered(connection);\n",
                         ""));
     }
 

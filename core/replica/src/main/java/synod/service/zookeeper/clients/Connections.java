@@ -14,7 +14,7 @@ record Connections(
         ZooKeeperSettings settings = server.settings;
         Authentication authentication = new Authentication(settings.rules(), settings.limits(), server.held);
         Replies replies = new Replies(server.held);
-        Backpressure backpressure = new Backpressure(settings, server.held);
+        Backpressure backpressure = new Backpressure(settings, server.held, server.log);
         return new Connections(
                 new ClientTable(
                         server.held,

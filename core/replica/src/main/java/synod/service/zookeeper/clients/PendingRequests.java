@@ -60,9 +60,9 @@ abstract class PendingRequests {
     /** The expected length of the replies to all deferred requests. */
     long deferredReplyBytes;
 
-    /** The requests that {@link BlockedRequests} keeps; null if there are none. */
+    /** The requests that {@link Backpressure} keeps; null if there are none. */
     @Nullable
-    ArrayDeque<BlockedRequests.Frame> blocked;
+    ArrayDeque<Backpressure.Frame> blocked;
 
     /** Set in the states in which the connection waits. */
     @Nullable

@@ -33,9 +33,6 @@ import synod.wire.zookeeper.Xid;
  * server, after the earlier writes of the same connection and, if needed, after a read barrier.
  */
 final class RequestRouter {
-    private static final Reply LIMITED = Reply.Failed.of(ErrorCode.SYSTEM_ERROR);
-    private static final Reply NO_EPHEMERALS = Reply.Failed.of(ErrorCode.EPHEMERAL_ON_LOCAL_SESSION);
-
     /** Receives requests to change the members. */
     interface ReconfigReceiver {
         void accept(ClientState connection, int xid, ClientRequest.Reconfig request);
@@ -58,7 +55,6 @@ final class RequestRouter {
     private @Nullable ReconfigReceiver reconfigure;
 
     private final ReplyBudget budget;
-    private final BlockedRequests blocked;
     private final DataLimit dataLimit;
     private final ServiceCalls calls;
     private final RequestReader reader;
@@ -75,7 +71,6 @@ final class RequestRouter {
             Logins logins,
             Reads reads,
             ReplyBudget budget,
-            BlockedRequests blocked,
             BiConsumer<ClientState, Bytes> upgrade) {
         this.server = server;
         this.state = server.state;
@@ -88,7 +83,6 @@ final class RequestRouter {
         this.touches = connections.touches();
         this.reader = new RequestReader(server);
         this.budget = budget;
-        this.blocked = blocked;
         this.dataLimit = new DataLimit(server);
         this.upgrade = upgrade;
         this.calls = new ServiceCalls(state, clients, replies, this);
@@ -128,23 +122,18 @@ final class RequestRouter {
             // A client that only repeats its credentials does not keep its session.
             touches.onHeard(connection);
         }
-        if (blocked.follows(connection, frame, isLate)) {
+        if (backpressure.follows(connection, frame, isLate)) {
             return;
         }
         Bytes body = RequestHeader.body(frame);
         ClientRequest request = reader.read(connection, header, frame, isLate);
-        if (mayPassReads(request) && blocked.blocks(connection, frame, isLate)) {
+        if (mayPassReads(request) && backpressure.blocks(connection, frame, isLate)) {
             return;
         }
         if (request.kind() != ClientRequest.Kind.AUTH
                 && request.kind() != ClientRequest.Kind.SASL
                 && !authentication.isProvedEnough(connection)) {
-            ReplyEncoder.failed(
-                    replies.to(connection),
-                    header.xid(),
-                    0,
-                    connection.codes.shown(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH));
-            clients.close(connection, CloseReason.AUTHENTICATION_REQUIRED);
+            closeWithoutLogin(connection, header.xid());
             return;
         }
         switch (request.kind()) {
@@ -182,6 +171,12 @@ final class RequestRouter {
             case RECONFIG -> reconfigure(connection, header, body, (ClientRequest.Reconfig) request);
         }
         backpressure.limit(connection);
+    }
+
+    private void closeWithoutLogin(ClientState connection, int xid) {
+        ErrorCode code = connection.codes.shown(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH);
+        ReplyEncoder.failed(replies.to(connection), xid, 0, code);
+        clients.close(connection, CloseReason.AUTHENTICATION_REQUIRED);
     }
 
     private void reconfigure(ClientState connection, RequestHeader header, Bytes body, ClientRequest.Reconfig request) {
@@ -275,34 +270,18 @@ final class RequestRouter {
     /** Submits a write; returns false if it was refused, or waits for an upgrade of its session. */
     private boolean write(
             ClientState connection, Bytes frame, RequestHeader header, Bytes body, ClientRequest.Write write) {
-        if (state.shipping().refuses(write.request())) {
-            Reply refused = Reply.Failed.of(connection.acceptsReadOnly ? ErrorCode.NOT_READ_ONLY : ErrorCode.NO_AUTH);
-            audit(connection, write.request(), refused);
-            defer(connection, header.xid(), new ClientRequest.Refused(refused));
-            return true;
-        }
-        if (connection.isLocal && server.settings.sessions().upgradesLocal() && RequestReader.makesEphemeral(write)) {
+        if (connection.isLocal
+                && server.settings.sessions().upgradesLocal()
+                && RequestReader.makesEphemeral(write)
+                && !state.shipping().refuses(write.request())) {
             upgrade.accept(connection, frame);
             return false;
         }
-        if (connection.isLocal && hasZab() && RequestReader.makesEphemeral(write)) {
-            // A leader of Apache ZooKeeper would answer that the session has expired.
-            audit(connection, write.request(), NO_EPHEMERALS);
-            defer(connection, header.xid(), new ClientRequest.Refused(NO_EPHEMERALS));
-            return true;
-        }
-        if (limit.refuses(write.request()) || growth.refuses(write.request())) {
-            audit(connection, write.request(), LIMITED);
-            defer(connection, header.xid(), new ClientRequest.Refused(LIMITED));
-            return true;
-        }
-        ErrorCode excess = dataLimit.refusal(connection, write.request());
-        if (excess != ErrorCode.OK) {
-            audit(connection, write.request(), Reply.Failed.of(excess));
-            defer(
-                    connection,
-                    header.xid(),
-                    new ClientRequest.Refused(Reply.Failed.of(connection.codes.atOwnLimit(excess))));
+        ErrorCode code = refusal(connection, write);
+        if (code != ErrorCode.OK) {
+            audit(connection, write.request(), Reply.Failed.of(code));
+            ErrorCode shown = code == ErrorCode.QUOTA_EXCEEDED ? connection.codes.atOwnLimit(code) : code;
+            defer(connection, header.xid(), new ClientRequest.Refused(Reply.Failed.of(shown)));
             return true;
         }
         // Check early only if the connection has no pending request: a pending request could change the caller's
@@ -317,6 +296,21 @@ final class RequestRouter {
         }
         submitOperation(connection, header, body);
         return true;
+    }
+
+    /** Returns the first reason for which this server keeps a write out of the log, or OK. */
+    private ErrorCode refusal(ClientState connection, ClientRequest.Write write) {
+        if (state.shipping().refuses(write.request())) {
+            return connection.acceptsReadOnly ? ErrorCode.NOT_READ_ONLY : ErrorCode.NO_AUTH;
+        }
+        if (connection.isLocal && hasZab() && RequestReader.makesEphemeral(write)) {
+            // A leader of Apache ZooKeeper would answer that the session has expired.
+            return ErrorCode.EPHEMERAL_ON_LOCAL_SESSION;
+        }
+        if (limit.refuses(write.request()) || growth.refuses(write.request())) {
+            return ErrorCode.SYSTEM_ERROR;
+        }
+        return dataLimit.refusal(connection, write.request());
     }
 
     private void submitOperation(ClientState connection, RequestHeader header, Bytes body) {
@@ -376,8 +370,8 @@ final class RequestRouter {
         // Later writes wait anyway if the replies are long, so these need not be measured. They also wait for large
         // reads, which then
         // never have to pass the budget of a turn.
-        long replyBytes = blocked.awaitsReads(connection) || reads.sizes().isLarge(connection, request)
-                ? blocked.uncheckedBytes() + 1
+        long replyBytes = backpressure.awaitsReads(connection) || reads.sizes().isLarge(connection, request)
+                ? backpressure.uncheckedBytes() + 1
                 : Math.max(connection.longestWriteBytes, reads.sizes().of(connection, request));
         connection.defer(new PendingRequests.Deferred(connection.submitted, xid, request, barrier, replyBytes));
         backpressure.add(1);
@@ -435,7 +429,7 @@ final class RequestRouter {
             backpressure.add(-1);
             answer(connection, next.xid(), next.request());
         }
-        blocked.onReadsAnswered(connection);
+        backpressure.onReadsAnswered(connection);
     }
 
     private void answer(ClientState connection, int xid, ClientRequest request) {

@@ -43,7 +43,6 @@ public final class ZooKeeperClients implements ClientSide {
     private final ClientTable clients;
     private final Logins logins;
     private final ReplyBudget budget;
-    private final BlockedRequests blocked;
     private final RequestRouter router;
     private final SessionHandshake handshake;
     private final SessionLifetimes lifetimes;
@@ -93,10 +92,9 @@ public final class ZooKeeperClients implements ClientSide {
                 reads.sizes(),
                 state.tree().work(),
                 now);
-        this.blocked = new BlockedRequests(settings.limits(), log, backpressure, this::onFrame);
         replies.whenWritten(budget::onWritten);
         server.held.whenReleased(budget::onWritten);
-        this.router = new RequestRouter(server, connections, logins, reads, budget, blocked, this::upgrade);
+        this.router = new RequestRouter(server, connections, logins, reads, budget, this::upgrade);
         this.handshake = new SessionHandshake(server, connections, secrets, router, this::takePaused);
         this.lifetimes = new SessionLifetimes(server, connections);
         WriteReplies results = new WriteReplies(server, connections, watches, router, handshake, lifetimes.expiry());
@@ -309,7 +307,7 @@ public final class ZooKeeperClients implements ClientSide {
         lifetimes.expire(isFollowed);
         budget.check(server.now, connection -> control.keepAlive(connection.id));
         budget.serve(router::onRoom);
-        blocked.release();
+        connections.backpressure().release(this::onFrame);
         router.dataLimit().check(clients);
         if (reconfigurations != null) {
             reconfigurations.onTick();
@@ -336,6 +334,7 @@ public final class ZooKeeperClients implements ClientSide {
 
     @Override
     public long deadline() {
-        return Math.min(lifetimes.deadline(), blocked.isDue() ? server.now : budget.deadline(server.now));
+        return Math.min(
+                lifetimes.deadline(), connections.backpressure().isDue() ? server.now : budget.deadline(server.now));
     }
 }
