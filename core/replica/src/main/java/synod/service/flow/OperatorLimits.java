@@ -174,7 +174,7 @@ final class OperatorLimits implements CallLimits {
         int parts = 1;
         long bytes = frame.length();
         if (isMeasured) {
-            paths.measure(frame);
+            paths.measure(client.view, frame);
             parts = paths.parts();
             bytes += paths.answerBytes();
         }

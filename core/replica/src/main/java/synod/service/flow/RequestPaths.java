@@ -1,6 +1,7 @@
 package synod.service.flow;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import synod.kernel.Bytes;
@@ -8,10 +9,14 @@ import synod.kernel.MalformedBytesException;
 import synod.service.flow.load.Lane;
 import synod.service.flow.load.RequestCost;
 import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.keeper.Listings;
 import synod.service.zookeeper.tree.SubtreeDeletion;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.watch.Watches;
+import synod.tree.Acl;
+import synod.tree.Identity;
 import synod.tree.RearmedWatches;
 import synod.tree.Request;
 import synod.tree.WatchKind;
@@ -21,7 +26,7 @@ import synod.wire.zookeeper.RequestDecoder;
 import synod.wire.zookeeper.RequestEncoder;
 import synod.wire.zookeeper.RequestHeader;
 
-/** Finds the lane and the paths of a request that waits. */
+/** Finds the lane, the cost and the paths of a request that waits. It costs what it would read, return or delete now. */
 final class RequestPaths {
     private static final int MANY_CHILDREN = 256;
     private static final int NAMES_PER_UNIT = 64;
@@ -46,7 +51,11 @@ final class RequestPaths {
     private final Tree tree;
     private final Watches watches;
     private final Znode znode = new Znode();
-    private final ObjIntConsumer<Bytes> measure = this::measurePart;
+    private final Znode child = new Znode();
+
+    // The client whose request is being classified.
+    private List<Identity> identities = List.of();
+    private long session;
 
     // Sums for the request that is being classified.
     private int parts;
@@ -63,7 +72,7 @@ final class RequestPaths {
     /** Sets the lane and the cost of the first request of a client. */
     void classify(HeldClient client, Bytes frame, boolean isPrivileged) {
         int type = RequestCost.type(frame);
-        measure(frame);
+        measure(client.view, frame);
         long more = events / RequestCost.EVENTS_PER_UNIT
                 + names / NAMES_PER_UNIT
                 + answerBytes / ANSWER_BYTES_PER_UNIT
@@ -73,13 +82,36 @@ final class RequestPaths {
     }
 
     /** Measures a request for {@link #parts} and {@link #answerBytes}. */
-    void measure(Bytes frame) {
+    void measure(ClientView client, Bytes frame) {
+        identities = client.identities();
+        session = client.session();
         parts = 0;
         events = 0;
         names = 0;
         deleted = 0;
         answerBytes = 0;
-        forEach(frame, measure);
+        int type = RequestCost.type(frame);
+        Bytes body = frame.length() < RequestHeader.LENGTH ? Bytes.EMPTY : RequestHeader.body(frame);
+        try {
+            switch (type) {
+                case OpCode.MULTI_READ, OpCode.LIST_WITH_STAT_AND_DATA, OpCode.LIST_RECURSIVE -> {
+                    ClientRequest request = READS.decode(type, body, true, true);
+                    if (request instanceof ClientRequest.MultiRead multi) {
+                        multi.reads().forEach(this::measureRead);
+                    } else if (request instanceof ClientRequest.Read read) {
+                        measureRead(read);
+                    }
+                }
+                case OpCode.MULTI ->
+                    ((Request.Multi) RequestDecoder.write(type, body)).parts().forEach(this::measureWrite);
+                case OpCode.REMOVE_RECURSIVE -> measureWrite(RequestDecoder.write(type, body));
+                // The path says all about the other operations.
+                default -> measurePart(path(frame), type);
+            }
+        } catch (MalformedBytesException e) {
+            // The service refuses the request in its turn.
+            parts = 1;
+        }
     }
 
     /** Returns the number of operations in the request; at least 1. */
@@ -158,19 +190,10 @@ final class RequestPaths {
     private void measurePart(Bytes path, int type) {
         parts++;
         switch (type) {
-            case OpCode.GET_DATA -> answerBytes += tree.find(path, znode) ? Math.max(0, znode.dataLength()) : 0;
+            case OpCode.GET_DATA -> answerBytes += mayRead(path) ? Math.max(0, znode.dataLength()) : 0;
             case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2, OpCode.FILTERED_LIST ->
-                names += tree.find(path, znode) ? znode.numChildren() : 0;
-            case OpCode.LIST_WITH_STAT_AND_DATA ->
-                names += tree.find(path, znode) ? (long) NAMES_PER_DETAIL * znode.numChildren() : 0;
-            case OpCode.LIST_RECURSIVE ->
-                names += tree.find(path, znode) ? (long) NAMES_PER_DETAIL * znode.descendants() : 0;
-            case OpCode.REMOVE_RECURSIVE -> {
-                long below = tree.find(path, znode) ? Math.min(znode.descendants(), SubtreeDeletion.MAX_ZNODES) : 0;
-                deleted += below;
-                // The estimate is that the watchers of the root also watch its descendants.
-                events += watches.countEvents(path, true) + below * watches.countEvents(path, false);
-            }
+                names += mayRead(path) ? znode.numChildren() : 0;
+            case OpCode.GET_EPHEMERALS -> names += (long) NAMES_PER_DETAIL * tree.ephemeralsOf(session);
             case OpCode.SET_DATA -> events += watches.countEvents(path, false);
             case OpCode.CREATE,
                     OpCode.CREATE2,
@@ -183,6 +206,42 @@ final class RequestPaths {
                 // Other operations have short answers and cause no events.
             }
         }
+    }
+
+    private void measureRead(ClientRequest.Read read) {
+        measurePart(read.path(), RequestEncoder.typeOf(read));
+        if (read instanceof ClientRequest.ListDescendants list && mayRead(list.path())) {
+            names += NAMES_PER_DETAIL * Math.min(Integer.toUnsignedLong(list.limit()), znode.descendants());
+        } else if (read instanceof ClientRequest.ListChildren list && list.hasDetails() && mayRead(list.path())) {
+            names += (long) NAMES_PER_DETAIL * znode.numChildren();
+            if (list.withData()) {
+                znode.allChildren(child, each -> {
+                    answerBytes += Listings.isWanted(list, each) ? Math.max(0, each.dataLength()) : 0;
+                    return true;
+                });
+            }
+        }
+    }
+
+    private void measureWrite(Request write) {
+        if (!(write instanceof Request.DeleteRecursive delete)) {
+            measurePart(write.path(), RequestEncoder.typeOf(write));
+            return;
+        }
+        parts++;
+        // The tree refuses a subtree above the limit by its counter, without a visit.
+        long limit = Math.min(Integer.toUnsignedLong(delete.limit()), SubtreeDeletion.MAX_ZNODES);
+        long below = tree.find(delete.path(), znode) ? znode.descendants() : 0;
+        if (below < limit) {
+            deleted += below;
+            // The estimate is that the watchers of the root also watch its descendants.
+            events += watches.countEvents(delete.path(), true) + below * watches.countEvents(delete.path(), false);
+        }
+    }
+
+    /** Looks up a znode, and returns true if the client may read it. */
+    private boolean mayRead(Bytes path) {
+        return tree.find(path, znode) && AccessControl.allows(znode.acl(), Acl.READ, identities);
     }
 
     private Lane lane(int type, Bytes frame) {

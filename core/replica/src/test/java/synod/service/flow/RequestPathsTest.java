@@ -21,12 +21,14 @@ import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.WatchKind;
 import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.ClientRequest.ChildFilter;
 import synod.wire.zookeeper.RequestEncoder;
 
 /** The lanes and costs of the operations of ClickHouse Keeper, whose short requests can cause much work. */
 final class RequestPathsTest {
     private static final int CHILDREN = 800;
     private static final Bytes LARGE = Paths.of("/large");
+    private static final Bytes LONG_VALUE = Bytes.wrap(new byte[200_000]);
     private static final Request DELETE_LARGE = new Request.DeleteRecursive(LARGE, -1);
 
     private final Tree tree = new Tree();
@@ -100,6 +102,40 @@ final class RequestPathsTest {
         watches.add(WatchKind.PERSISTENT_RECURSIVE, Paths.ROOT, 2);
 
         assertThat(classify(DELETE_LARGE).units).isEqualTo(unwatched + CHILDREN / RequestCost.EVENTS_PER_UNIT);
+    }
+
+    @Test
+    void limitOfARecursiveOperationLimitsItsCost() {
+        HeldClient list = classify(new ClientRequest.ListDescendants(LARGE, 3));
+        assertThat(list.lane).isEqualTo(Lane.READ);
+        assertThat(list.units).isEqualTo(1);
+
+        HeldClient refused = classify(new Request.DeleteRecursive(LARGE, 100));
+        assertThat(refused.lane).isEqualTo(Lane.WRITE);
+        assertThat(refused.units).isEqualTo(classify(new Request.Delete(LARGE, -1)).units);
+    }
+
+    @Test
+    void listPaysForTheDataThatItReturns() {
+        execute(create("/few", CreateMode.PERSISTENT));
+        execute(new Request.Create(Paths.of("/few/a"), LONG_VALUE, Acl.OPEN, CreateMode.PERSISTENT, false));
+        Bytes few = Paths.of("/few");
+
+        assertThat(classify(new ClientRequest.ListChildren(few, false, ChildFilter.ALL, true, true, true)).units)
+                .isEqualTo(classify(new ClientRequest.GetData(Paths.of("/few/a"), false)).units)
+                .isGreaterThan(100);
+        assertThat(classify(new ClientRequest.ListChildren(few, false, ChildFilter.EPHEMERAL, true, true, true)).units)
+                .isEqualTo(1);
+    }
+
+    @Test
+    void forbiddenReadPaysForNoData() {
+        List<Acl> onlyWrite = List.of(
+                new Acl(Acl.WRITE, Acl.OPEN.get(0).scheme(), Acl.OPEN.get(0).id()));
+        execute(new Request.Create(Paths.of("/closed"), LONG_VALUE, onlyWrite, CreateMode.PERSISTENT, false));
+
+        assertThat(classify(new ClientRequest.GetData(Paths.of("/closed"), false)).units)
+                .isEqualTo(1);
     }
 
     @Test

@@ -80,7 +80,8 @@ public final class Listings {
         out.setInt(countAt, count);
     }
 
-    private static boolean isWanted(ClientRequest.ListChildren list, Znode znode) {
+    /** Returns true if the filter of a list takes this child. */
+    public static boolean isWanted(ClientRequest.ListChildren list, Znode znode) {
         return switch (list.filter()) {
             case ALL -> true;
             case NOT_EPHEMERAL -> !znode.isEphemeral();
