@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import synod.tree.Request;
 import synod.wire.zookeeper.OpCode;
 
 /** Requests that cause much work, in an ensemble whose virtual time follows the counted work. */
+@Tag("full")
 class LongTurnsTest {
     private static final int CHILDREN = 20_000;
     private static final int TIMEOUT = 40_000;

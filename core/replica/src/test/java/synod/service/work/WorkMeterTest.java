@@ -93,6 +93,34 @@ class WorkMeterTest {
         }
     }
 
+    public static final class NewQuota extends OnManyChildren {
+        @Override
+        void prepare() {
+            create(Paths.of("/zookeeper/quota/many"), CreateMode.PERSISTENT);
+        }
+
+        @Override
+        void work() {
+            create(Paths.of("/zookeeper/quota/many/zookeeper_stats"), CreateMode.PERSISTENT);
+        }
+    }
+
+    public static final class SmallSessionsEnd extends OnManyChildren {
+        @Override
+        void work() {
+            for (int i = 1; i <= ZNODES; i++) {
+                tree.closeSession(SESSION + i, ++zxid, 1, new Changes());
+            }
+        }
+    }
+
+    public static final class LongData extends OnManyChildren {
+        @Override
+        void work() {
+            execute(new Request.SetData(PARENT, Bytes.wrap(new byte[1 << 20]), -1));
+        }
+    }
+
     public static final class FirstReconnect extends OnManyChildren {
         @Override
         void work() {
@@ -115,7 +143,16 @@ class WorkMeterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {SessionEnd.class, RecursiveDelete.class, RecursiveList.class, FirstReconnect.class})
+    @ValueSource(
+            classes = {
+                SessionEnd.class,
+                RecursiveDelete.class,
+                RecursiveList.class,
+                NewQuota.class,
+                SmallSessionsEnd.class,
+                LongData.class,
+                FirstReconnect.class
+            })
     void seesTheWorkThatGrowsWithTheData(Class<? extends ExecutedSteps.Scenario> scenario)
             throws ReflectiveOperationException {
         ExecutedSteps.Count count = ExecutedSteps.of(scenario);

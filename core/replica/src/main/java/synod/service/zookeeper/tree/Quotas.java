@@ -143,6 +143,7 @@ final class Quotas {
             ArrayDeque<Object> rest = new ArrayDeque<>();
             rest.add(walk.entry());
             for (Object entry = rest.pollLast(); entry != null; entry = rest.pollLast()) {
+                tree.work().add(2);
                 count++;
                 bytes += ZnodeRecord.dataLength(Page.record(entry));
                 if (entry instanceof Directory directory) {

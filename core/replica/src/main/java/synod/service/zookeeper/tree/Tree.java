@@ -258,6 +258,7 @@ public final class Tree {
             throw new InvariantViolationException(
                     "zxid " + Long.toHexString(zxid) + " follows zxid " + Long.toHexString(lastZxid));
         }
+        work.add(WorkMeter.LOOKUP);
         lastZxid = zxid;
         digest = Hash64.fold(Hash64.fold(digest, zxid), timeMillis);
     }
@@ -470,6 +471,7 @@ public final class Tree {
     }
 
     private void foldData(@Nullable Bytes data) {
+        work.add(0, data == null ? 0 : data.length());
         digest = data == null
                 ? Hash64.fold(digest, -1)
                 : Hash64.fold(digest, data.array(), data.offset(), data.length());
