@@ -189,6 +189,12 @@ spec:
           annotations:
             summary: Server {{ $labels.peer }} of {{ $labels.job }} is more than 30 s behind
             runbook_url: docs/operate/alerts.md#behind
+        - alert: NotCatchingUp
+          expr: increase(synod_catch_up_stalls_total[5m]) > 2
+          labels: {severity: warning}
+          annotations:
+            summary: "{{ $labels.instance }} is behind and does not catch up, reason {{ $labels.reason }}"
+            runbook_url: docs/operate/alerts.md#notcatchingup
         - alert: CertificateEnds
           expr: synod_certificate_expiry_seconds < 14 * 86400
           for: 1h

@@ -482,7 +482,7 @@ final class Leader {
         if (now >= sender.repeatAt()) {
             sender.planRepeat(now);
             for (NodeId voter : members.otherVoters()) {
-                sender.repeat(now, voter, heartbeats.answeredSentAt(voter), out);
+                sender.repeat(now, voter, heartbeats.answeredSentAt(voter), detector.roundNanos(), out);
             }
         }
         return null;

@@ -43,12 +43,8 @@ final class Learner {
 
     private long lastWatermarkRecord;
     private long bytesSinceWatermarkRecord;
-    private long nextAskAt = Long.MIN_VALUE;
 
-    /** The first slot of the last request, and the part of {@link #nextAskAt} that is for the transfer of a large answer. */
-    private long askedSlot;
-
-    private long transferNanos;
+    private final LearnTimer timer;
 
     /** The membership that applies after {@link #chosenUpTo}; null for the first one. */
     private @Nullable ChosenMembership membership;
@@ -78,6 +74,7 @@ final class Learner {
         this.lastWatermarkRecord = snapshotSlot;
         this.memory = new LogMemory(settings, log, snapshotSlot);
         this.membership = membership;
+        this.timer = new LearnTimer(settings);
     }
 
     long chosenUpTo() {
@@ -104,13 +101,17 @@ final class Learner {
         return chosenUpTo < forgotten ? forgotten : 0;
     }
 
+    long missingSlots() {
+        return Math.max(0, knownChosenUpTo - chosenUpTo);
+    }
+
     /** Returns true if chosen slots are missing here. */
     boolean isBehind() {
         return knownChosenUpTo > chosenUpTo;
     }
 
     long deadline() {
-        return mayAsk() ? nextAskAt : Long.MAX_VALUE;
+        return mayAsk() ? timer.dueAt() : Long.MAX_VALUE;
     }
 
     private boolean mayAsk() {
@@ -123,6 +124,7 @@ final class Learner {
 
     void onLink(NodeId peer, boolean nowDown) {
         down.set(peer.value(), nowDown);
+        timer.onLink(peer);
     }
 
     Record watermarkRecord() {
@@ -252,8 +254,8 @@ final class Learner {
     }
 
     private void ask(long now, Effects<Message, Record, Value> out) {
-        if (now >= nextAskAt && mayAsk()) {
-            ask(now, choosePeer(sources()), out);
+        if (now >= timer.dueAt() && mayAsk()) {
+            ask(now, choosePeer(sources()), 0, out);
         }
     }
 
@@ -268,10 +270,8 @@ final class Learner {
         return all;
     }
 
-    private void ask(long now, NodeId peer, Effects<Message, Record, Value> out) {
-        nextAskAt = now + settings.retransmitNanos();
-        askedSlot = chosenUpTo + 1;
-        transferNanos = 0;
+    private void ask(long now, NodeId peer, long expectedBytes, Effects<Message, Record, Value> out) {
+        timer.onAsked(now, peer, chosenUpTo + 1, expectedBytes);
         // Safe before the disk: the request depends on no durable state.
         out.sendAhead(peer, new Message.LearnRequest(chosenUpTo + 1, knownChosenUpTo));
     }
@@ -296,11 +296,7 @@ final class Learner {
     }
 
     void onLearned(long now, NodeId from, Message.Learned message, Effects<Message, Record, Value> out) {
-        if (message.firstSlot() == askedSlot) {
-            // Nothing is on its way any more, also if this answer is of no use or finds no room.
-            nextAskAt -= transferNanos;
-            transferNanos = 0;
-        }
+        timer.onAnswer(now, from, message.firstSlot());
         long before = chosenUpTo;
         long weight = 0;
         for (Entry entry : message.entries()) {
@@ -317,17 +313,15 @@ final class Learner {
         }
         if (chosenUpTo > before) {
             // This peer may have more, and its next answer may be as large as this one.
-            ask(now, from, out);
-            transferNanos = settings.transferNanos(weight);
-            nextAskAt += transferNanos;
+            ask(now, from, weight, out);
         } else if (message.firstSlot() == chosenUpTo + 1 && message.firstKeptSlot() > chosenUpTo + 1) {
             out.note(new ConsensusNote.NeedsSnapshot(from, message.firstKeptSlot() - 1));
-            nextAskAt = now + settings.electionTimeoutNanos();
+            timer.postpone(now + settings.electionTimeoutNanos());
         } else {
             out.note(Ignored.of(IgnoreReason.NOTHING_NEW));
             if (message.entries().isEmpty()) {
                 // The peer lacks the slots, so ask another one soon. A second copy of an answer is no such reason.
-                nextAskAt = Math.min(nextAskAt, now + settings.retransmitNanos() / 4);
+                timer.hasten(now + settings.retransmitNanos() / 4);
             }
         }
     }

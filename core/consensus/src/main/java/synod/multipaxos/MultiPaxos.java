@@ -147,6 +147,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return hint;
     }
 
+    /** Returns the number of slots that are known to be chosen, and that are not delivered here. */
+    public long missingSlots() {
+        return learner.missingSlots();
+    }
+
     /** Returns the memory that the values of the log occupy. */
     public LogMemory memory() {
         return learner.memory();

@@ -94,15 +94,16 @@ final class ProposalSender {
      *
      * @param answeredSentAt the time at which the newest heartbeat was sent that the voter has answered; {@link Long#MIN_VALUE}
      *     for none
+     * @param roundNanos the measured time that the links and disks of a quorum need
      */
-    void repeat(long now, NodeId voter, long answeredSentAt, Effects<Message, Record, Value> out) {
+    void repeat(long now, NodeId voter, long answeredSentAt, long roundNanos, Effects<Message, Record, Value> out) {
         if (answeredSentAt == Long.MIN_VALUE) {
             return;
         }
         int index = members.indexOf(voter);
         // The voter's disk needs longer for large values.
         long waitNanos = settings.retransmitNanos() * (1 + window.weight() / (4L * settings.messageBytes()));
-        long sentBefore = Math.min(answeredSentAt - 1, now - waitNanos);
+        long sentBefore = Math.min(answeredSentAt - 1, now - Math.max(waitNanos, roundNanos));
         if (repeatedAt[index] > sentBefore || window.sentAt(window.low()) > sentBefore) {
             return;
         }

@@ -19,6 +19,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.Entry;
+import synod.multipaxos.Message;
 import synod.replica.catchup.JournalRead;
 import synod.replica.log.CloseReason;
 import synod.replica.paxos.PaxosReplica;
@@ -60,6 +61,9 @@ final class Ensemble {
 
     /** The length of all messages that were sent over links with a limited speed. */
     long sentBytes;
+
+    /** The longest time that a heartbeat has waited behind other messages on a link with a limited speed. */
+    long longestHeartbeatWaitNanos;
 
     /** The time for each step of work; 0 if work takes no time. Otherwise messages leave only when their node flushes them. */
     long nanosPerStep;
@@ -416,6 +420,10 @@ final class Ensemble {
                 sentBytes += encoded.length();
                 beginAt = Math.max(beginAt, linkFreeAt.getOrDefault(to, 0L));
                 endAt = beginAt + encoded.length() / bytesPerMilli * MILLISECOND;
+                if (message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.Heartbeat) {
+                    longestHeartbeatWaitNanos =
+                            Math.max(longestHeartbeatWaitNanos, beginAt - now - delayMillis * MILLISECOND);
+                }
                 linkFreeAt.put(to, endAt);
             }
             (nanosPerStep == 0 ? network : unflushed).add(new InFlight(beginAt, endAt, id, to, message));

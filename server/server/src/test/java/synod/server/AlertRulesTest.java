@@ -139,6 +139,9 @@ final class AlertRulesTest extends ApiTestCase {
             Behind
             synod_peer_behind_seconds{peer="2"} 0+10x70
 
+            NotCatchingUp
+            synod_catch_up_stalls_total{reason="speed"} 0+2x70
+
             CertificateEnds
             synod_certificate_expiry_seconds{store="client"} 1000000-60x70
 

@@ -1,11 +1,41 @@
 package synod.replica.catchup;
 
+import java.util.Locale;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
 /** Facts about chosen values that have left the memory. */
 public sealed interface CatchUpNote extends Note {
+    /** The reason why a server does not catch up. */
+    enum Reason {
+        DISK("its disk is too slow or full. Check the disk"),
+        SPEED(
+                "the ensemble writes faster than this server receives and applies. Check its network and its processor, or write less"),
+        SNAPSHOT(
+                "the transfer of a snapshot keeps starting again. Check the network, and the disks of the other servers"),
+        SOURCE("no other server sends them. Check the connections, and the logs of the other servers");
+
+        private final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+
+        /** Returns the value of the label in the metrics. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** This server has been behind for half a minute, and has come no closer. */
+    record Stalled(Reason reason, long missingSlots) implements CatchUpNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn("this server lacks {} slots and does not catch up: {}", missingSlots, reason.text);
+        }
+    }
+
     /** A peer lacks slots from this one on, and gets them from the journal. */
     record ServedFromJournal(NodeId peer, long slot) implements CatchUpNote {
         @Override

@@ -162,14 +162,14 @@ public final class ChosenPages {
                 && stream.sentBytes < stream.window.bytes()
                 && stream.nextSlot != stream.missingSlot) {
             if (stream.nextSlot < core.memory().firstSlot()) {
-                read(now, peer, stream, last);
+                read(peer, stream, last);
                 return;
             }
             send(now, peer, stream, core.memory().page(stream.nextSlot, last, stream.window.pieceBytes()));
         }
     }
 
-    private void read(long now, NodeId peer, Stream stream, long last) {
+    private void read(NodeId peer, Stream stream, long last) {
         if (stream.isReading) {
             return;
         }
@@ -183,14 +183,14 @@ public final class ChosenPages {
         }
         stream.isReading = true;
         stream.isEarly = !index.isDurable(first, position);
-        if (keptUntil.put(peer, now + KEPT_AFTER_PAGE_NANOS) == null) {
-            notes.accept(new CatchUpNote.ServedFromJournal(peer, first));
-        }
         disk.readJournal(peer, read);
     }
 
     /** Takes the answer of the disk. */
     public void onRead(long now, NodeId peer, long firstSlot, List<Entry> entries) {
+        if (!entries.isEmpty() && keptUntil.put(peer, now + KEPT_AFTER_PAGE_NANOS) == null) {
+            notes.accept(new CatchUpNote.ServedFromJournal(peer, firstSlot));
+        }
         Stream stream = streams.get(peer);
         if (stream == null || !stream.isReading) {
             return;

@@ -45,8 +45,6 @@ public final class PeerFiles {
      * @throws synod.journal.DiskFailureException if the disk fails
      */
     public List<Entry> read(NodeId reader, JournalRead read) {
-        release(reader);
-        holds.put(reader, new Hold(0, read.runs().get(0).firstPosition()));
         Page page = new Page(read);
         for (JournalRead.Run run : read.runs()) {
             if (page.next != run.firstSlot() || page.isFull) {
@@ -54,6 +52,11 @@ public final class PeerFiles {
             }
             page.run = run;
             journal.read(run.firstPosition(), run.lastPosition(), page);
+        }
+        // A peer keeps asking for trimmed slots while it fetches a snapshot.
+        if (!page.entries.isEmpty()) {
+            release(reader);
+            holds.put(reader, new Hold(0, read.runs().get(0).firstPosition()));
         }
         return page.entries;
     }

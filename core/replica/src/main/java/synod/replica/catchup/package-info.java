@@ -1,5 +1,5 @@
 /**
- * Chosen values that have left the memory: for peers that lag behind, and for a restart.
+ * Transfers of the log: to peers that lag behind, and from the journal after a restart.
  *
  * <p><b>Safety.</b> A ballot has one value in each slot. {@link synod.replica.catchup.JournalIndex} knows the highest ballot that this
  * server has written for each slot. If the server has delivered the slot, a record with that ballot and a good checksum therefore has the
@@ -8,6 +8,8 @@
  * <p>{@link synod.replica.catchup.ChosenPages} sends the values to peers, within a {@link synod.replica.catchup.TransferWindow}. {@link
  * synod.replica.catchup.JournalRecall} applies them after a start. {@link synod.replica.catchup.PeerFiles} reads them on the thread of the
  * snapshots, and keeps the files that a peer still needs.
+ *
+ * <p>The same kind of window limits the commands of a leader ({@link synod.replica.catchup.CommandWindow}) and the pieces of a snapshot.
  */
 @NullMarked
 package synod.replica.catchup;

@@ -8,8 +8,8 @@ package synod.replica.log;
  * @param commandBytes the maximum length of a command of several request batches; a single batch can be longer
  * @param waitingBytes the maximum length of all request batches of other servers that wait for room in the log; a server
  *     sends again what did not fit
- * @param inFlightCommands the maximum number of commands that a leader has proposed and not applied; while there are that
- *     many, commands grow
+ * @param inFlightCommands the number of commands that a leader proposes at once; while that many are not applied,
+ *     further ones follow only at intervals, and grow
  * @param digestSlots the number of slots between two comparisons of the servers' states
  */
 public record LogSettings(

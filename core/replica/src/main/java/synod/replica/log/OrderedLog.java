@@ -132,6 +132,15 @@ public interface OrderedLog {
     /** The disk has read chosen values from the journal, for a peer or for this server. */
     void onJournalRead(long now, NodeId reader, long firstSlot, List<Entry> entries);
 
+    /** Returns the number of slots that are known to be chosen, and that this server lacks. */
+    long missingSlots();
+
+    /** Returns true if the disk limits the commands that this server takes. */
+    boolean isDiskSlow();
+
+    /** Returns the time from a proposal until this server knows that it is chosen, in the slowest recent case. */
+    long roundNanos();
+
     /** Returns true while this server applies the journal that it has found at its start. */
     boolean isReplaying();
 

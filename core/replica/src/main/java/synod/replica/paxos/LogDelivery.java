@@ -56,7 +56,7 @@ final class LogDelivery implements OrderedLog.Listener {
 
     @Override
     public void onCommand(long slot, Bytes command) {
-        proposer.onApplied();
+        proposer.onApplied(now.getAsLong());
         snapshots.onApplied(command.length());
         int levelBefore = applier.featureLevel();
         applier.apply(slot, command, outgoing);

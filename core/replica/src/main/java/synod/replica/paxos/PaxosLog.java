@@ -2,7 +2,6 @@ package synod.replica.paxos;
 
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -27,9 +26,9 @@ import synod.multipaxos.VoterList;
 import synod.replica.catchup.CatchUpNote;
 import synod.replica.catchup.ChosenPages;
 import synod.replica.catchup.JournalRecall;
+import synod.replica.catchup.ProposalFlow;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
-import synod.replica.log.PeerPort;
 import synod.replica.log.UnusableStateException;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.ValueCodec;
@@ -42,14 +41,14 @@ public final class PaxosLog implements OrderedLog {
     private final NodeId self;
     private final Membership first;
     private final MultiPaxos core;
-    private final PeerPort peers;
+    private final Ports ports;
     private final LogJournal journal;
-    private final Consumer<Note> notes;
     private final boolean isLeaseEnough;
     private final Outbox outbox;
     private final LargeAnswers largeAnswers;
     private final ChosenPages pages;
     private final JournalRecall recall;
+    private final ProposalFlow flow;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final ArrayDeque<Note> reports = new ArrayDeque<>();
     private final CoreEffects effects = new CoreEffects();
@@ -80,12 +79,12 @@ public final class PaxosLog implements OrderedLog {
         this.largeAnswers = new LargeAnswers(settings);
         this.outbox = new Outbox(journal.durable());
         this.isLeaseEnough = isLeaseEnough;
-        this.peers = ports;
+        this.ports = ports;
         this.journal = journal;
-        this.notes = ports::note;
+        this.flow = new ProposalFlow(journal.index(), settings.windowBytes());
         this.pages = new ChosenPages(core, settings, journal.index(), journal::durable, ports, ports, reports::addLast);
         this.recall = new JournalRecall(
-                self, core, journal.index(), ports, notes, journal.leftOutUpTo(), settings.messageBytes());
+                self, core, journal.index(), ports, ports::note, journal.leftOutUpTo(), settings.messageBytes());
     }
 
     /** Returns the transfers to peers that lag behind. */
@@ -101,6 +100,7 @@ public final class PaxosLog implements OrderedLog {
     @Override
     public void onMessage(long now, NodeId from, PeerMessage.Paxos message) {
         Message content = message.message();
+        flow.onMessage(from, content, core.chosenUpTo());
         boolean hasNoRoom = content instanceof Message.Learned ? isHeld || journal.isFarBehind() : waitsForDisk();
         if (recall.isRunning() || (hasNoRoom && hasCommands(content))) {
             // The leader repeats its proposals, and this server asks again for chosen values.
@@ -124,6 +124,21 @@ public final class PaxosLog implements OrderedLog {
             pages.onRead(now, reader, firstSlot, entries);
         }
         run(now);
+    }
+
+    @Override
+    public long missingSlots() {
+        return core.missingSlots();
+    }
+
+    @Override
+    public boolean isDiskSlow() {
+        return isHeld || journal.isFilling() || core.memory().isFull();
+    }
+
+    @Override
+    public long roundNanos() {
+        return core.roundNanos();
     }
 
     @Override
@@ -157,6 +172,7 @@ public final class PaxosLog implements OrderedLog {
     public void onLink(long now, NodeId peer, boolean isUp) {
         largeAnswers.forget(peer);
         pages.onLink(peer);
+        flow.onLink(peer);
         step(now, isUp ? new Event.LinkUp(peer) : new Event.LinkDown(peer));
     }
 
@@ -221,7 +237,7 @@ public final class PaxosLog implements OrderedLog {
         boolean isFull = waitsForDisk() || core.memory().isFull();
         if (isFull && !wasFull) {
             memoryWaits++;
-            notes.accept(new LogNote.WritesWait(memoryBytes()));
+            ports.note(new LogNote.WritesWait(memoryBytes()));
         }
         wasFull = isFull;
     }
@@ -287,7 +303,7 @@ public final class PaxosLog implements OrderedLog {
                 }
                 return;
             }
-            notes.accept(note);
+            ports.note(note);
             if (note instanceof ConsensusNote consensus) {
                 report(consensus);
             } else if (note instanceof CatchUpNote.SnapshotWanted) {
@@ -350,7 +366,7 @@ public final class PaxosLog implements OrderedLog {
     private void dispatch(NodeId to, PeerMessage message) {
         if (!to.equals(self)) {
             if (!(message instanceof PeerMessage.Paxos paxos) || largeAnswers.admits(eventAt, to, paxos.message())) {
-                peers.send(to, message);
+                ports.send(to, message);
             }
         } else if (message instanceof PeerMessage.Paxos paxos) {
             events.addLast(new Event.Received(to, paxos.message()));
@@ -384,7 +400,7 @@ public final class PaxosLog implements OrderedLog {
             if (message instanceof Message.LearnRequest && journal.isFilling()) {
                 // The peer sends further pages for each request, so the requests must follow the disk.
                 send(to, message);
-            } else {
+            } else if (!(message instanceof Message.Accept accept) || flow.admits(to, accept)) {
                 dispatch(to, new PeerMessage.Paxos(message));
             }
         }

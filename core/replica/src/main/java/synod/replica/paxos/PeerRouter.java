@@ -6,6 +6,7 @@ import synod.kernel.NodeId;
 import synod.replica.ReplicaNote;
 import synod.replica.ServerReports;
 import synod.replica.ZooKeeperFront;
+import synod.replica.catchup.CatchUpWatch;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ReadBarriers;
 import synod.replica.members.MemberChanges;
@@ -30,10 +31,12 @@ final class PeerRouter {
     private final LevelSchedule levels;
     private final LogSwitcher switcher;
     private final SilentLinks silentLinks;
+    private final CatchUpWatch catchUp;
 
     PeerRouter(ReplicaParts parts, long now) {
         this.silentLinks = new SilentLinks(now);
         this.ports = parts.ports();
+        this.catchUp = new CatchUpWatch(ports::note);
         this.log = parts.log();
         this.batches = parts.batches();
         this.barriers = parts.barriers();
@@ -91,7 +94,7 @@ final class PeerRouter {
                     ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
                 }
             }
-            case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message);
+            case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message, now);
         }
     }
 
@@ -120,6 +123,11 @@ final class PeerRouter {
     }
 
     void onTick(long now) {
+        catchUp.check(
+                now,
+                new CatchUpWatch.Progress(
+                        log.chosenUpTo(), log.missingSlots(), fetch.arrivedBytes(), fetch.missingBytes()),
+                log.isDiskSlow() || fetch.waitsForDisk());
         for (NodeId peer : silentLinks.onTick(now, log.isInTouch(now) && !log.isLeading())) {
             // A server that is no member has no reason to send anything.
             if (log.membership().contains(peer) && !members.isRemoved()) {

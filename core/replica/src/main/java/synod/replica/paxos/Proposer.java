@@ -2,24 +2,24 @@ package synod.replica.paxos;
 
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.replica.catchup.CommandWindow;
 import synod.replica.log.LogApplier;
 import synod.replica.log.LogSettings;
 import synod.replica.log.OrderedLog;
 import synod.replica.migration.LogSwitcher;
 
 /**
- * Puts the commands of a leader into the log: the switch to ZAB, a new feature level, and the request batches that wait. Only a few
- * commands are in flight, so that the later ones grow meanwhile.
+ * Puts the commands of a leader into the log: the switch to ZAB, a new feature level, and the request batches that wait. A
+ * {@link CommandWindow} limits the commands in flight.
  */
 final class Proposer {
-    private final LogSettings settings;
     private final OrderedLog log;
     private final LogApplier applier;
     private final LevelSchedule levels;
     private final BatchRouter batches;
     private final LogSwitcher switcher;
     private final Runnable afterEach;
-    private int inFlightCommands;
+    private final CommandWindow inFlight;
     private boolean isLevelNew;
 
     /** The time of the last {@link #endOfBatch}. */
@@ -34,7 +34,7 @@ final class Proposer {
             BatchRouter batches,
             LogSwitcher switcher,
             Runnable afterEach) {
-        this.settings = settings;
+        this.inFlight = new CommandWindow(settings);
         this.log = log;
         this.applier = applier;
         this.levels = levels;
@@ -52,8 +52,8 @@ final class Proposer {
     }
 
     /** A command was applied. */
-    void onApplied() {
-        inFlightCommands = Math.max(0, inFlightCommands - 1);
+    void onApplied(long now) {
+        inFlight.onApplied(now);
     }
 
     /** A command has raised the feature level. */
@@ -66,7 +66,7 @@ final class Proposer {
     void onLeading(boolean isLeading) {
         if (isLeading) {
             batches.onElected();
-            inFlightCommands = 0;
+            inFlight.clear();
         } else {
             batches.onSteppedDown();
         }
@@ -75,7 +75,7 @@ final class Proposer {
 
     /** Some commands will not be chosen as they were proposed. */
     void onDropped() {
-        inFlightCommands = 0;
+        inFlight.clear();
         levels.onDecided();
         batches.sendAll();
     }
@@ -87,7 +87,7 @@ final class Proposer {
      */
     void endOfBatch(long now, long wallMillis, boolean isHeld) {
         checkedAt = now;
-        switcher.endOfBatch(now, inFlightCommands == 0);
+        switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(isHeld);
         if (batches.leads() && !switcher.holdsProposals()) {
             proposeWhileRoom(now, wallMillis);
@@ -101,7 +101,9 @@ final class Proposer {
 
     /** Returns when {@link #endOfBatch} is due. */
     long deadline() {
-        return Math.min(levels.deadline(applier.featureLevel(), checkedAt), switcher.deadline());
+        long due = Math.min(levels.deadline(applier.featureLevel(), checkedAt), switcher.deadline());
+        long opensAt = inFlight.opensAt();
+        return opensAt > checkedAt && !batches.proposals().isEmpty() ? Math.min(due, opensAt) : due;
     }
 
     private void proposeWhileRoom(long now, long wallMillis) {
@@ -114,14 +116,14 @@ final class Proposer {
         while (applier.featureLevel() != FeatureLevel.NONE
                 && batches.leads()
                 && !queue.isEmpty()
-                && inFlightCommands < settings.inFlightCommands()
+                && now >= inFlight.opensAt()
                 && log.hasRoom()) {
             propose(now, queue.nextCommand(wallMillis));
         }
     }
 
     private void propose(long now, Bytes command) {
-        inFlightCommands++;
+        inFlight.onProposed(now, command.length());
         log.propose(now, command);
         afterEach.run();
     }

@@ -3,6 +3,7 @@ package synod.sim.host;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
@@ -28,6 +29,7 @@ final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Probl
     final SnapshotWork snapshots;
 
     private final ArrayDeque<Object> queue = new ArrayDeque<>();
+    private final ArrayDeque<Consumer<PaxosReplica>> stored = new ArrayDeque<>();
     private final SimProcess process;
     private final SimServer server;
     private final NodeStorage storage;
@@ -176,7 +178,9 @@ final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Probl
 
     @Override
     public void onChunkStored(long slot, long nextOffset, boolean isComplete) {
-        process.answerLater(node -> ((PaxosReplica) node).onSnapshotChunkStored(slot, nextOffset, isComplete));
+        // One thread stores the pieces, so its answers keep their order.
+        stored.addLast(node -> node.onSnapshotChunkStored(slot, nextOffset, isComplete));
+        process.answerLater(node -> stored.removeFirst().accept((PaxosReplica) node));
     }
 
     @Override

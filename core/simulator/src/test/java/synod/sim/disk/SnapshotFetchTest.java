@@ -71,7 +71,10 @@ final class SnapshotFetchTest {
         NodeId slow = NodeId.of(2);
         NodeId other = NodeId.of(3);
         fetch.begin(slow, 0);
-        fetch.onChunk(slow, new PeerMessage.SnapshotChunk(SLOT, 0, 2, Bytes.wrap(new byte[1])));
+        fetch.onChunk(
+                slow,
+                new PeerMessage.SnapshotChunk(SLOT, 0, 2, Bytes.wrap(new byte[1])),
+                10 * SnapshotSettings.TINY.retransmitNanos());
         fetch.onStored(SLOT, 1, false, 10 * SnapshotSettings.TINY.retransmitNanos());
         long overdue = fetch.deadline();
 

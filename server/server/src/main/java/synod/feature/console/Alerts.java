@@ -33,6 +33,7 @@ public final class Alerts {
     private static final String REFUSALS = "synod_refused_total";
     private static final String MEMORY_REFUSALS = "synod_memory_refusals_total";
     private static final String PORT_REFUSALS = "synod_port_refused_total";
+    private static final String STALLS = "synod_catch_up_stalls_total";
     private static final String FREE_BYTES = "synod_disk_free_bytes";
 
     private static final int ELECTION_MINUTES = 15;
@@ -41,7 +42,16 @@ public final class Alerts {
     private static final double DAY_SECONDS = 86_400;
 
     private final MetricHistory counters = new MetricHistory(
-            1, ELECTION_MINUTES, ELECTIONS, FSYNCS, REQUESTS, SESSION_ENDS, REFUSALS, MEMORY_REFUSALS, PORT_REFUSALS);
+            1,
+            ELECTION_MINUTES,
+            ELECTIONS,
+            FSYNCS,
+            REQUESTS,
+            SESSION_ENDS,
+            REFUSALS,
+            MEMORY_REFUSALS,
+            PORT_REFUSALS,
+            STALLS);
     private final MetricHistory disks = new MetricHistory(10, 360, FREE_BYTES);
 
     /** The beginning of each condition that must last, in monotonic nanoseconds. */
@@ -87,6 +97,12 @@ public final class Alerts {
         labels(now, "synod_peer_behind_seconds", "peer", seconds -> seconds > 30)
                 .forEach(peer -> all.add(warning(
                         "Behind", "Server " + peer + " is more than 30 s behind.", "Check its disk and its network.")));
+        now.series(STALLS)
+                .filter(series -> increase(now, series) > 2)
+                .forEach(series -> all.add(warning(
+                        "NotCatchingUp",
+                        "This server is behind and does not catch up. Reason: " + series.label("reason") + ".",
+                        "Its log names the next step.")));
         if (now.value("synod_membership_change_age_seconds") > 900) {
             all.add(warning(
                     "ChangeStuck",

@@ -226,6 +226,7 @@ public final class MetricNames {
         own("port_refused_total", "Connections and requests that a limit of a port has refused or closed");
         own("watch_events_total", "Watch events that changes have triggered");
         own("session_ends_total", "Ended sessions; silent ones only at the server that ended them");
+        own("catch_up_stalls_total", "Periods of 30 s in which this server was behind and came no closer, by reason");
         own("connections_closed_total", "Closed client connections with a session");
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import synod.kernel.Note;
+import synod.replica.catchup.CatchUpNote;
 import synod.replica.log.CloseReason;
 import synod.replica.log.LogNote;
 import synod.replica.snapshot.SnapshotNote;
@@ -47,6 +48,13 @@ public final class NodeStats {
             Stream.of(ClientLimit.values()).map(Enum::name).toList());
     private final Latencies snapshots = new Latencies();
     private final Latencies loads = new Latencies();
+    private final Counts stalls = new Counts(
+            "synod_catch_up_stalls_total",
+            "reason",
+            Stream.of(CatchUpNote.Reason.values())
+                    .map(CatchUpNote.Reason::label)
+                    .toList());
+
     private final Counts zabLimits = new Counts(
             "synod_zab_limits_reached_total",
             "limit",
@@ -70,6 +78,8 @@ public final class NodeStats {
         leaders.onNote(note, now);
         if (note instanceof ZabReplicaNote.LimitReached reached) {
             zabLimits.add(reached.limit().name());
+        } else if (note instanceof CatchUpNote.Stalled stalled) {
+            stalls.add(stalled.reason().label());
         } else if (note instanceof SnapshotNote.SnapshotBegun) {
             snapshotSince = now;
         } else if (note instanceof SnapshotNote.SnapshotSaved && snapshotSince != NOT_NOW) {
@@ -137,6 +147,7 @@ public final class NodeStats {
         write(text, "dbinittime", loads, now);
         clients.write(text, now);
         sessionEnds.write(text);
+        stalls.write(text);
         connectionEnds.write(text);
         zabLimits.write(text);
         memoryRefusals.write(text);
