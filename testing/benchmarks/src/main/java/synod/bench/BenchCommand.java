@@ -21,6 +21,7 @@ import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import synod.bench.abuse.AbuseBench;
+import synod.bench.abuse.CapacityBench;
 import synod.bench.abuse.Greed;
 import synod.bench.conditions.Condition;
 import synod.bench.conditions.Conditions;
@@ -50,6 +51,7 @@ public final class BenchCommand {
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench abuse [OPTIONS] [KIND...]
+                   bin/synod bench capacity [OPTIONS] [ROW...]
                    bin/synod bench conditions [OPTIONS] [ROW...]
                    bin/synod bench load [NAME=VALUE...]
                    bin/synod bench micro [--quick] [PATTERN]
@@ -122,11 +124,15 @@ public final class BenchCommand {
                       server of Synod ends, a polite session ends, or a polite call fails or waits for more than 2 s.
                       Kinds (all): reads, pipelined-reads, multi-reads, writes, creates, deaf-watchers, watches, sessions,
                       half-frames, idle, limited.
+                      --full             first fill the data to its limit; the default of --systems is then synod
                       --seed N           decides the order and the sizes (1)
                       --seconds N        duration for each system (600)
                       --systems A[,B]    any of apache, baseline, synod, zab (apache,synod); baseline needs --baseline DIR
                       --java-options S   (-Xmx256m, with the collector options of bin/synod)
                       Also --folder. The logs of the servers stay there.
+            capacity  Fills one server of each system until it refuses or fails; about 4 minutes. Exits with 1 if Synod fails.
+                      Rows (all): small, medium, large (znodes of 100, 1,000 and 20,000 bytes), watches.
+                      Options: --systems, --baseline, --java-options and --folder, as for abuse.
             conditions  Runs each system on long links, slow disks and bad days; about 18 minutes a round. Exits with 1 if the
                       last system is worse than the first beyond the noise, or does not finish a row. It needs the C compiler cc.
                       --list             print the rows; without names it runs all of them
@@ -192,6 +198,7 @@ public final class BenchCommand {
                 case "threads" -> threads(rest, out);
                 case "locks" -> locks(rest, out);
                 case "abuse" -> abuse(rest, out);
+                case "capacity" -> capacity(rest, out);
                 case "conditions" -> conditions(rest, out);
                 case "load" -> load(rest, out);
                 case "micro" -> micro(rest, out);
@@ -347,17 +354,35 @@ public final class BenchCommand {
         Options options = Options.parse(
                 words,
                 Set.of("--seed", "--seconds", "--systems", "--baseline", "--java-options", "--folder", "--home"),
-                Set.of());
+                Set.of("--full"));
         List<Greed> kinds = Greed.named(options.words());
         Path home = home(options);
+        boolean isFull = options.has("--full");
         AbuseBench bench = new AbuseBench(
                 kinds,
                 options.count("--seed", 1),
                 options.count("--seconds", 600),
-                List.of(options.text("--java-options", AbuseBench.JAVA_OPTIONS)
-                        .strip()
-                        .split("\\s+", -1)),
+                isFull,
+                smallHeap(options),
                 home.resolve(options.text("--folder", "target/bench")));
+        List<Contender> systems = systems(options, home).stream()
+                .filter(system -> !isFull || system.isSynod() || options.has("--systems"))
+                .toList();
+        return bench.compare(systems, out) ? OK : FAILED;
+    }
+
+    private static List<String> smallHeap(Options options) {
+        return List.of(
+                options.text("--java-options", AbuseBench.JAVA_OPTIONS).strip().split("\\s+", -1));
+    }
+
+    private static int capacity(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words, Set.of("--systems", "--baseline", "--java-options", "--folder", "--home"), Set.of());
+        List<CapacityBench.Row> rows = CapacityBench.Row.named(options.words());
+        Path home = home(options);
+        CapacityBench bench =
+                new CapacityBench(rows, smallHeap(options), home.resolve(options.text("--folder", "target/bench")));
         return bench.compare(systems(options, home), out) ? OK : FAILED;
     }
 

@@ -29,9 +29,11 @@ import synod.wire.zookeeper.ClientRequest;
  * server has a polite client during the whole run. The seed decides the kinds, their servers and their sizes, but not the timing.
  *
  * @param seconds the duration of the run of each system
+ * @param isFull true to fill the data to its limit before the run
  * @param folder the parent of the servers' folders; their logs stay there
  */
-public record AbuseBench(List<Greed> kinds, long seed, int seconds, List<String> javaOptions, Path folder) {
+public record AbuseBench(
+        List<Greed> kinds, long seed, int seconds, boolean isFull, List<String> javaOptions, Path folder) {
     /** A small heap, with the collector of {@code bin/synod}. A server without memory ends, as it does there. */
     public static final String JAVA_OPTIONS =
             "-Xmx256m -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:+ExitOnOutOfMemoryError";
@@ -40,6 +42,7 @@ public record AbuseBench(List<Greed> kinds, long seed, int seconds, List<String>
     private static final int KINDS_PER_PHASE = 4;
     private static final long PHASE_MILLIS = 20_000;
     private static final int FIRST_POLITE_HOST = 2;
+    private static final int FILL_BYTES = 1_000;
     private static final int SETUP_MILLIS = 30_000;
     private static final String SUPER_USER =
             "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
@@ -91,6 +94,9 @@ public record AbuseBench(List<Greed> kinds, long seed, int seconds, List<String>
                 RunningEnsemble.startWithAllPorts(system, SERVERS, folder, javaOptions, List.of(SUPER_USER))) {
             Crowd.Ports ports = new Crowd.Ports(servers.servers(), servers.httpPorts(), servers.lockPorts());
             createZnodes(ports);
+            if (isFull) {
+                fill(ports, out);
+            }
             PoliteCalls calls = new PoliteCalls();
             CountDownLatch end = new CountDownLatch(1);
             List<Thread> polite = new ArrayList<>();
@@ -147,6 +153,18 @@ public record AbuseBench(List<Greed> kinds, long seed, int seconds, List<String>
 
     private static long ended(RunningEnsemble servers) {
         return IntStream.range(0, SERVERS).filter(i -> !servers.isRunning(i)).count();
+    }
+
+    private static void fill(Crowd.Ports ports, PrintStream out) throws IOException {
+        try (Filler filler = new Filler(() -> {})) {
+            filler.connect(ports.client().get(0));
+            Filler.Outcome outcome = filler.znodes(FILL_BYTES);
+            if (!outcome.isRefused()) {
+                throw new IOException(
+                        "the servers have failed after " + outcome.count() + " znodes, without a refusal");
+            }
+            out.println("  full with " + outcome.count() + " znodes of " + FILL_BYTES + " bytes");
+        }
     }
 
     private static void createZnodes(Crowd.Ports ports) throws IOException {

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import synod.bench.load.LoadConnection;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -145,6 +146,17 @@ final class BoundConnection implements AutoCloseable {
             left -= replyXid == EVENT_XID || replyXid == PING_XID ? 0 : 1;
         }
         return error;
+    }
+
+    /** Reads the next reply, which must not be an event. Returns its error code, or that of the first part of a failed multi. */
+    int receiveNext() throws IOException {
+        byte[] bytes = new byte[in.readInt()];
+        in.readFully(bytes);
+        ByteBuffer reply = ByteBuffer.wrap(bytes);
+        int error = reply.getInt(REPLY_HEADER_BYTES - Integer.BYTES);
+        // A part begins with its type, which is -1 for an error, a flag and its code.
+        boolean isFailedMulti = bytes.length > REPLY_HEADER_BYTES && reply.getInt(REPLY_HEADER_BYTES) == -1;
+        return isFailedMulti ? reply.getInt(REPLY_HEADER_BYTES + Integer.BYTES + 1) : error;
     }
 
     /** Sends a request, and returns the error code of its reply. */

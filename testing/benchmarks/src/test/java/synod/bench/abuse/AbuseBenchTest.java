@@ -16,7 +16,7 @@ final class AbuseBenchTest {
     private final PoliteCalls calls = new PoliteCalls();
 
     private static List<Set<Greed>> phases(long seed, int seconds) {
-        return new AbuseBench(Greed.named(List.of()), seed, seconds, List.of(), Path.of("unused")).phases();
+        return new AbuseBench(Greed.named(List.of()), seed, seconds, false, List.of(), Path.of("unused")).phases();
     }
 
     @Test
