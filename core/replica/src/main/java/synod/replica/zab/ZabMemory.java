@@ -4,6 +4,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
 import synod.replica.wire.quorum.QuorumPacket;
+import synod.service.zookeeper.ClientLimits;
 import synod.tree.Identity;
 
 /**
@@ -39,9 +40,23 @@ public record ZabMemory(
     /** Socket buffers are sized for this many learners, and exist in the heap and in the direct memory. */
     private static final int SOCKETS = 64;
 
+    private static final int MIN_STATE_PERCENT = 35;
+
+    /**
+     * Returns the limits for clients. A follower keeps its tree while the state of a leader arrives, so the data gets only half of
+     * the pool. No log carries loans, so watches and connections get fixed parts of the other half: no client is connected then.
+     * Limits that the operator has fixed stay.
+     */
+    public static ClientLimits clientLimits(MemoryBudget budget, ClientLimits common) {
+        long half = Math.max(common.stateBytes() / 2, budget.heapBytes() / 100 * MIN_STATE_PERCENT);
+        return common.loans().maxBytes() == 0
+                ? common
+                : common.with(half, common.watchBytes() + common.stateBytes() / 4);
+    }
+
     /**
      * Returns the limits for a budget. The backlog is a part of {@link MemoryShare#SNAPSHOTS}. The transactions of a restart, and
-     * the second tree while the state of a leader arrives, use the shares of the clients: none is connected then.
+     * the second tree while the state of a leader arrives, use the room that {@link #clientLimits} leaves.
      *
      * @param frameBytes the length of the longest request
      */

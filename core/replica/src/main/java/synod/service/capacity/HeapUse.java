@@ -53,22 +53,20 @@ public record HeapUse(long dataBytes, long sessions, long watchBytes, long conne
         int spare = isAlone ? 1 : 2;
         long sessionBytes = sessions * StateLimit.SESSION_BYTES;
         long lendable = PoolLoans.lendable(limits, dataBytes + sessionBytes);
-        // One connection may have sixteen seventeenths of the room for new watches.
-        long watchLoan = borrowed(spare * (watchBytes + watchBytes / 7), limits.watchBytes(), loans.maxBytes());
-        long connectionLoan = borrowed(spare * connectionBytes, loans.connectionBytes(), loans.maxBytes());
+        long watchLoan = Math.min(loans.maxBytes(), PoolLoans.wanted(limits, watchBytes, limits.watchBytes(), isAlone));
+        long connectionLoan = Math.min(
+                loans.maxConnectionBytes() - loans.connectionBytes(),
+                PoolLoans.wanted(limits, connectionBytes, loans.connectionBytes(), isAlone));
         long capacity = Math.max(0, limits.stateBytes() - watchLoan - connectionLoan);
         long forWatches = limits.watchBytes() + Math.max(0, lendable - connectionLoan);
         long forConnections = loans.connectionBytes() + Math.max(0, lendable - watchLoan);
         return new HeapUse(
                 StateLimit.forData(capacity, sessionBytes),
                 StateLimit.forSessions(capacity, dataBytes) / StateLimit.SESSION_BYTES,
+                // One connection may have sixteen seventeenths of the room for new watches.
                 PoolLoans.forNewWatches(forWatches, isAlone) / 17 * 16,
                 Math.min(loans.maxConnectionBytes(), forConnections) / spare,
                 isAlone);
-    }
-
-    private static long borrowed(long wanted, long reserve, long most) {
-        return Math.min(most, Math.max(0, wanted - reserve));
     }
 
     /** Returns true if servers with these limits refuse nothing of this use. */

@@ -25,7 +25,7 @@ public final class PoolLoans {
     /** Creates the loans of a server without data. */
     public PoolLoans(ClientLimits limits) {
         this.limits = limits;
-        this.stepBytes = Math.max(1, limits.stateBytes() / STEPS);
+        this.stepBytes = stepBytes(limits);
         this.availableBytes = lendable(limits, 0);
     }
 
@@ -75,15 +75,22 @@ public final class PoolLoans {
 
     /** A loan shrinks later than it grows, so that a use near a step does not fill the log. */
     private long next(long loan, long used, long reserve, long room) {
-        long wanted = isAlone ? used + used / 4 : 2 * (used + used / 4);
-        long steady = Math.max(inSteps(wanted - reserve), Math.min(loan, inSteps(wanted + wanted / 4 - reserve)));
+        long wanted = wanted(limits, used, reserve, isAlone);
+        long steady = Math.max(wanted, Math.min(loan, wanted(limits, used + used / 4, reserve, isAlone)));
         long most = room - reserve;
         // The room follows the data byte by byte.
         return steady <= most ? steady : loan <= most && most - loan < stepBytes ? loan : most;
     }
 
-    private long inSteps(long bytes) {
-        return bytes <= 0 ? 0 : (bytes + stepBytes - 1) / stepBytes * stepBytes;
+    /** Returns the loan that a use takes if the pool can lend it. The use can then grow by a quarter. */
+    public static long wanted(ClientLimits limits, long usedBytes, long reserveBytes, boolean isAlone) {
+        long bytes = (isAlone ? 1 : 2) * (usedBytes + usedBytes / 4) - reserveBytes;
+        long step = stepBytes(limits);
+        return bytes <= 0 ? 0 : (bytes + step - 1) / step * step;
+    }
+
+    private static long stepBytes(ClientLimits limits) {
+        return Math.max(1, limits.stateBytes() / STEPS);
     }
 
     /** Returns the replicated state that this server can hold now. */

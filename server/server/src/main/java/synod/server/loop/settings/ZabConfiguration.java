@@ -65,7 +65,8 @@ public final class ZabConfiguration {
                 ensemble.version(),
                 zab,
                 common.snapshots(),
-                service.withSecret(Sessions.ZOOKEEPER_SECRET),
+                service.withSecret(Sessions.ZOOKEEPER_SECRET)
+                        .withLimits(ZabMemory.clientLimits(configuration.memory(), service.limits())),
                 2 * configuration.gateway().maxFrameBytes(),
                 ZabMemory.of(configuration.memory(), configuration.gateway().maxFrameBytes()));
     }
