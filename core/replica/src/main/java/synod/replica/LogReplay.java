@@ -2,12 +2,12 @@ package synod.replica;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFile;
@@ -29,21 +29,15 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.RecordCodec;
 import synod.service.zookeeper.ZooKeeperSettings;
-import synod.service.zookeeper.commands.ChangeTracer;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotFile;
 
 /**
- * Applies the journal between two states of a running server to a second state, to find earlier changes of znodes. It only reads. The
- * server may reuse its files meanwhile, so a replay counts only if it ends with the digest of the later state. All calls block.
- *
- * <p>A list of changes would cost time for each write. A replay costs nothing until an operator asks.
+ * Applies the journal between two snapshots to a state of its own. Earlier releases kept such files as their history of znodes, and a
+ * replay converts them. It only reads. All calls block.
  */
 public final class LogReplay {
-    /** The approximate memory that a {@link ChangeTracer} adds to a znode. */
-    private static final int TRACED_BYTES = 200;
-
     /** The memory of a slot in the index. */
     private static final int SLOT_BYTES = 12;
 
@@ -71,23 +65,10 @@ public final class LogReplay {
      */
     public record Base(long slot, @Nullable String snapshot) {}
 
-    /** A state at which a replay must end. */
-    public record End(long slot, long digest) {}
-
-    /**
-     * A successful replay.
-     *
-     * @param base the end for the replay of the slots before
-     * @param baseZxid the zxid of the base
-     * @param firstMillis the time of the first request, in milliseconds since 1970; 0 if there was none
-     * @param state the state at the end
-     */
-    public record Result(End base, long baseZxid, long firstMillis, ZooKeeperState state) {}
-
     private final Folder journal;
     private final Folder snapshots;
     private final Base base;
-    private final End end;
+    private final long endSlot;
     private final Bytes serverLines;
     private final LongPredicate memory;
 
@@ -100,7 +81,6 @@ public final class LogReplay {
     private Ballot[] ballots = new Ballot[0];
     private Ballot lastBallot = Ballot.ZERO;
     private @Nullable VoterList firstVoters;
-    private long firstMillis;
 
     /** The lowest slot with a value in the segment that is being read. */
     private long lowestSlot;
@@ -109,17 +89,18 @@ public final class LogReplay {
      * @param serverLines the lines that the server shows in {@code /zookeeper/config}. Requests below the third feature level read them
      * @param memory receives the bytes that the replay uses at present, and returns false if they are too many
      */
-    public LogReplay(Folder journal, Folder snapshots, Base base, End end, Bytes serverLines, LongPredicate memory) {
+    public LogReplay(
+            Folder journal, Folder snapshots, Base base, long endSlot, Bytes serverLines, LongPredicate memory) {
         this.serverLines = serverLines;
         this.journal = journal;
         this.snapshots = snapshots;
         this.base = base;
-        this.end = end;
+        this.endSlot = endSlot;
         this.memory = memory;
     }
 
-    /** Returns the states up to a slot for which the folders have files, newest first. */
-    public static List<Base> bases(Folder journal, Folder snapshots, long lastSlot) {
+    /** Returns the states for which the folders have files, oldest first. */
+    public static List<Base> bases(Folder journal, Folder snapshots) {
         List<Long> segments = journal.names().stream()
                 .map(JournalScan::positionOf)
                 .filter(first -> first > 0)
@@ -131,17 +112,11 @@ public final class LogReplay {
             bases.add(new Base(0, null));
         }
         for (String name : snapshots.names()) {
-            if (SnapshotFile.positionOf(name) >= oldest && SnapshotFile.slotOf(name) <= lastSlot) {
+            if (SnapshotFile.positionOf(name) >= oldest) {
                 bases.add(new Base(SnapshotFile.slotOf(name), name));
             }
         }
-        Collections.reverse(bases);
         return bases;
-    }
-
-    /** Returns the approximate memory that a replay needs for this tree, in bytes. */
-    public static long bytesOf(Tree tree) {
-        return tree.memoryBytes() + (long) TRACED_BYTES * tree.nodeCount();
     }
 
     private boolean fits(long bytes) {
@@ -162,7 +137,7 @@ public final class LogReplay {
             try (DiskFile file = journal.read(segments.get(i))) {
                 JournalScan.read(file, records);
             }
-            if (lowestSlot != Long.MAX_VALUE && lowestSlot > end.slot && positions[positions.length - 1] != 0) {
+            if (lowestSlot != Long.MAX_VALUE && lowestSlot > endSlot && positions[positions.length - 1] != 0) {
                 return;
             }
         }
@@ -194,12 +169,12 @@ public final class LogReplay {
     }
 
     private boolean isInside(long slot) {
-        return slot > base.slot && slot <= end.slot;
+        return slot > base.slot && slot <= endSlot;
     }
 
     /** Finds the chosen values. Returns false if the journal lacks one. */
     private boolean findValues() {
-        long slots = end.slot - base.slot;
+        long slots = endSlot - base.slot;
         // The index must leave most of the memory to the tree.
         if (slots >= MAX_SLOTS || !fits(2 * SLOT_BYTES * slots)) {
             return false;
@@ -213,40 +188,36 @@ public final class LogReplay {
     /**
      * Replays the slots after the base. Call it once.
      *
-     * @return null if the changes must not be used: the replay has led to another state, or needs too much memory
-     * @throws synod.snapshot.DamagedSnapshotException if the server has reused the file of the snapshot
+     * @param loaded receives the state of the base
+     * @return the state at the end; null if the journal lacks a slot, or if the replay needs too much memory
+     * @throws synod.snapshot.DamagedSnapshotException if the snapshot of the base is damaged
      */
-    public @Nullable Result run(ChangeTracer.Scope scope, ChangeTracer.Receiver changes) {
+    public @Nullable ZooKeeperState run(Consumer<ZooKeeperState> loaded) {
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
-        LogApplier applier = findValues() ? load(services, changes) : null;
+        LogApplier applier = findValues() ? load(services.whenLoaded(loaded)) : null;
         if (applier == null) {
             return null;
         }
-        End first = new End(base.slot, applier.digest());
-        long baseZxid = services.zookeeper().zxid();
-        ChangeTracer.trace(services.commands(), applier, scope, changes);
         OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
         Tree tree = services.zookeeper().tree();
         TreeMap<Long, Value> early = new TreeMap<>();
-        // If the server has reused a segment since the first scan, all later values would wait for ever.
+        // If a segment is gone since the first scan, all later values would wait for ever.
         long[] earlyBytes = {0};
-        BooleanSupplier fits = () -> fits(bytesOf(tree) + changes.bytes() + earlyBytes[0]);
+        BooleanSupplier fits = () -> fits(tree.memoryBytes() + earlyBytes[0]);
         Replay records = (position, entry) -> {
             boolean isChosen = isInside(entry.slot()) && positions[(int) (entry.slot() - base.slot)] == position;
             if (isChosen && fits.getAsBoolean() && decode(entry) instanceof Record.Accepted value) {
                 early.put(value.slot(), value.value());
                 earlyBytes[0] += WAITING_BYTES + value.value().weight();
-                while (early.containsKey(applier.appliedSlot() + 1) && fits(bytesOf(tree) + changes.bytes())) {
+                while (early.containsKey(applier.appliedSlot() + 1) && fits(tree.memoryBytes())) {
                     Map.Entry<Long, Value> next = Objects.requireNonNull(early.pollFirstEntry());
                     earlyBytes[0] -= WAITING_BYTES + next.getValue().weight();
-                    firstMillis = firstMillis == 0 ? StoppedServer.timeOf(next.getValue()) : firstMillis;
                     StoppedServer.apply(applier, next.getKey(), next.getValue(), nobody);
                 }
             }
         };
-        scan(records, () -> applier.appliedSlot() < end.slot && fits.getAsBoolean());
-        boolean isRight = applier.appliedSlot() == end.slot && applier.digest() == end.digest;
-        return isRight ? new Result(first, baseZxid, firstMillis, services.zookeeper()) : null;
+        scan(records, () -> applier.appliedSlot() < endSlot && fits.getAsBoolean());
+        return applier.appliedSlot() == endSlot ? services.zookeeper() : null;
     }
 
     /** Returns true if the replay has ended for lack of memory. */
@@ -255,7 +226,7 @@ public final class LogReplay {
     }
 
     /** Returns null if the snapshot is too large. */
-    private @Nullable LogApplier load(Services services, ChangeTracer.Receiver changes) {
+    private @Nullable LogApplier load(Services services) {
         StateLoader loader = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         if (base.snapshot != null) {
             try (DiskFile file = snapshots.read(base.snapshot)) {
@@ -265,7 +236,7 @@ public final class LogReplay {
                 // The first pass finds damage. The loader must only see blocks that are good.
                 loader.begin(SnapshotFile.read(file, base.snapshot, block -> {}));
                 // A small znode needs many times more memory than room in the file.
-                BooleanSupplier fits = () -> fits(bytesOf(services.partialTree()) + changes.bytes());
+                BooleanSupplier fits = () -> fits(services.partialTree().memoryBytes());
                 SnapshotFile.read(file, base.snapshot, block -> {
                     if (fits.getAsBoolean()) {
                         loader.block(block);

@@ -10,9 +10,6 @@ import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.journal.JournalScan;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.commands.ChangeTracer;
-import synod.service.zookeeper.commands.ZnodeChange;
-import synod.tree.Paths;
 
 /** Tests of the memory limit of a replay. */
 final class LogReplayTest {
@@ -48,22 +45,10 @@ final class LogReplayTest {
                 journal,
                 journal,
                 new LogReplay.Base(0, null),
-                new LogReplay.End(slots, 0),
+                slots,
                 Bytes.EMPTY,
                 bytes -> journal.opened.isEmpty() || bytes <= 4_000 + 12L * slots);
-        ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
-            @Override
-            public void onChange(ZnodeChange change) {
-                throw new AssertionError(change);
-            }
-
-            @Override
-            public void onHidden(Bytes path) {
-                throw new AssertionError(path);
-            }
-        };
-        ChangeTracer.Scope all = new ChangeTracer.Scope(Paths.ROOT, true, acl -> true);
-        assertThat(replay.run(all, none)).isNull();
+        assertThat(replay.run(state -> {})).isNull();
         assertThat(replay.isTooLarge()).isTrue();
         assertThat(journal.opened.subList(segments.size(), journal.opened.size()))
                 .containsExactly(segments.get(1));

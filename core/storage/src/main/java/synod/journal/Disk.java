@@ -32,10 +32,10 @@ public interface Disk {
     void delete(String name);
 
     /**
-     * Gives up a segment or a snapshot that the server no longer needs. A disk may keep its content in another place.
+     * Gives up a segment or a snapshot that the server no longer needs.
      *
-     * @param reusable the name for a file of the same kind that the caller may overwrite; null if the caller needs none
-     * @return true if there is such a file now. A segment has the length of the one that was given up
+     * @param reusable the new name of the file, if the caller wants to overwrite it; null to delete it
+     * @return true if the file has that name now
      */
     default boolean retire(String name, @Nullable String reusable) {
         if (reusable == null) {

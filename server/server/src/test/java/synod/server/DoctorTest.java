@@ -339,7 +339,7 @@ final class DoctorTest {
 
     @Test
     void everyKindHasATestAndARowInTheDocumentation() throws Exception {
-        // DoctorRouteTest, OpenRootTest, DoctorVerbTest, MigrationIT and the tests below have these.
+        // DoctorRouteTest, OpenRootTest, DoctorVerbTest, HistoryApiTest, MigrationIT and the tests below have these.
         Set<FindingKind> tested = EnumSet.of(
                 FindingKind.DOUBTFUL_SETTING,
                 FindingKind.DATA_NOT_WHOLE,
@@ -348,6 +348,7 @@ final class DoctorTest {
                 FindingKind.OPEN_ROOT,
                 FindingKind.LISTED_HASH,
                 FindingKind.UNFINISHED_MIGRATION,
+                FindingKind.SHORT_HISTORY,
                 FindingKind.NO_ANSWER,
                 FindingKind.UNREADY_PODS_HIDDEN,
                 FindingKind.SHORT_GRACE,

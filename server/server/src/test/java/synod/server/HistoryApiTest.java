@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,10 +26,8 @@ import synod.kernel.Bytes;
 import synod.replica.LogReplay;
 import synod.server.disk.FileDisk;
 import synod.server.gateway.Wire;
-import synod.service.zookeeper.commands.ChangeTracer;
-import synod.service.zookeeper.commands.ZnodeChange;
+import synod.server.process.HostEnvironment;
 import synod.snapshot.SnapshotFile;
-import synod.tree.Paths;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests of {@code /api/v1/history}, against running servers. */
@@ -161,21 +162,8 @@ final class HistoryApiTest extends ApiTestCase {
         LogReplay.Base base = new LogReplay.Base(SnapshotFile.slotOf(name), name);
         ListedFolder files = new ListedFolder(snapshot.resolveSibling(""), new AtomicInteger());
         long size = Files.size(snapshot);
-        LogReplay replay = new LogReplay(
-                files, files, base, new LogReplay.End(base.slot(), 0), Bytes.EMPTY, bytes -> bytes <= 2 * size);
-        ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
-            @Override
-            public void onChange(ZnodeChange change) {
-                throw new AssertionError(change);
-            }
-
-            @Override
-            public void onHidden(Bytes path) {
-                throw new AssertionError(path);
-            }
-        };
-        assertThat(replay.run(new ChangeTracer.Scope(Paths.ROOT, true, acl -> true), none))
-                .isNull();
+        LogReplay replay = new LogReplay(files, files, base, base.slot(), Bytes.EMPTY, bytes -> bytes <= 2 * size);
+        assertThat(replay.run(state -> {})).isNull();
         assertThat(replay.isTooLarge()).isTrue();
         assertThat(files.listings)
                 .as("scans of the journal, with that for the index")
@@ -213,10 +201,103 @@ final class HistoryApiTest extends ApiTestCase {
 
         close(server);
         assertThat(keptFiles())
-                .anyMatch(name -> name.startsWith("journal-"))
-                .anyMatch(name -> name.startsWith("snapshot-"));
+                .anyMatch(name -> name.startsWith("changes-"))
+                .noneMatch(name -> name.startsWith("journal-") || name.startsWith("scratch-"));
+        Server restarted = alone("");
+        assertThat(ok(restarted, viewer, "GET history/q?subtree=true&group=true&op=delete")
+                        .all("zxid"))
+                .contains(deletion.field("zxid"));
+        close(restarted);
         alone("synod.history.keepMiB=0\n");
-        await(() -> keptFiles().isEmpty());
+        assertThat(keptFiles()).noneMatch(name -> name.startsWith("changes-"));
+    }
+
+    @Test
+    void deleteallIsOneEntryAndFiltersFindItBehindLaterWrites() throws IOException {
+        Server server = alone("");
+        writeAll(server, family("/a", 201));
+        ok(server, admin, "DELETE tree/a?recursive=true");
+        long deletedMillis = System.currentTimeMillis();
+        await(() -> System.currentTimeMillis() > deletedMillis);
+        writeAll(server, family("/a", 1_100));
+
+        Answer grouped = ok(server, viewer, "GET history/a?subtree=true&group=true&limit=30");
+        assertThat(grouped.all("count")).containsExactly("1101", "202", "202");
+        for (String filter : List.of("op=delete", "by=token:ada", "until=" + deletedMillis)) {
+            Answer found = ok(server, viewer, "GET history/a?subtree=true&group=true&limit=1&" + filter);
+            assertThat(found.field("zxid"))
+                    .as(filter)
+                    .isEqualTo(grouped.all("zxid").get(1));
+            assertThat(found.field("count")).isEqualTo("202");
+        }
+        assertThat(ok(server, viewer, "GET history/a?subtree=true&group=true&since=" + (deletedMillis + 1))
+                        .all("count"))
+                .containsExactly("1101");
+    }
+
+    @Test
+    void purgeNeedsAnAdminAndOutlastsTheReplayOfTheJournal() throws IOException {
+        Server first = alone("");
+        ok(first, operator, "POST tree/s", "gold");
+        String restore = "GET restore/s?at=" + ok(first, viewer, "GET tree/s").field("czxid");
+        ok(first, operator, "DELETE tree/s?version=0");
+        assertThat(ask(first, operator, "POST history/?op=purge").status()).isEqualTo(403);
+        assertRefused(ask(first, admin, "POST history/s?op=purge"), 400, "bad_argument");
+        assertThat(ok(first, viewer, "GET history/s").body()).contains("gold");
+
+        ok(first, admin, "POST history/?op=purge");
+        ok(first, operator, "POST tree/later");
+
+        assertThat(keptFiles()).noneMatch(name -> name.startsWith("changes-"));
+        close(first);
+        Server server = alone("");
+        Answer history = ok(server, viewer, "GET history/?subtree=true");
+        assertThat(history.all("path")).containsExactly("/later");
+        assertThat(history.field("limitedBy")).isEqualTo("purge");
+        assertRefused(ask(server, viewer, restore), 409, "too_early");
+    }
+
+    @Test
+    void keptHoursAreAnUpperBound() throws IOException {
+        AtomicLong aheadMillis = new AtomicLong();
+        Server server = start(
+                "dataDir=" + folder + "\nsynod.history.keepHours=2\n",
+                new HostEnvironment(disk -> disk, () -> System.currentTimeMillis() + aheadMillis.get()));
+        await(server::isServing);
+        ok(server, operator, "POST tree/s", "gold");
+        ok(server, operator, "DELETE tree/s?version=0");
+        aheadMillis.set(TimeUnit.HOURS.toMillis(1));
+        assertThat(ok(server, viewer, "GET history/s").body()).contains("gold");
+        assertThat(scrape(server)).containsPattern("\nsynod_history_reach_seconds 3[67]\\d\\d\n");
+
+        aheadMillis.set(TimeUnit.HOURS.toMillis(3));
+        assertThat(ok(server, viewer, "GET history/s").body()).doesNotContain("gold");
+        assertThat(scrape(server)).contains("\nsynod_history_reach_seconds 7200\n");
+        await(() -> keptFiles().stream().noneMatch(name -> name.startsWith("changes-")));
+        close(server);
+
+        Server none = alone("synod.history.keepHours=0\n");
+        ok(none, operator, "POST tree/s", "gold");
+        ok(none, operator, "DELETE tree/s?version=0");
+        assertThat(ok(none, viewer, "GET history/s").body()).doesNotContain("gold");
+        assertThat(keptFiles()).noneMatch(name -> name.startsWith("changes-"));
+    }
+
+    @Test
+    void doctorReportsAHistoryWithoutRoom() throws IOException {
+        Server server = alone("synod.history.keepMiB=1\n");
+        ok(server, operator, "POST tree/a");
+        Random random = new Random(1);
+        for (int i = 0; i < 30; i++) {
+            byte[] value = new byte[100_000];
+            random.nextBytes(value);
+            assertThat(ask(server, operator, "PUT tree/a?version=-1", value).status())
+                    .isEqualTo(200);
+        }
+        assertThat(ok(server, viewer, "GET history/a?limit=1").field("limitedBy"))
+                .isEqualTo("size");
+
+        assertThat(get(server, "/doctor")).contains("short-history", "synod.history.keepMiB", "history_reach_millis");
     }
 
     private List<String> keptFiles() {
@@ -254,6 +335,9 @@ final class HistoryApiTest extends ApiTestCase {
         Server back = member(three.indexOf(leader) + 1, settings);
         await(back::isServing);
         ok(back, operator, "PUT tree/a?version=0", "two");
+        // It has the earlier changes, or says that it lacks them.
+        Answer copied = ok(back, viewer, "GET history/a");
+        assertThat(copied.all("op").contains("create")).isNotEqualTo(Boolean.valueOf(copied.field("isGap")));
         for (Server server : servers) {
             await(() -> ok(server, viewer, "GET tree/a").field("data").equals("two"));
             assertThat(ok(server, viewer, "GET history/a?limit=1").all("data")).containsExactly("one", "two");

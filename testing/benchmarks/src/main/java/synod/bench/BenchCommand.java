@@ -48,6 +48,7 @@ public final class BenchCommand {
                    bin/synod bench size [OPTIONS]
                    bin/synod bench flow|top [OPTIONS] [get|set|mix]
                    bin/synod bench pages|threads [OPTIONS]
+                   bin/synod bench history [OPTIONS] [writes|undo]
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench abuse [OPTIONS] [KIND...]
@@ -110,6 +111,11 @@ public final class BenchCommand {
                       that this time allows; about 100 seconds.
                       --threads N        I/O threads (half of the cores minus 1, at least 1)
                       Also --rounds (4), --seconds (2), --payload, --java-options and --folder.
+            history   writes: the rate of setData with and without the history of znodes, also with values that do not
+                      compress. undo: the time to undo 1,000 deletes in two trees. Without a name both; about 3 minutes.
+                      --baseline DIR     also measure the writes of that build, with its history
+                      --znodes N         size of the larger tree (1000000)
+                      Also --rounds (4), --seconds (2), --warm-up (6), --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
                       slow, stopped or gone, and without one. They take about 3 and 7 minutes.
                       --rate N           writes per second (20000)
@@ -196,6 +202,7 @@ public final class BenchCommand {
                 case "mirror" -> mirror(rest, out);
                 case "flow", "top", "pages" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
                 case "threads" -> threads(rest, out);
+                case "history" -> history(rest, out);
                 case "locks" -> locks(rest, out);
                 case "abuse" -> abuse(rest, out);
                 case "capacity" -> capacity(rest, out);
@@ -286,6 +293,42 @@ public final class BenchCommand {
         int threads =
                 options.count("--threads", Math.max(1, Runtime.getRuntime().availableProcessors() / 2 - 1));
         new ThreadsCost(settings, threads, options.count("--seconds", 2)).run(out);
+        return OK;
+    }
+
+    private static int history(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of(
+                        "--baseline",
+                        "--znodes",
+                        "--rounds",
+                        "--seconds",
+                        "--warm-up",
+                        "--java-options",
+                        "--folder",
+                        "--home"),
+                Set.of());
+        String part = String.join(" ", options.words());
+        if (!Set.of("", "writes", "undo").contains(part)) {
+            throw new IllegalArgumentException("history takes writes or undo, not \"" + part + "\"");
+        }
+        List<Contender> systems = new ArrayList<>(List.of(new Contender(Contender.Kind.SYNOD, home(options))));
+        if (options.has("--baseline")) {
+            Path baseline = Path.of(options.text("--baseline", "")).toAbsolutePath();
+            systems.add(0, new Contender(Contender.Kind.BASELINE, baseline.normalize()));
+        }
+        systems.forEach(Contender::checkBuilt);
+        String javaOptions = options.text("--java-options", "-Xms1g -Xmx1g -XX:+UseG1GC");
+        HistoryCost cost =
+                new HistoryCost(settings(options, systems, List.of(), options.count("--rounds", 4), javaOptions), out);
+        if (!part.equals("undo")) {
+            cost.writes(options.count("--warm-up", 6), options.count("--seconds", 2));
+            out.println();
+        }
+        if (!part.equals("writes")) {
+            cost.undo(options.count("--znodes", 1_000_000));
+        }
         return OK;
     }
 

@@ -93,12 +93,19 @@ final class OperationsPlantedBugTest {
                                 "new TreeMap<>()"))),
                 new BugList(
                         "history",
-                        List.of(PlantedBug.of(
-                                "the history compares with the first state",
-                                "the history of",
-                                "ChangeTracer",
-                                "paths.forEach(this::remember);",
-                                ""))));
+                        List.of(
+                                PlantedBug.of(
+                                        "the history has the new value instead of the old one",
+                                        "the history of",
+                                        "Tree",
+                                        "TreeRows.Op.SET, path, before, after",
+                                        "TreeRows.Op.SET, path, after, after"),
+                                PlantedBug.of(
+                                        "a restore keeps the kind of a znode that was created again",
+                                        "the history of",
+                                        "Undo",
+                                        "saved.lifetime() != row.lifetime()",
+                                        "false"))));
     }
 
     static Stream<Arguments> bugs() {

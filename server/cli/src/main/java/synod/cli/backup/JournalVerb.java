@@ -44,10 +44,7 @@ public final class JournalVerb {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Command(
-            name = "move",
-            description = "Moves the journal, the history and the logs of mirrors.",
-            mixinStandardHelpOptions = true)
+    @Command(name = "move", description = "Moves the journal and the logs of mirrors.", mixinStandardHelpOptions = true)
     int move(
             @Parameters(paramLabel = "ZOO.CFG", description = "Configuration of the server, with the new dataLogDir.")
                     Path file,

@@ -6,6 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminClient;
@@ -14,6 +18,7 @@ import synod.cli.admin.AdminLogin;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
+import synod.cli.znodes.Progress;
 import synod.kernel.JsonPart;
 
 /** Asks the servers of an ensemble for their history. Each has its own, so another one can reach further back. */
@@ -21,7 +26,9 @@ final class HistoryServers {
     /** Help for the option {@code --admin}. */
     static final String ADMIN = "HTTP port of any server. Default: that of the first server of --server that answers.";
 
-    private static final Set<String> CODES_OF_ONE_SERVER = Set.of("too_early", "too_large", "busy", "unavailable");
+    private static final Set<String> CODES_OF_ONE_SERVER =
+            Set.of("too_early", "too_late", "too_large", "busy", "unavailable");
+    private static final int PROGRESS_MILLIS = 500;
 
     private final VerbContext context;
     private final AdminClient client;
@@ -47,10 +54,22 @@ final class HistoryServers {
             String whose = member == null ? "the history" : "the history of server " + member;
             return sinceMillis() == Long.MAX_VALUE
                     ? whose + " is empty"
-                    : whose + " reaches back to " + HumanText.time(sinceMillis(), ZoneId.systemDefault())
-                            + (fields.flag("isTooLarge")
-                                    ? "; an earlier tree is too large for the heap of the server"
-                                    : "");
+                    : whose + " reaches back to " + HumanText.time(sinceMillis(), ZoneId.systemDefault()) + limit();
+        }
+
+        /** Servers of earlier releases give no reason. */
+        private String limit() {
+            if (fields.flag("isTooLarge")) {
+                return "; an earlier tree is too large for the heap of the server";
+            }
+            return !isRefused() && fields.has("reason") && !fields.is("limitedBy", "start")
+                    ? "; " + fields.shown("reason")
+                    : "";
+        }
+
+        /** Returns true if this server has written nothing, and another one can do better. */
+        boolean isOfOneServer() {
+            return CODES_OF_ONE_SERVER.contains(fields.shown("code")) && !fields.has("done");
         }
 
         /** Returns this answer unless it is a refusal. */
@@ -92,6 +111,41 @@ final class HistoryServers {
             all.put("member", member);
         }
         return new Answer(member, client.slowApi(method, route, path, all));
+    }
+
+    /** Applies a restore, and shows its progress on a terminal. */
+    Answer apply(@Nullable String member, Map<String, String> arguments) throws InterruptedException {
+        Progress progress = new Progress(context, "changes");
+        if (!progress.isShown()) {
+            return send("POST", member, arguments);
+        }
+        FutureTask<Answer> answer = new FutureTask<>(() -> send("POST", member, arguments));
+        Thread thread = new Thread(answer, "restore");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            while (true) {
+                try {
+                    return answer.get(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+                } catch (TimeoutException running) {
+                    show(member, progress);
+                }
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } finally {
+            progress.end();
+        }
+    }
+
+    private void show(@Nullable String member, Progress progress) throws InterruptedException {
+        try {
+            JsonPart now = send("GET", member, Map.of("progress", "true")).fields;
+            progress.at(now.at("done").number(0), now.at("total").number(-1));
+        } catch (AdminException e) {
+            // The restore continues, and its own answer reports a server that is gone.
+            progress.end();
+        }
     }
 
     /** Asks one server after the other until an answer is enough. Otherwise returns the one that reaches furthest. */

@@ -2,15 +2,20 @@ package synod.cli.restore;
 
 import java.io.IOException;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.admin.AdminException;
 import synod.cli.client.ShellPaths;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
@@ -31,17 +36,23 @@ import synod.kernel.JsonPart;
             "",
             "Examples:",
             "  history /app",
-            "  history /app/config --each --json"
+            "  history /app --op delete --by 10.0.0.7 --until 14:05",
+            "  history /app/config --each --json",
+            "  history / --purge"
         })
 public final class HistoryVerb implements Callable<Integer> {
-    private static final int MAX_LINES = 1_000;
+    private static final int MAX_LINES = 100_000;
+    private static final int PAGE_LINES = 1_000;
+
+    /** The lines wait in memory, because the oldest is printed first. */
+    private static final int MAX_CHARS = 16 << 20;
 
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", description = "The znode.")
     private String path = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "Number of lines, up to 1000 (50).")
+    @Option(names = "--limit", paramLabel = "N", description = "Number of lines, up to 100000 (50).")
     private int limit = 50;
 
     @Option(names = "--each", description = "Prints a line for each znode.")
@@ -49,6 +60,27 @@ public final class HistoryVerb implements Callable<Integer> {
 
     @Option(names = "--json", description = "Prints one JSON object per line, with old and new values.")
     private boolean isJson;
+
+    @Option(names = "--since", paramLabel = "TIME", description = "Only changes from this time on, such as 14:05.")
+    private @Nullable String since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Only changes up to this time.")
+    private @Nullable String until;
+
+    @Option(names = "--op", paramLabel = "OP", description = "Only changes of one kind: create, set, acl or delete.")
+    private @Nullable String op;
+
+    @Option(
+            names = "--by",
+            paramLabel = "TEXT",
+            description = "Only changes whose user, address or session has this text.")
+    private @Nullable String by;
+
+    @Option(names = "--page", paramLabel = "CURSOR", description = "The older changes that an earlier call has named.")
+    private @Nullable String page;
+
+    @Option(names = "--purge", description = "Deletes the whole history of all servers. PATH must be /.")
+    private boolean isPurged;
 
     @Option(names = "--admin", paramLabel = "HOST:PORT", description = HistoryServers.ADMIN)
     private @Nullable String address;
@@ -66,35 +98,126 @@ public final class HistoryVerb implements Callable<Integer> {
         if (limit < 1 || limit > MAX_LINES) {
             throw new UsageException("--limit must be a number from 1 to " + MAX_LINES);
         }
-        Map<String, String> arguments =
-                Map.of("subtree", "true", "group", Boolean.toString(!isEach), "limit", Integer.toString(limit));
-        HistoryServers.Answer answer = new HistoryServers(context, address, "history", ShellPaths.checked(path))
-                .best(arguments, fields -> fields.has("next"))
+        Map<String, String> arguments = filters();
+        if (isPurged && (!path.equals("/") || !arguments.isEmpty())) {
+            throw new UsageException("--purge deletes the whole history: name the path /, and no filter");
+        }
+        HistoryServers servers = new HistoryServers(context, address, "history", ShellPaths.checked(path));
+        return isPurged ? purge(servers) : list(servers, arguments);
+    }
+
+    private Map<String, String> filters() {
+        if (op != null && !List.of("create", "set", "acl", "delete").contains(op)) {
+            throw new UsageException("--op must be create, set, acl or delete");
+        }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        Map<String, String> arguments = new HashMap<>();
+        Optional.ofNullable(since).ifPresent(time -> arguments.put("since", "" + Moment.time("--since", time, now)));
+        Optional.ofNullable(until).ifPresent(time -> arguments.put("until", "" + Moment.time("--until", time, now)));
+        Optional.ofNullable(op).ifPresent(word -> arguments.put("op", word));
+        Optional.ofNullable(by).ifPresent(text -> arguments.put("by", text));
+        Optional.ofNullable(page).ifPresent(cursor -> arguments.put("before", cursor));
+        return arguments;
+    }
+
+    private int list(HistoryServers servers, Map<String, String> arguments) throws InterruptedException {
+        boolean isFiltered = !arguments.isEmpty();
+        long sinceMillis = Long.parseLong(arguments.getOrDefault("since", "-1"));
+        arguments.putAll(Map.of(
+                "subtree", "true", "group", Boolean.toString(!isEach), "limit", "" + Math.min(limit, PAGE_LINES)));
+        HistoryServers.Answer answer = servers.best(
+                        arguments,
+                        fields -> fields.has("next") || fields.at("sinceMillis").number(Long.MAX_VALUE) <= sinceMillis)
                 .accepted();
-        List<JsonPart> changes = new ArrayList<>(answer.fields().at("changes").list());
-        Collections.reverse(changes);
+        List<List<String>> lines = new ArrayList<>();
+        for (long chars = 0;
+                ;
+                answer = servers.send("GET", answer.member(), arguments).accepted()) {
+            for (JsonPart change : answer.fields().at("changes").list()) {
+                List<String> line = isJson ? List.of(Json.compact(change.value())) : cells(change);
+                chars += line.stream().mapToInt(String::length).sum();
+                lines.add(line);
+            }
+            if (!answer.fields().has("next") || lines.size() >= limit || chars > MAX_CHARS) {
+                break;
+            }
+            arguments.put("before", answer.fields().shown("next"));
+            arguments.put("limit", "" + Math.min(limit - lines.size(), PAGE_LINES));
+        }
+        print(lines);
+        String rest = lines.isEmpty()
+                ? "no " + (isFiltered ? "such " : "") + "change of " + HumanText.inline(path) + " that you may read; "
+                : "";
+        if (answer.fields().has("next")) {
+            rest = "for older changes use --page " + answer.fields().shown("next") + ", or --op, --by and --until; ";
+        }
+        context.err().line("synod: " + rest + answer.reach());
+        return 0;
+    }
+
+    private void print(List<List<String>> lines) {
+        Collections.reverse(lines);
         if (isJson) {
-            changes.forEach(change -> context.out().line(Json.compact(change.value())));
-        } else if (!changes.isEmpty()) {
+            lines.forEach(line -> context.out().line(line.get(0)));
+        } else if (!lines.isEmpty()) {
             Table table = new Table("TIME", "ZXID", "CHANGE", "PATH", "BY");
-            changes.forEach(change -> table.add(cells(change)));
+            lines.forEach(table::add);
             table.lines().forEach(context.out()::line);
         }
         context.out().flush();
-        String rest = changes.isEmpty() ? "no change of " + HumanText.inline(path) + " that you may read; " : "";
-        context.err()
-                .line("synod: " + (answer.fields().has("next") ? "for older changes raise --limit; " : rest)
-                        + answer.reach());
-        return 0;
+    }
+
+    /** The first server can be behind the others. So it is asked again at the end, with the highest zxid. */
+    private int purge(HistoryServers servers) throws InterruptedException {
+        JsonPart first = purge(servers, null, "0x0").accepted().fields();
+        String zxid = first.shown("zxid");
+        List<@Nullable String> purged = new ArrayList<>(Collections.singletonList(null));
+        List<String> others = first.at("others").texts();
+        for (String member : others) {
+            JsonPart answer = purge(servers, member, zxid).fields();
+            if (answer.has("code")) {
+                context.err().line("synod: server " + member + " keeps its history: " + answer.shown("error"));
+            } else {
+                zxid = answer.shown("zxid");
+                purged.add(member);
+            }
+        }
+        for (String member : purged.subList(0, purged.size() - 1)) {
+            purge(servers, member, zxid).accepted();
+        }
+        if (isJson) {
+            context.out()
+                    .line(Json.compact(new TreeMap<>(
+                            Map.of("zxid", zxid, "purged", purged.size(), "servers", others.size() + 1))));
+        } else {
+            context.out()
+                    .line("purged the history of " + purged.size() + " of " + (others.size() + 1)
+                            + " servers, up to zxid " + zxid);
+        }
+        context.out().flush();
+        context.err().line("synod: journals, snapshots and backups can still have old values: see SECURITY.md");
+        return purged.size() > others.size() ? 0 : AdminException.FAILED;
+    }
+
+    /** A server of an earlier release answers with a list of changes. */
+    private static HistoryServers.Answer purge(HistoryServers servers, @Nullable String member, String zxid)
+            throws InterruptedException {
+        HistoryServers.Answer answer = servers.send("POST", member, Map.of("op", "purge", "at", zxid));
+        return answer.isRefused() || answer.fields().has("zxid")
+                ? answer
+                : new HistoryServers.Answer(
+                        member, new JsonPart(Map.of("code", "unsupported", "error", "its release has no purge")));
     }
 
     private static List<String> cells(JsonPart change) {
         boolean isGroup = change.has("group");
+        String count = isGroup ? " " + HumanText.count(change.at("group").number("count")) : "";
         return List.of(
                 HumanText.time(change.number("timeMillis"), ZoneId.systemDefault()),
                 change.shown("zxid"),
-                change.shown("op")
-                        + (isGroup ? " " + HumanText.count(change.at("group").number("count")) + " znodes" : ""),
+                isGroup && change.at("group").flag("isRestore")
+                        ? "restore," + count + " changes"
+                        : change.shown("op") + (isGroup ? count + " znodes" : ""),
                 HumanText.inline(isGroup ? change.at("group").shown("within") : change.shown("path")),
                 HumanText.inline(author(change)));
     }

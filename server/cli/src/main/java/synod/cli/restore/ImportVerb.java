@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,6 +41,9 @@ public final class ImportVerb implements Callable<Integer> {
     @Option(names = "--delete", description = "Also deletes the persistent znodes that the file lacks.")
     private boolean deletes;
 
+    @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)
+    private @Nullable String seen;
+
     @Option(names = "--apply", description = "Changes the znodes.")
     private boolean isApplied;
 
@@ -72,7 +76,7 @@ public final class ImportVerb implements Callable<Integer> {
     private int run() throws InterruptedException {
         Map<String, SavedZnode> saved = read(file);
         String root = saved.keySet().iterator().next();
-        if (!new SubtreeUpdate(context).run(root, saved, deletes, isApplied)) {
+        if (!new SubtreeUpdate(context, seen, false).run(root, saved, deletes, isApplied)) {
             context.out().line("nothing to change in " + HumanText.inline(root));
         }
         return 0;

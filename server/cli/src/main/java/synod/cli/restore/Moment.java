@@ -1,72 +1,71 @@
 package synod.cli.restore;
 
 import java.time.DateTimeException;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
-import synod.cli.output.JsonText;
 
 /**
  * A point in the history, as a person types it.
  *
- * @param argument the value of {@code at} for the server: a zxid, or milliseconds since 1970
+ * @param argument the value for the server: a zxid, or milliseconds since 1970
  */
 record Moment(String argument) {
     private static final Pattern ZXID = Pattern.compile("0x[0-7]?[0-9a-f]{1,15}");
 
-    /** Reads a zxid, a time ago, a time of the last 24 hours, or a date with a time. */
-    static Moment parse(String typed, ZonedDateTime now) {
+    /** Reads a zxid or a {@link #time}. */
+    static Moment parse(String option, String typed, ZonedDateTime now) {
         String text = typed.strip().toLowerCase(Locale.ROOT);
         if (ZXID.matcher(text).matches()) {
             return new Moment(text);
         }
-        OptionalLong ago = Durations.millis(text.replaceFirst("ago$", "")
+        long millis = time(option, typed, now, ", or a zxid such as 0x10000002a");
+        if (millis > now.toInstant().toEpochMilli()) {
+            throw new UsageException(option + " " + typed
+                    + " is in the future. Times without an offset are in the zone " + now.getZone());
+        }
+        return new Moment(Long.toString(millis));
+    }
+
+    /** Reads the zxid of a preview. */
+    static long seen(String typed) {
+        if (!ZXID.matcher(typed).matches()) {
+            throw new UsageException("--seen needs the zxid that the preview prints, such as 0x10000002a");
+        }
+        return Long.decode(typed);
+    }
+
+    /** Reads a time ago, or a {@link TypedTime}. Returns milliseconds since 1970. */
+    static long time(String option, String typed, ZonedDateTime now) {
+        return time(option, typed, now, "");
+    }
+
+    private static long time(String option, String typed, ZonedDateTime now, String otherForms) {
+        OptionalLong ago = Durations.millis(typed.strip()
+                .toLowerCase(Locale.ROOT)
+                .replaceFirst("ago$", "")
                 .replaceAll("(second|sec)s?", "s")
                 .replaceAll("(minute|min)s?", "m")
                 .replaceAll("hours?", "h")
                 .replaceAll("days?", "d")
                 .replace(" ", ""));
-        long nowMillis = now.toInstant().toEpochMilli();
-        long millis = ago.isPresent() ? nowMillis - ago.getAsLong() : time(typed.strip(), now);
-        if (millis > nowMillis) {
-            throw new UsageException(
-                    "--at " + typed + " is in the future. Times without an offset are in the zone " + now.getZone());
-        }
-        return new Moment(Long.toString(Math.max(0, millis)));
-    }
-
-    /** Returns the moment just before the transaction with a zxid. */
-    static Moment before(String zxid) {
-        if (!ZXID.matcher(zxid).matches() || Long.decode(zxid) == 0) {
-            throw new UsageException("--before needs a zxid from synod history, such as 0x10000002a");
-        }
-        return new Moment(JsonText.hex(Long.decode(zxid) - 1));
-    }
-
-    private static long time(String text, ZonedDateTime now) {
-        // This also reads the times that synod history prints.
-        String iso = text.replaceFirst(" ", "T").replace(" ", "");
         try {
-            ZonedDateTime time;
-            if (!iso.contains("T")) {
-                time = now.with(LocalTime.parse(iso));
-                time = time.isAfter(now) ? time.minusDays(1) : time;
-            } else if (iso.matches(".*T.*[Z+-].*")) {
-                time = OffsetDateTime.parse(iso).toZonedDateTime();
-            } else {
-                time = LocalDateTime.parse(iso).atZone(now.getZone());
-            }
-            return time.toInstant().toEpochMilli();
+            return Math.max(
+                    0,
+                    ago.isPresent()
+                            ? now.toInstant().toEpochMilli() - ago.getAsLong()
+                            : TypedTime.parse(typed.strip(), now).toEpochMilli());
         } catch (DateTimeException | ArithmeticException e) {
-            throw new UsageException(
-                    "--at needs a time such as '10 minutes ago', 14:05 or '2030-01-31 14:05:30', or a zxid such as"
-                            + " 0x10000002a, not '" + text + "'");
+            throw new UsageException(option + " needs a time such as '10 minutes ago', 14:05 or '2030-01-31 14:05:30'"
+                    + otherForms + ", not '" + typed + "'");
         }
+    }
+
+    /** Returns the time in milliseconds since 1970; empty for a zxid. */
+    OptionalLong millis() {
+        return argument.startsWith("0x") ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(argument));
     }
 }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.znodes.Pipeline;
@@ -23,16 +24,15 @@ import synod.client.ServerErrorException;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.tree.Acl;
-import synod.tree.Paths;
 import synod.tree.Stat;
 
 /** Reads a subtree of the ensemble, to compare it with saved znodes. */
 final class PresentTree {
-    /** Stands for data that differs from the saved data, so that the command need not keep both. */
-    private static final Bytes OTHER = Paths.of("?");
-
     private final Map<String, Stat> stats = new LinkedHashMap<>();
     private final List<String> unreadable = new ArrayList<>();
+
+    /** Zeros and ones. Their slices stand for data that differs from the saved data, so that the command need not keep both. */
+    private final byte[][] fillers = {new byte[0], new byte[0]};
 
     /** Reads the names and the Stats. A missing root gives an empty tree. */
     PresentTree(VerbContext context, String root) throws InterruptedException {
@@ -77,7 +77,7 @@ final class PresentTree {
         return (stat.cversion() + stat.numChildren()) >>> 1;
     }
 
-    /** Returns the znodes. Their data is right only in that it equals the saved data or differs from it. */
+    /** Returns the znodes. Their data is right only in its length, and in that it equals the saved data or differs from it. */
     Map<String, SavedZnode> znodes(Client client, Map<String, SavedZnode> saved) throws InterruptedException {
         Map<String, List<Acl>> lists = new HashMap<>();
         // Only a parent and a saved znode need their list.
@@ -105,7 +105,7 @@ final class PresentTree {
             List<Acl> acl = lists.getOrDefault(path, Acl.OPEN);
             Bytes data = old == null ? null : old.data();
             if (!equal.contains(path)) {
-                data = data == null ? OTHER : null;
+                data = other(data, stat.dataLength());
             }
             // A reader without the permission admin sees no hashes.
             boolean isAsSaved = old != null && !acl.equals(old.acl()) && acl.equals(SessionRights.masked(old.acl()));
@@ -115,6 +115,18 @@ final class PresentTree {
                             data, old != null && isAsSaved ? old.acl() : acl, stat.ephemeralOwner(), sequence(stat)));
         });
         return znodes;
+    }
+
+    private @Nullable Bytes other(@Nullable Bytes saved, int length) {
+        if (length == 0) {
+            return Bytes.EMPTY.equals(saved) ? null : Bytes.EMPTY;
+        }
+        int first = saved != null && saved.length() > 0 && saved.at(0) == 0 ? 1 : 0;
+        if (fillers[first].length < length) {
+            fillers[first] = new byte[Math.max(length, 2 * fillers[first].length)];
+            fillers[first][0] = (byte) first;
+        }
+        return Bytes.wrap(fillers[first], 0, length);
     }
 
     /** Reads znodes in order, without those that were deleted meanwhile. */

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.admin.AdminException;
 import synod.cli.backup.BackupFiles;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
+import synod.cli.output.JsonText;
 import synod.feature.migration.SavedState;
+import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.restore.SavedZnode;
@@ -34,12 +38,13 @@ import synod.tree.Paths;
             "Without --apply, the command only prints what would change. Afterwards data and",
             "access lists are as they were, later znodes are deleted, and sequential names",
             "continue. Ephemeral znodes and their parents stay. Other clients see each",
-            "step. After an interruption, repeat the command. The history needs a token for",
-            "the admin port. To restore a whole ensemble, see synod seed.",
+            "step. After an interruption, repeat the command. The options that the preview",
+            "prints make it stop at later changes of other clients. The history needs a",
+            "token for the admin port. To restore a whole ensemble, see synod seed.",
             "",
             "Examples:",
             "  restore /app --at '10 minutes ago'",
-            "  restore /app --before 0x10000002a --apply",
+            "  restore /app --at 0x100000029 --seen 0x100000031 --apply",
             "  restore /app --from monday.backup --apply"
         })
 public final class RestoreVerb implements Callable<Integer> {
@@ -57,11 +62,20 @@ public final class RestoreVerb implements Callable<Integer> {
                     "A time such as '10 minutes ago', 14:05 or '2030-01-31 14:05:30', or the zxid of the last change to keep.")
     private @Nullable String at;
 
-    @Option(names = "--before", paramLabel = "ZXID", description = "The first change to undo, from synod history.")
+    @Option(
+            names = "--before",
+            paramLabel = "MOMENT",
+            description = "The zxid or the time of the first change to undo, from synod history.")
     private @Nullable String before;
 
     @Option(names = "--from", paramLabel = "FILE", description = "A backup, or a folder for its newest backup.")
     private @Nullable Path from;
+
+    @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)
+    private @Nullable String seen;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean isJson;
 
     @Option(names = "--apply", description = "Changes the znodes.")
     private boolean isApplied;
@@ -83,9 +97,10 @@ public final class RestoreVerb implements Callable<Integer> {
             Path backup = from;
             return HistoryServers.report(context, () -> fromBackup(root, backup));
         }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
         Moment moment = at != null
-                ? Moment.parse(at, ZonedDateTime.now(ZoneId.systemDefault()))
-                : Moment.before(Objects.requireNonNull(before));
+                ? Moment.parse("--at", at, now)
+                : Moment.parse("--before", Objects.requireNonNull(before), now);
         return HistoryServers.report(context, () -> fromHistory(root, moment));
     }
 
@@ -105,49 +120,116 @@ public final class RestoreVerb implements Callable<Integer> {
         } catch (TransferException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
-        if (!new SubtreeUpdate(context).run(root, saved, true, isApplied)) {
+        if (!new SubtreeUpdate(context, seen, isJson).run(root, saved, true, isApplied) && !isJson) {
             context.out().line(HumanText.inline(root) + " is as in the backup");
         }
         return 0;
     }
 
+    private Map<String, String> arguments(Moment moment) {
+        Map<String, String> arguments = new HashMap<>(Map.of("limit", MAX_LISTED));
+        if (before == null) {
+            arguments.put("at", moment.argument());
+        } else if (moment.millis().isPresent()) {
+            arguments.put("before", moment.argument());
+        } else if (Long.decode(moment.argument()) == 0) {
+            throw new UsageException("--before needs a zxid from synod history, such as 0x10000002a");
+        } else {
+            // Servers of earlier releases know only this argument.
+            arguments.put("at", JsonText.hex(Long.decode(moment.argument()) - 1));
+        }
+        if (seen != null) {
+            arguments.put("seen", JsonText.hex(Moment.seen(seen)));
+        }
+        return arguments;
+    }
+
     private int fromHistory(String root, Moment moment) throws IOException, InterruptedException {
+        Map<String, String> arguments = arguments(moment);
         HistoryServers servers = new HistoryServers(context, address, "restore", root);
-        Map<String, String> arguments = Map.of("at", moment.argument(), "limit", MAX_LISTED);
-        HistoryServers.Answer answer = isApplied ? servers.send("POST", null, arguments) : null;
-        if (answer == null
-                || Set.of("too_early", "too_large", "busy")
-                        .contains(answer.fields().shown("code"))) {
-            answer = servers.best(arguments, fields -> true).accepted();
-            answer = isApplied ? servers.send("POST", answer.member(), arguments) : answer;
+        moment.millis()
+                .ifPresent(millis ->
+                        context.err().line("synod: the state " + (before == null ? "at " : "before ") + time(millis)));
+        context.err().flush();
+        HistoryServers.Answer answer = isApplied ? apply(servers, null, arguments) : null;
+        if (answer == null || answer.isOfOneServer()) {
+            answer = servers.best(arguments, fields -> true);
+            answer = isApplied && !answer.isRefused() ? apply(servers, answer.member(), arguments) : answer;
         }
-        JsonPart plan = answer.accepted().fields();
-        List<JsonPart> listed = plan.at("changes").list();
-        listed.forEach(change -> context.out().line(change.shown("op") + " " + HumanText.inline(change.shown("path"))));
-        long total = plan.number("total");
-        if (total > listed.size()) {
-            context.out().line("... and " + HumanText.count(total - listed.size()) + " more");
-        } else if (total + plan.number("totalKept") == 0) {
-            context.out().line(HumanText.inline(root) + " is as at zxid " + plan.shown("zxid"));
+        JsonPart plan = answer.fields();
+        if (!answer.isRefused()) {
+            print(root, plan, moment);
         }
-        context.out().flush();
-        plan.at("kept").list().forEach(kept -> SubtreeUpdate.warn(context, kept.shown("path"), kept.shown("reason")));
-        if (total > 0) {
-            String counts = plan.at("counts").map().entrySet().stream()
-                    .map(count -> count.getValue() + " " + count.getKey())
-                    .collect(Collectors.joining(", ", " (", ")"));
-            // A time ago would name a later moment in the next command.
+        if (plan.has("splits")) {
+            JsonPart action = plan.at("splits");
             context.err()
-                    .line(
-                            isApplied
-                                    ? "synod: " + HumanText.inline(root) + " is restored to zxid " + plan.shown("zxid")
-                                            + counts
-                                    : "synod: nothing was changed. To do this" + counts + ", use --at "
-                                            + plan.shown("zxid") + " --apply");
+                    .line("synod: warning: this time is inside an action of one client, so its first "
+                            + (action.number("count") == 1 ? "change" : action.number("count") + " changes")
+                            + " (" + action.shown("op") + ", from " + time(action.number("timeMillis"))
+                            + ") will not be undone. To undo all of it, use --before " + action.shown("zxid"));
         }
+        answer.accepted();
         if (!isApplied) {
             context.err().line("synod: " + answer.reach());
         }
         return 0;
+    }
+
+    /** A server of an earlier release would ignore {@code seen}. It refuses the question for the progress. */
+    private HistoryServers.Answer apply(HistoryServers servers, @Nullable String member, Map<String, String> arguments)
+            throws InterruptedException {
+        if (seen != null
+                && servers.send("GET", member, Map.of("progress", "true"))
+                        .fields()
+                        .is("code", "bad_argument")) {
+            throw new AdminException(
+                    AdminException.FAILED, "this server cannot check --seen: ask one with a newer release");
+        }
+        return servers.apply(member, arguments);
+    }
+
+    private static String time(long millis) {
+        return HumanText.time(millis, ZoneId.systemDefault());
+    }
+
+    private void print(String root, JsonPart plan, Moment moment) {
+        long total = plan.number("total");
+        if (isJson) {
+            Map<String, @Nullable Object> fields = new LinkedHashMap<>(Map.of("path", root));
+            fields.put("applied", isApplied);
+            moment.millis().ifPresent(millis -> fields.put("timeMillis", millis));
+            plan.names().stream()
+                    .filter(name -> !name.equals("command") && !name.equals("error"))
+                    .forEach(name -> fields.put(name, plan.at(name).value()));
+            context.out().line(Json.compact(fields));
+        } else {
+            List<JsonPart> listed = plan.at("changes").list();
+            listed.forEach(
+                    change -> context.out().line(change.shown("op") + " " + HumanText.inline(change.shown("path"))));
+            if (total > listed.size()) {
+                context.out().line("... and " + HumanText.count(total - listed.size()) + " more");
+            } else if (total + plan.number("totalKept") == 0) {
+                context.out().line(HumanText.inline(root) + " is as at zxid " + plan.shown("zxid"));
+            }
+        }
+        context.out().flush();
+        plan.at("kept").list().forEach(kept -> SubtreeUpdate.warn(context, kept.shown("path"), kept.shown("reason")));
+        if (total == 0) {
+            return;
+        }
+        if (plan.flag("deletesRoot")) {
+            context.err().line("synod: " + HumanText.inline(root) + " did not exist then, so the restore deletes it");
+        }
+        String counts = plan.at("counts").map().entrySet().stream()
+                .map(count -> count.getValue() + " " + count.getKey())
+                .collect(Collectors.joining(", ", " (", ")"));
+        // A time ago would name a later moment in the next command.
+        context.err()
+                .line(
+                        isApplied
+                                ? "synod: " + HumanText.inline(root) + " is restored to zxid " + plan.shown("zxid")
+                                        + counts
+                                : "synod: nothing was changed. To do this" + counts + ", use --at " + plan.shown("zxid")
+                                        + (plan.has("seen") ? " --seen " + plan.shown("seen") : "") + " --apply");
     }
 }

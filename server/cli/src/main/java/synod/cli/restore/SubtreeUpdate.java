@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,9 @@ import synod.cli.client.ShellPaths;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
+import synod.cli.output.JsonText;
 import synod.cli.znodes.Pipeline;
+import synod.cli.znodes.Progress;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
@@ -23,30 +26,46 @@ import synod.client.CreateOptions;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.kernel.Bytes;
+import synod.kernel.Json;
+import synod.server.api.JsonObject;
 import synod.service.zookeeper.restore.RestorePlan;
 import synod.service.zookeeper.restore.Restorer;
 import synod.service.zookeeper.restore.SavedZnode;
+import synod.service.zookeeper.tree.Guards;
 import synod.service.zookeeper.tree.SequenceMark;
 import synod.tree.Acl;
 import synod.tree.Lifetime;
+import synod.tree.Paths;
 import synod.tree.Stat;
 import synod.wire.zookeeper.ReplyDecoder;
 
 /** Makes a subtree of the ensemble equal to saved znodes, with the requests of a usual client. */
 final class SubtreeUpdate {
+    /** Help for the option {@code --seen}. */
+    static final String SEEN = "From the preview. Stops if another client has changed a listed znode since.";
+
     private final VerbContext context;
+    private final OptionalLong seenZxid;
+    private final boolean isJson;
+    private final Progress progress;
+    private Map<String, Stat> stats = Map.of();
     private @Nullable ServerErrorException firstRefusal;
     private int done;
+    private int total;
 
-    SubtreeUpdate(VerbContext context) {
+    /** @param seen the newest zxid of the preview, or null */
+    SubtreeUpdate(VerbContext context, @Nullable String seen, boolean isJson) {
         this.context = context;
+        this.seenZxid = seen == null ? OptionalLong.empty() : OptionalLong.of(Moment.seen(seen));
+        this.isJson = isJson;
+        this.progress = new Progress(context, "changes");
     }
 
     /** Returns the path if clients can replace its subtree. */
     static String checkedRoot(String path) {
         String root = ShellPaths.checked(path);
-        if (root.equals("/") || root.equals("/zookeeper") || root.startsWith("/zookeeper/")) {
-            throw new UsageException(root + " cannot be restored into a running ensemble: name a znode below the root");
+        if (RestorePlan.isReserved(root)) {
+            throw new UsageException(Objects.requireNonNull(RestorePlan.refusal(root)));
         }
         return root;
     }
@@ -74,18 +93,100 @@ final class SubtreeUpdate {
         SessionRights rights = SessionRights.of(client, areAllOpen);
         RestorePlan plan = new RestorePlan(withoutClosed(saved, tree.unreadable(), rights), present, deletes, rights);
         List<RestorePlan.Step> changes = plan.changes();
-        changes.forEach(step -> context.out()
-                .line(step.action().name().toLowerCase(Locale.ROOT) + " " + HumanText.inline(step.path())));
-        context.out().flush();
+        stats = tree.stats();
+        total = changes.size();
+        requireUnguarded(client, changes);
+        requireSeen(changes);
+        String newest = JsonText.hex(
+                stats.values().stream().mapToLong(Stat::mzxid).max().orElse(0));
+        if (!isJson) {
+            changes.forEach(step -> context.out().line(word(step) + " " + HumanText.inline(step.path())));
+            context.out().flush();
+        }
         plan.kept().forEach(kept -> warn(context, kept.path(), kept.reason()));
         if (!changes.isEmpty() && isApplied) {
-            apply(client, plan, changes.size());
+            apply(client, plan);
         } else if (!changes.isEmpty()) {
-            context.err().line("synod: nothing was changed; add --apply to do this");
+            context.err().line("synod: nothing was changed; add --seen " + newest + " --apply to do this");
+        }
+        if (isJson) {
+            context.out().line(Json.compact(json(root, plan, newest, isApplied)));
         }
         return !changes.isEmpty()
                 || !plan.kept().isEmpty()
                 || !tree.unreadable().isEmpty();
+    }
+
+    private static String word(RestorePlan.Step step) {
+        return step.action().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Map<String, @Nullable Object> json(String root, RestorePlan plan, String seen, boolean isApplied) {
+        List<RestorePlan.Step> changes = plan.changes();
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        changes.forEach(step -> counts.merge(word(step), 1, Integer::sum));
+        return JsonObject.of("path", root)
+                .with("applied", isApplied)
+                .with("seen", seen)
+                .with("total", changes.size())
+                .with("counts", counts)
+                .with(
+                        "changes",
+                        changes.stream()
+                                .map(step -> JsonObject.of("op", word(step))
+                                        .with("path", step.path())
+                                        .get())
+                                .toList())
+                .with("totalKept", plan.kept().size())
+                .with(
+                        "kept",
+                        plan.kept().stream()
+                                .map(kept -> JsonObject.of("path", kept.path())
+                                        .with("reason", kept.reason())
+                                        .get())
+                                .toList())
+                .get();
+    }
+
+    /** A session with a chroot, or without the permission, cannot list the guards. Its writes then show them. */
+    private void requireUnguarded(Client client, List<RestorePlan.Step> changes) throws InterruptedException {
+        String parent = Paths.text(Guards.ROOT);
+        List<String> names = List.of();
+        try {
+            if (!changes.isEmpty() && context.servers().chroot().isEmpty()) {
+                names = Client.await(client.send(Call.children(parent, false)), Long.MAX_VALUE)
+                        .names();
+            }
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {
+                throw e;
+            }
+        }
+        for (String name : names) {
+            Bytes guarded = Guards.subject(Paths.of(parent + "/" + name));
+            if (guarded != null && changes.stream().anyMatch(step -> Paths.contains(guarded, Paths.of(step.path())))) {
+                throw new AdminException(AdminException.FAILED, RestorePlan.guarded(Paths.text(guarded)));
+            }
+        }
+    }
+
+    /** The writes of an interrupted run leave no difference, so only those of other clients can stop a repetition. */
+    private void requireSeen(List<RestorePlan.Step> changes) {
+        for (RestorePlan.Step step : changes) {
+            Stat stat = replaced(step);
+            if (stat != null && stat.mzxid() > seenZxid.getAsLong()) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        "another client has changed " + HumanText.inline(step.path())
+                                + " since the preview: preview it again");
+            }
+        }
+    }
+
+    /** Returns the znode whose data a step destroys, if the step is bound to a preview; otherwise null. */
+    private @Nullable Stat replaced(RestorePlan.Step step) {
+        boolean destroys = step.action() == RestorePlan.Action.DELETE || step.action() == RestorePlan.Action.SET;
+        return destroys && seenZxid.isPresent() ? stats.get(step.path()) : null;
     }
 
     /** Leaves out the subtrees that an earlier run can have completed, and then closed to this session. */
@@ -110,7 +211,7 @@ final class SubtreeUpdate {
         return rest;
     }
 
-    private void apply(Client client, RestorePlan plan, int total) throws InterruptedException {
+    private void apply(Client client, RestorePlan plan) throws InterruptedException {
         try {
             for (List<RestorePlan.Step> phase : plan.phases()) {
                 if (!phase.isEmpty() && phase.get(0).action() == RestorePlan.Action.SEQUENCE) {
@@ -123,6 +224,7 @@ final class SubtreeUpdate {
                 }
             }
         } finally {
+            progress.end();
             context.err()
                     .line("synod: " + done + " of " + total + " changes were made"
                             + (done < total ? "; repeat the command for the rest" : ""));
@@ -135,6 +237,7 @@ final class SubtreeUpdate {
             if (refused == null
                     || (step.action() == RestorePlan.Action.DELETE && refused.code() == ServerError.NO_NODE)) {
                 done += step.action().isShown() ? 1 : 0;
+                progress.at(done, total);
             } else if (firstRefusal == null) {
                 firstRefusal = refused;
             }
@@ -145,15 +248,17 @@ final class SubtreeUpdate {
         pipeline.finish();
     }
 
-    private static Call<?> call(RestorePlan.Step step) {
+    private Call<?> call(RestorePlan.Step step) {
+        Stat replaced = replaced(step);
+        int version = replaced == null ? -1 : replaced.version();
         SavedZnode znode = step.znode();
         Bytes content = znode.data();
         byte[] data = content == null ? null : content.toArray();
         List<AccessRule> acl = znode.acl().stream().map(SubtreeText::rule).toList();
         long ttl = Lifetime.hasTtl(znode.lifetime()) ? Lifetime.ttlMillis(znode.lifetime()) : 0;
         return switch (step.action()) {
-            case DELETE -> Call.delete(step.path(), -1);
-            case SET -> Call.set(step.path(), data, -1);
+            case DELETE -> Call.delete(step.path(), version);
+            case SET -> Call.set(step.path(), data, version);
             case OPEN, ACL, CLOSE -> Call.setAcl(step.path(), acl, -1);
             case CREATE ->
                 Call.create(

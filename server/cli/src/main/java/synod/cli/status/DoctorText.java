@@ -1,5 +1,6 @@
 package synod.cli.status;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,8 +20,11 @@ final class DoctorText {
 
     private DoctorText() {}
 
-    /** @param subject the things that were checked */
-    static String of(String subject, DoctorReport report) {
+    /**
+     * @param subject the things that were checked
+     * @param histories the reach of the history of each server, in milliseconds
+     */
+    static String of(String subject, DoctorReport report, Map<String, Long> histories) {
         DoctorText text = new DoctorText();
         // Print a finding once if several servers have it.
         Map<DoctorFinding, List<String>> servers = new LinkedHashMap<>();
@@ -31,6 +35,13 @@ final class DoctorText {
             }
         }
         servers.forEach(text::add);
+        if (!histories.isEmpty()) {
+            text.wrap(
+                    "",
+                    histories.entrySet().stream()
+                            .map(server -> reach(server.getValue()) + " at " + server.getKey())
+                            .collect(Collectors.joining(", ", "The history reaches back ", ".")));
+        }
         if (!report.checked().isEmpty()) {
             String areas = report.checked().stream().map(CheckArea::id).collect(Collectors.joining(", "));
             text.wrap("", "Checked " + subject + ": " + areas + ".");
@@ -43,6 +54,11 @@ final class DoctorText {
             summary += " Run the command again afterwards for the other checks.";
         }
         return text.out.append(servers.isEmpty() ? "No findings." : summary).toString();
+    }
+
+    private static String reach(long millis) {
+        Duration time = Duration.ofMillis(millis);
+        return (time.toHours() > 0 ? time.toHours() + " h " : "") + time.toMinutesPart() + " min";
     }
 
     private static String count(long number, String noun) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -35,6 +36,7 @@ import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
 import synod.kernel.Json;
+import synod.kernel.JsonPart;
 import synod.server.Features;
 import synod.server.config.AdminSettings;
 
@@ -93,6 +95,9 @@ public final class DoctorVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints the findings as JSON.")
     private boolean isJson;
 
+    /** The reach of the history of each running server, in milliseconds. */
+    private final Map<String, Long> histories = new LinkedHashMap<>();
+
     @Override
     public Integer call() throws InterruptedException {
         List<String> subjects = new ArrayList<>();
@@ -123,7 +128,9 @@ public final class DoctorVerb implements Callable<Integer> {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return AdminException.USAGE;
         }
-        String text = isJson ? Json.compact(report.fields()) : DoctorText.of(String.join(" and ", subjects), report);
+        String text = isJson
+                ? Json.compact(report.fields())
+                : DoctorText.of(String.join(" and ", subjects), report, histories);
         spec.commandLine().getOut().println(text);
         return report.exitCode();
     }
@@ -169,7 +176,7 @@ public final class DoctorVerb implements Callable<Integer> {
                 .orElse(null);
     }
 
-    private static DoctorReport ensemble(Map<String, Supplier<AdminClient>> clients) throws InterruptedException {
+    private DoctorReport ensemble(Map<String, Supplier<AdminClient>> clients) throws InterruptedException {
         List<DoctorAnswer> answers = new ArrayList<>();
         List<DoctorFinding> failures = new ArrayList<>();
         for (Map.Entry<String, Supplier<AdminClient>> server : clients.entrySet()) {
@@ -181,6 +188,10 @@ public final class DoctorVerb implements Callable<Integer> {
                 long sent = System.currentTimeMillis();
                 Map<String, @Nullable Object> fields = client.page("/doctor");
                 answers.add(new DoctorAnswer(address, fields, sent, System.currentTimeMillis()));
+                JsonPart facts = new JsonPart(fields).at("facts");
+                if (facts.has("history_reach_millis")) {
+                    histories.put(address, facts.number("history_reach_millis"));
+                }
             } catch (AdminException e) {
                 if (e.exitCode() == AdminException.USAGE) {
                     throw e;

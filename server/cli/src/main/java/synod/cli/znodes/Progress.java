@@ -23,10 +23,20 @@ public final class Progress {
         this.noun = noun;
     }
 
+    /** Returns true if there is a terminal for the counter. */
+    public boolean isShown() {
+        return isShown;
+    }
+
     void at(long count) {
+        at(count, -1);
+    }
+
+    /** @param total negative if it is unknown */
+    public void at(long count, long total) {
         if (isShown && System.nanoTime() - next > 0) {
             err.control("\r");
-            err.text(HumanText.count(count) + " " + noun + " ...");
+            err.text(HumanText.count(count) + (total < 0 ? "" : " of " + HumanText.count(total)) + " " + noun + " ...");
             err.flush();
             next = System.nanoTime() + STEP_NANOS;
             isPrinted = true;
@@ -34,7 +44,7 @@ public final class Progress {
     }
 
     /** Removes the counter from the terminal. */
-    void end() {
+    public void end() {
         if (isPrinted) {
             err.control("\r\033[K");
             err.flush();

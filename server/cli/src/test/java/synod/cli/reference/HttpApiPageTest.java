@@ -37,7 +37,7 @@ import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
-import synod.service.zookeeper.commands.ZnodeChange;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.testkit.Ports;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
@@ -332,9 +332,10 @@ final class HttpApiPageTest {
                 names.addAll(table.cell(row, 1).names());
             }
         }
-        documented.put("GET history", assigned(HISTORY.between("`GET /api/v1/history", "`GET /api/v1/restore")));
+        documented.put("GET history", assigned(HISTORY.between("`GET /api/v1/history", "`POST /api/v1/history")));
+        documented.put("POST history", assigned(HISTORY.between("`POST /api/v1/history", "\n\n")));
         documented.put("GET restore", assigned(HISTORY.between("`GET /api/v1/restore", "\n\n")));
-        documented.put("POST restore", assigned(HISTORY.between("`GET /api/v1/restore", "\n\n")));
+        documented.put("POST restore", assigned(HISTORY.between("`POST /api/v1/restore", "\n\n")));
         documented.put("GET now", assigned(STATE.between("`GET /api/v1/now", "\n\n")));
         documented.put("GET events", assigned(STATE.between("`GET /api/v1/events", "\n\n")));
         documented.put("GET top", TOP.table("Argument").column(0).names());

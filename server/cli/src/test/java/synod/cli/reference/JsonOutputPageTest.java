@@ -119,7 +119,7 @@ final class JsonOutputPageTest {
 
     /** These rows refer to the page of the HTTP API. */
     private void compareWithTheApi() throws InterruptedException {
-        compared.addAll(List.of("`sessions`", "`history`"));
+        compared.addAll(List.of("`sessions`", "`history`", "`restore`"));
         Set<String> ofSession = API.section("Sessions, locks, backups and settings")
                 .table("Request")
                 .cell("`GET /api/v1/sessions`", 2)
@@ -134,6 +134,13 @@ final class JsonOutputPageTest {
                 JsonText.parse(API.section("History").between("```json", "```").text());
         assertThat(Fields.paths(server.json("history /app --each")))
                 .isEqualTo(Fields.paths(Fields.at(history, "changes")));
+        Set<String> ofRestore =
+                API.section("History").sentence("The answer has").names();
+        ofRestore.addAll(OBJECTS.cell("`restore`", 1).quotedNames());
+        ofRestore.add("splits");
+        Set<String> printed = Fields.names(server.json("restore /app --at 0s"));
+        assertThat(ofRestore).containsAll(printed);
+        assertThat(printed).contains("path", "applied", "timeMillis", "zxid", "seen", "total", "changes");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,18 +104,23 @@ final class UndoVerbsTest {
     /** Requires success, and returns the output and the messages. */
     private String run(Server server, String login, Function<VerbContext, Callable<Integer>> verb, String line)
             throws Exception {
+        return run(0, server, login, verb, line.split(" ", -1));
+    }
+
+    private String run(
+            int expected, Server server, String login, Function<VerbContext, Callable<Integer>> verb, String... words)
+            throws Exception {
         printed.reset();
         SingleCommand context = context(server, login);
         int code;
         try {
-            code = CommandLine.populateCommand(verb.apply(context), line.split(" ", -1))
-                    .call();
+            code = CommandLine.populateCommand(verb.apply(context), words).call();
         } finally {
             context.out().flush();
             context.err().flush();
         }
         String text = printed.toString(StandardCharsets.UTF_8);
-        assertThat(code).as(text).isZero();
+        assertThat(code).as(text).isEqualTo(expected);
         return text;
     }
 
@@ -194,6 +202,135 @@ final class UndoVerbsTest {
 
         send(client, Call.sync("/app"));
         assertThat(send(client, Call.data("/app", false)).data()).isEqualTo("gold".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(run(first, SUPER, HistoryVerb::new, "/ --purge")).contains("purged the history of 3 of 3 servers");
+        assertThat(run(first, SUPER, HistoryVerb::new, "/app")).contains("no change of /app");
+    }
+
+    private static String found(String text, String pattern) {
+        Matcher matcher = Pattern.compile(pattern).matcher(text);
+        assertThat(matcher.find()).as("%s in %s", pattern, text).isTrue();
+        return matcher.group(1);
+    }
+
+    @Test
+    void printedCommandStopsAtWhatWasNotPreviewed() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        create(client, "/a", "");
+        create(client, "/a/x", "");
+        String from = "--from " + backup(server);
+        String at = "--at 0x"
+                + Long.toHexString(send(client, Call.exists("/a/x", false)).czxid());
+        send(client, Call.delete("/a/x", -1));
+        List<String> commands = List.of(
+                "/a " + found(run(server, SUPER, RestoreVerb::new, "/a " + at), "use (--at .* --apply)"),
+                "/a " + from + " " + found(run(server, SUPER, RestoreVerb::new, "/a " + from), "add (.* --apply)"));
+        create(client, "/a/order", "valuable");
+
+        for (String command : commands) {
+            assertThat(run(1, server, SUPER, RestoreVerb::new, command.split(" ", -1)))
+                    .contains("another client has changed /a/order since the preview");
+        }
+
+        assertThat(send(client, Call.count("/a"))).isOne();
+        for (String source : List.of(at, from)) {
+            assertThat(run(server, SUPER, RestoreVerb::new, "/a --json " + source))
+                    .contains(
+                            "{\"path\":\"/a\",\"applied\":false,",
+                            "[{\"op\":\"delete\",\"path\":\"/a/order\"},{\"op\":\"create\",\"path\":\"/a/x\"}]");
+        }
+        send(client, Call.delete("/a/order", -1));
+        assertThat(run(server, SUPER, RestoreVerb::new, commands.get(0))).contains("/a is restored");
+    }
+
+    @Test
+    void pastedTimeOfADeleteallIsUndoneOrWarnedOfAndTheRestoreCanBeUndone() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        create(client, "/a", "");
+        for (int i = 0; i < 20; i++) {
+            create(client, "/a/n" + i, "");
+        }
+        long createdMillis = System.currentTimeMillis();
+        Await.until(() -> System.currentTimeMillis() > createdMillis + 1);
+        for (int i = 0; i < 20; i++) {
+            send(client, Call.delete("/a/n" + i, -1));
+        }
+        send(client, Call.delete("/a", -1));
+        String lines = run(server, SUPER, HistoryVerb::new, "/a");
+        String time = found(lines, "(?m)^(\\S+ \\S+ \\S+) +0x\\w+ +delete 21 znodes");
+        String zxid = found(lines, "(0x\\w+) +delete 21 znodes");
+
+        assertThat(run(0, server, SUPER, RestoreVerb::new, "/a", "--at", time))
+                .contains("the state at " + time, "warning: this time is inside", "use --before " + zxid);
+        assertThat(run(0, server, SUPER, RestoreVerb::new, "/a", "--before", time, "--apply"))
+                .contains("the state before " + time, "(21 create)")
+                .doesNotContain("warning");
+        assertThat(send(client, Call.count("/a"))).isEqualTo(20);
+
+        String restore = found(run(server, SUPER, HistoryVerb::new, "/a"), "(0x\\w+) +restore, 21 changes +/a ");
+        assertThat(run(server, SUPER, RestoreVerb::new, "/a --apply --before " + restore))
+                .contains("/a did not exist then", "(21 delete)");
+        assertThat(admin(server).get("/api/v1/tree/a").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void historyHasPagesAndFilters() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        create(client, "/a", "");
+        create(client, "/a/x", "");
+        send(context(server, "digest:ann:secret").client(), Call.delete("/a/x", -1));
+        for (int i = 0; i < 11; i++) {
+            send(client, Call.multi(Collections.nCopies(100, Call.set("/a", null, -1))));
+        }
+
+        assertThat(run(server, SUPER, HistoryVerb::new, "/a --limit 2000").lines())
+                .filteredOn(line -> line.contains(" 0x"))
+                .hasSize(1_102);
+        String page = found(run(server, SUPER, HistoryVerb::new, "/a --limit 1100"), "use (--page \\S+),");
+        for (String options : List.of(page, "--op delete", "--by ann --since 1h --until 0s")) {
+            assertThat(run(server, SUPER, HistoryVerb::new, "/a " + options))
+                    .containsPattern("delete +/a/x +digest:ann")
+                    .doesNotContain(" set ");
+        }
+    }
+
+    @Test
+    void previewsNameAGuard() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        create(client, "/a", "");
+        String at =
+                "0x" + Long.toHexString(send(client, Call.exists("/a", false)).czxid());
+        String backup = backup(server).toString();
+        create(client, "/a/x", "");
+        create(client, "/synod", "");
+        create(client, "/synod/guards", "");
+        create(client, "/synod/guards/a", "/lock");
+
+        assertThat(run(1, server, SUPER, RestoreVerb::new, "/a", "--at", at)).contains("synod guard remove /a");
+        assertThat(run(1, server, SUPER, RestoreVerb::new, "/a", "--from", backup))
+                .contains("synod guard remove /a");
+    }
+
+    @Test
+    void backupWithinAQuotaComesBack() throws Exception {
+        Server server = alone("one", "enforceQuota=true\n");
+        Client client = context(server, SUPER).client();
+        create(client, "/q", "");
+        create(client, "/q/a", "x".repeat(900));
+        create(client, "/q/b", "");
+        create(client, "/zookeeper/quota/q", "");
+        create(client, "/zookeeper/quota/q/zookeeper_limits", "count=-1,bytes=-1=;byteHardLimit=1000");
+        create(client, "/zookeeper/quota/q/zookeeper_stats", "count=0,bytes=0");
+        Path backup = backup(server);
+        send(client, Call.delete("/q/a", -1));
+        send(client, Call.set("/q/b", new byte[900], -1));
+
+        assertThat(run(server, SUPER, RestoreVerb::new, "/q --apply --from " + backup))
+                .contains("2 of 2 changes were made");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.feature.AdminPort;
@@ -17,6 +18,7 @@ import synod.replica.Node;
 import synod.replica.members.list.ServerList;
 import synod.server.config.AdminSettings;
 import synod.server.config.ServerConfiguration;
+import synod.server.disk.HistoryFiles;
 import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
@@ -41,6 +43,7 @@ final class DoctorRoute implements OpenFeature {
     private final NodeView node;
     private final ConnectionBudget connections;
     private final Executor loop;
+    private final Supplier<HistoryFiles.@Nullable Figures> history;
     private final CheckedMachine machine = new LocalMachine();
 
     /** The checks wait for silent peers. They must not delay the name lookups of the background thread. */
@@ -56,6 +59,7 @@ final class DoctorRoute implements OpenFeature {
         this.configuration = context.configuration();
         this.gateway = context.report();
         this.loop = context.loop();
+        this.history = context.host()::historyFigures;
     }
 
     @Override
@@ -74,7 +78,7 @@ final class DoctorRoute implements OpenFeature {
             if (waiting.size() == 1) {
                 ProcessState process = process();
                 ServerList servers = node.servers();
-                DoctorReport access = access();
+                DoctorReport access = access().plus(HistoryChecks.of(history.get()));
                 thread.execute(() -> examine(process, servers, access));
             }
         }
@@ -134,6 +138,8 @@ final class DoctorRoute implements OpenFeature {
         }
         Map<String, Object> facts = new LinkedHashMap<>(latest.facts());
         facts.put("wall_millis", System.currentTimeMillis());
+        HistoryFiles.Figures kept = history.get();
+        facts.put("history_reach_millis", kept == null ? 0 : kept.reachMillis());
         Map<String, Object> fields = new LinkedHashMap<>(latest.report().fields());
         fields.put("facts", facts);
         return AdminAnswer.of(fields);

@@ -42,6 +42,7 @@ public enum FindingKind {
             "Each write waits for the journal, and each snapshot delays the journal further."),
     LOW_SPACE(CheckArea.FOLDERS, false, "The server needs room for snapshots and for the journal between them."),
     NO_SPACE(CheckArea.FOLDERS, true, "The ensemble refuses writes if a quorum has so little space."),
+    SHORT_HISTORY(CheckArea.FOLDERS, false, "This server cannot undo a mistake that is older."),
     SLOW_DISK(CheckArea.DISK, false, "Each write waits for an fsync on a quorum of the disks."),
     DOUBTFUL_FSYNC(
             CheckArea.DISK,

@@ -1,95 +1,146 @@
 package synod.feature.zookeeper;
 
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
 import synod.server.api.JsonObject;
-import synod.server.api.SlicedWork;
-import synod.service.zookeeper.access.Caller;
-import synod.service.zookeeper.commands.ZnodeChange;
-import synod.service.zookeeper.tree.ZnodeRow;
+import synod.server.api.SideThread;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminArguments;
+import synod.service.zookeeper.history.ChangeGroup;
+import synod.service.zookeeper.history.ChangePage;
+import synod.service.zookeeper.history.HistoryView;
+import synod.service.zookeeper.history.ZnodeChange;
+import synod.tree.Acl;
 import synod.tree.Paths;
 
-/** Answers {@code GET /api/v1/history/PATH} with a list of changes. */
+/** Answers {@code /api/v1/history/PATH}. {@code GET} lists changes, and {@code POST} purges them. */
 final class HistoryRoute {
+    private static final Logger log = LoggerFactory.getLogger("admin");
+    private static final int MAX_CHANGES = 1_000;
+    private static final Pattern CURSOR = Pattern.compile("0x([0-7]?[0-9a-f]{1,15})-([0-9]{1,9})");
+    private static final String ADDRESS = "ip:";
+
     private final History history;
-    private final SlicedWork work;
+    private final SideThread thread;
 
-    HistoryRoute(History history, SlicedWork work) {
+    HistoryRoute(History history, SideThread thread) {
         this.history = history;
-        this.work = work;
+        this.thread = thread;
     }
 
-    void answer(ApiCall request) {
-        HistoryPage page = new HistoryPage(request.arguments());
-        history.read(
-                request,
-                request.arguments().flag("subtree", false),
-                page,
-                (call, reach) -> () -> select(call, page, reach));
-    }
-
-    /** Leaves out the znodes that the caller could read then, and may not read now. */
-    private void select(ApiCall call, HistoryPage page, JsonObject reach) {
-        Iterator<HistoryPage.Entry> entries = page.entries().iterator();
-        List<JsonObject> shown = new ArrayList<>();
-        work.start(call, node -> {
-            if (!entries.hasNext()) {
-                call.answer(reach.with("changes", shown).with("next", page.next()));
-                return true;
-            }
-            HistoryPage.Entry entry = entries.next();
-            if (call.caller()
-                            .firstHidden(node.tree(), call.path(), entry.first().path())
-                    == null) {
-                JsonObject change = json(entry.first(), call.caller());
-                shown.add(entry.count() == 1 ? change : change.with("group", group(entry)));
-            }
-            return false;
+    void list(ApiCall call) {
+        AdminArguments arguments = call.arguments();
+        ChangePage.Query query = new ChangePage.Query(
+                call.path(),
+                arguments.flag("subtree", false),
+                arguments.flag("group", false),
+                arguments.number("limit", 100, 1, MAX_CHANGES),
+                cursor(arguments),
+                arguments.number("since", Long.MIN_VALUE),
+                filter(arguments));
+        history.run(call, thread, access -> {
+            ChangePage page = new ChangePage(query, acl -> call.caller().may(Acl.READ, acl));
+            HistoryView view = access.view(tree -> {});
+            page.select(view);
+            List<JsonObject> changes = page.complete(access.view(page::lookAt)).stream()
+                    .map(entry -> json(entry, call.caller()))
+                    .toList();
+            ChangePage.Cursor next = page.next();
+            return AdminAnswer.of(History.reach(view)
+                    .with("changes", changes)
+                    .with("next", next == null ? null : JsonObject.hex(next.zxid()) + "-" + next.part())
+                    .get());
         });
     }
 
-    private static JsonObject group(HistoryPage.Entry entry) {
-        return JsonObject.of("count", entry.count())
-                .with("within", Paths.text(entry.path()))
-                .with("lastZxid", JsonObject.hex(entry.lastZxid()));
+    private static ChangePage.Cursor cursor(AdminArguments arguments) {
+        if (!arguments.has("before")) {
+            return ChangePage.Cursor.NEWEST;
+        }
+        Matcher cursor = CURSOR.matcher(arguments.text("before"));
+        if (!cursor.matches()) {
+            throw new IllegalArgumentException("before must be the field next of the previous answer");
+        }
+        return new ChangePage.Cursor(Long.parseLong(cursor.group(1), 16), Integer.parseInt(cursor.group(2)));
     }
 
-    private static JsonObject json(ZnodeChange change, ApiCaller reader) {
-        ZnodeRow before = change.before();
-        ZnodeRow after = change.after();
-        String op = before == null ? "create" : "delete";
-        if (before != null && after != null) {
-            op = before.mzxid() == after.mzxid() ? "acl" : "set";
+    private static Predicate<ZnodeChange> filter(AdminArguments arguments) {
+        long untilMillis = arguments.number("until", Long.MAX_VALUE);
+        String op = arguments.has("op") ? arguments.word("op", "create", "set", "acl", "delete") : null;
+        String by = arguments.text("by", "");
+        return change -> change.timeMillis() <= untilMillis
+                && (op == null || change.op().name().equalsIgnoreCase(op))
+                && (by.isEmpty() || names(change.author()).anyMatch(name -> name.contains(by)));
+    }
+
+    private static Stream<String> names(ZnodeChange.Author author) {
+        return Stream.concat(
+                ApiCaller.texts(author.identities()).stream(),
+                Stream.of(
+                        JsonObject.word(author.cause()),
+                        author.session() == 0 ? "" : JsonObject.hex(author.session())));
+    }
+
+    /** A server that is behind gets the zxid of another one, so that it does not record the purged changes later. */
+    void purge(ApiCall call) {
+        if (call.path().length() > 1 || !call.arguments().text("op", "").equals("purge")) {
+            throw new IllegalArgumentException("a purge deletes the whole history: name the path /, and op=purge");
         }
-        Caller caller = change.caller();
-        List<String> identities = ApiCaller.texts(caller == null ? List.of() : caller.identities());
-        // The first identity of a client is its address.
-        return JsonObject.of("zxid", JsonObject.hex(change.zxid()))
+        long given = call.arguments().has("at") ? RestoreRoute.zxid(call.arguments(), "at") : 0;
+        history.run(call, thread, access -> {
+            long[] zxid = {given};
+            access.onLoop(state -> {
+                        zxid[0] = Math.max(given, state.zxid());
+                        return history.files().purge(state, zxid[0]);
+                    })
+                    .run();
+            log.info(
+                    "purged the history of znodes up to zxid {} for {}",
+                    JsonObject.hex(zxid[0]),
+                    ApiCaller.texts(call.caller().identities()));
+            return AdminAnswer.of(JsonObject.of("zxid", JsonObject.hex(zxid[0])).get());
+        });
+    }
+
+    private static JsonObject json(ChangeGroup entry, ApiCaller reader) {
+        ZnodeChange change = entry.first();
+        ZnodeChange.Author author = change.author();
+        List<String> names = ApiCaller.texts(author.identities());
+        String address = names.isEmpty() || !names.get(0).startsWith(ADDRESS) ? null : names.get(0);
+        JsonObject json = JsonObject.of("zxid", JsonObject.hex(change.zxid()))
                 .with("timeMillis", change.timeMillis())
                 .with("path", Paths.text(change.path()))
-                .with("op", op)
-                .with("cause", JsonObject.word(change.cause()))
-                .with(
-                        "session",
-                        caller == null || caller.session() == Caller.NO_SESSION
-                                ? null
-                                : JsonObject.hex(caller.session()))
-                .with("address", identities.isEmpty() ? null : identities.get(0).substring("ip:".length()))
-                .with("identities", identities.stream().skip(1).toList())
-                .with("before", json(before, reader))
-                .with("after", json(after, reader));
+                .with("op", JsonObject.word(change.op()))
+                .with("cause", JsonObject.word(author.cause()))
+                .with("session", author.session() == 0 ? null : JsonObject.hex(author.session()))
+                .with("address", address == null ? null : address.substring(ADDRESS.length()))
+                .with("identities", names.subList(address == null ? 0 : 1, names.size()))
+                .with("before", json(change.before(), reader))
+                .with("after", json(entry.after(), reader));
+        return entry.count() == 1
+                ? json
+                : json.with(
+                        "group",
+                        JsonObject.of("count", entry.count())
+                                .with("within", Paths.text(entry.within()))
+                                .with("lastZxid", JsonObject.hex(entry.lastZxid()))
+                                .with("isRestore", author.isRestore()));
     }
 
-    private static @Nullable JsonObject json(@Nullable ZnodeRow row, ApiCaller reader) {
-        return row == null
+    private static @Nullable JsonObject json(ZnodeChange.@Nullable Image znode, ApiCaller reader) {
+        return znode == null
                 ? null
-                : JsonObject.of("value", ZnodeFields.value(row.data()))
-                        .with("version", row.version())
-                        .with("acl", ZnodeFields.acl(row.acl(), reader))
-                        .with("kind", ZnodeFields.kind(row));
+                : JsonObject.of("value", ZnodeFields.value(znode.data()))
+                        .with("version", znode.version())
+                        .with("acl", ZnodeFields.acl(znode.acl(), reader))
+                        .with("kind", ZnodeFields.kind(znode.lifetime()));
     }
 }

@@ -4,34 +4,68 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
-import synod.server.api.SlicedWork;
+import synod.server.api.SideThread;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminArguments;
 import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.history.ChangeGroup;
+import synod.service.zookeeper.history.HistoryView;
 import synod.service.zookeeper.restore.RestorePlan;
 import synod.service.zookeeper.restore.Restorer;
-import synod.service.zookeeper.restore.SavedZnode;
-import synod.service.zookeeper.tree.ZnodeRow;
+import synod.service.zookeeper.restore.Undo;
+import synod.service.zookeeper.restore.UndoException;
+import synod.service.zookeeper.restore.UndoSummary;
+import synod.service.zookeeper.restore.UndoWrites;
 import synod.tree.Acl;
+import synod.tree.Identity;
 import synod.tree.Paths;
+import synod.tree.Request;
 
 /** Answers {@code /api/v1/restore/PATH}. {@code GET} compares a subtree with its state at an earlier moment, and {@code POST} brings that back. */
 final class RestoreRoute {
     private static final int MAX_LISTED = 10_000;
 
+    private static final String ZXID = "0x[0-7]?[0-9a-fA-F]{1,15}";
+
+    /** The running restore. */
+    private record Progress(ApiCaller caller, Bytes root, long done, long total) {}
+
+    /**
+     * The wanted state.
+     *
+     * @param value a zxid, or a time in milliseconds since 1970
+     * @param isGiven false if the caller has named the first change to undo, and so the value after this one
+     */
+    private record Moment(long value, boolean isZxid, boolean isGiven) {
+        static Moment of(AdminArguments arguments) {
+            boolean isAt = !arguments.has("before");
+            String text = arguments.text(isAt ? "at" : "before");
+            if (!text.matches(ZXID + "|[0-9]{1,15}") || (!isAt && arguments.has("at"))) {
+                throw new IllegalArgumentException(
+                        "one of at and before must be a zxid such as 0x1a, or a time in milliseconds since 1970");
+            }
+            boolean isZxid = text.startsWith("0x");
+            long value = isZxid ? Long.parseLong(text.substring(2), 16) : Long.parseLong(text);
+            return new Moment(isAt ? value : value - 1, isZxid, isAt);
+        }
+    }
+
     private final History history;
-    private final SlicedWork work;
+    private final SideThread thread;
     private final WriteSender sender;
     private final int maxFrameBytes;
+    private volatile @Nullable Progress progress;
 
-    RestoreRoute(History history, SlicedWork work, WriteSender sender, int maxFrameBytes) {
+    RestoreRoute(History history, SideThread thread, WriteSender sender, int maxFrameBytes) {
         this.history = history;
-        this.work = work;
+        this.thread = thread;
         this.sender = sender;
         this.maxFrameBytes = maxFrameBytes;
     }
@@ -41,6 +75,11 @@ final class RestoreRoute {
         @Override
         public boolean may(int permission, List<Acl> acl) {
             return caller.may(permission, acl);
+        }
+
+        @Override
+        public boolean seesHashes(List<Acl> acl) {
+            return AccessControl.shown(acl, caller.identities()).equals(acl);
         }
 
         @Override
@@ -59,124 +98,165 @@ final class RestoreRoute {
         }
     }
 
-    void answer(ApiCall request) {
-        Bytes root = request.path();
-        if (root.length() == 1 || Paths.contains(Paths.ZOOKEEPER, root)) {
-            throw new IllegalArgumentException(
-                    Paths.text(root) + " cannot be restored into a running ensemble: name a znode below the root");
+    static long zxid(AdminArguments arguments, String name) {
+        if (!arguments.text(name).matches(ZXID)) {
+            throw new IllegalArgumentException(name + " must be a zxid such as 0x1a");
         }
-        int limit = request.arguments().number("limit", 100, 0, MAX_LISTED);
-        EarlierSubtree subtree = new EarlierSubtree(root, request.arguments().text("at"));
-        // The trace only finds the znodes that the caller has lost, and the super user loses none.
-        history.read(request, !request.caller().isSuper(), subtree, (call, reach) -> {
-            EarlierSubtree.Copy earlier = subtree.earlier();
-            if (earlier == null) {
-                return () -> call.then().accept(tooEarly(reach));
-            }
-            RestorePlan plan = plan(call, subtree, earlier);
-            describe(plan, limit, reach.with("zxid", JsonObject.hex(earlier.zxid())));
-            return () -> {
-                checkParent(call, subtree);
-                if (call.request().method().equals("POST")) {
-                    new RestoreWrites(call, plan, work, sender, maxFrameBytes).run(() -> call.answer(reach));
-                } else {
-                    call.answer(reach);
+        return Long.parseLong(arguments.text(name).substring(2), 16);
+    }
+
+    void answer(ApiCall call) {
+        Bytes root = call.path();
+        AdminArguments arguments = call.arguments();
+        if (arguments.flag("progress", false)) {
+            Progress now = progress;
+            boolean isShown = now != null && now.root.equals(root) && now.caller.equals(call.caller());
+            call.answer(
+                    now != null && isShown
+                            ? JsonObject.of("done", now.done).with("total", now.total)
+                            : new JsonObject());
+            return;
+        }
+        String reserved = RestorePlan.refusal(Paths.text(root));
+        if (reserved != null) {
+            throw new IllegalArgumentException(reserved);
+        }
+        int limit = arguments.number("limit", 100, 0, MAX_LISTED);
+        Moment moment = Moment.of(arguments);
+        long seen = arguments.has("seen") ? zxid(arguments, "seen") : Undo.Target.UNSEEN;
+        history.run(call, thread, access -> {
+            HistoryView view = access.view(tree -> {});
+            JsonObject answer = new JsonObject();
+            try {
+                Undo.Target target = new Undo.Target(root, zxidOf(moment, seen, view), seen);
+                try (Undo undo = new Undo(
+                        target,
+                        new Sender(call.caller()),
+                        view,
+                        access,
+                        history.files().scratch(),
+                        maxFrameBytes)) {
+                    answer.with("zxid", JsonObject.hex(target.zxid())).with("seen", JsonObject.hex(view.zxid()));
+                    if (!moment.isZxid) {
+                        answer.with("splits", json(undo.actionAt(moment.value, moment.isGiven)));
+                    }
+                    UndoSummary summary = undo.plan(limit);
+                    describe(summary, answer.with("deletesRoot", undo.deletesRoot()));
+                    AdminAnswer failure =
+                            call.request().method().equals("POST") ? write(call, access, target, undo, summary) : null;
+                    return failure != null ? failure : AdminAnswer.of(withReach(answer, view));
                 }
-            };
+            } catch (UndoException e) {
+                AdminAnswer refusal = refusal(e).answer();
+                refusal.fields().forEach(answer::with);
+                return new AdminAnswer(refusal.status(), withReach(answer, view), refusal.error());
+            }
         });
     }
 
-    private static AdminAnswer tooEarly(JsonObject reach) {
-        String reason = Objects.equals(reach.get().get("isTooLarge"), true)
-                ? "an earlier tree is too large for the heap of this server: raise -Xmx, or restore from a backup"
-                : "the history of this server does not reach that moment: ask another server, or restore from a backup";
-        return new AdminAnswer(
-                ApiException.CONFLICT, reach.with("code", "too_early").get(), reason);
+    private static long zxidOf(Moment moment, long seen, HistoryView view) {
+        if ((moment.isZxid && moment.value > view.zxid()) || (seen != Undo.Target.UNSEEN && seen > view.zxid())) {
+            throw new ApiException(
+                    ApiException.CONFLICT,
+                    "too_late",
+                    "this server has only reached the zxid " + JsonObject.hex(view.zxid()));
+        }
+        long zxid = moment.isZxid ? moment.value : view.zxidAt(moment.value);
+        if (zxid < 0) {
+            throw Undo.tooEarly(view);
+        }
+        return zxid;
     }
 
-    private static RestorePlan plan(ApiCall call, EarlierSubtree subtree, EarlierSubtree.Copy earlier) {
-        String root = Paths.text(call.path());
-        if (subtree.isAhead()) {
-            throw new IllegalArgumentException("this server has only reached the zxid "
-                    + JsonObject.hex(subtree.present().zxid()));
-        }
-        SavedZnode top = earlier.znodes().get(root);
-        if (top == null || top.isEphemeral()) {
-            throw new ApiException(
-                    ApiException.NOT_FOUND,
-                    "no_node",
-                    root + " was no persistent znode at zxid " + JsonObject.hex(earlier.zxid())
-                            + ": choose a moment from its history");
-        }
+    private static Map<String, @Nullable Object> withReach(JsonObject answer, HistoryView view) {
+        History.reach(view).get().forEach(answer::with);
+        return answer.get();
+    }
+
+    private static ApiException refusal(UndoException cause) {
+        String reason = String.valueOf(cause.getMessage());
+        return switch (cause.code()) {
+            case NO_NODE -> new ApiException(ApiException.NOT_FOUND, "no_node", reason);
+            case NO_AUTH -> new ApiException(ApiException.FORBIDDEN, "no_auth", reason);
+            case TOO_EARLY -> new ApiException(ApiException.CONFLICT, "too_early", reason);
+            case GUARDED -> new ApiException(ApiException.CONFLICT, "guarded", reason);
+            case CHANGED -> new ApiException(ApiException.CONFLICT, "changed", reason);
+            case SEQUENCE -> new ApiException(ApiException.CONFLICT, "sequence", reason);
+        };
+    }
+
+    /** Sends one piece after the other. Returns the first refusal, or null. */
+    private @Nullable AdminAnswer write(
+            ApiCall call, History.Access access, Undo.Target target, Undo undo, UndoSummary summary) {
         ApiCaller caller = call.caller();
-        for (EarlierSubtree.Copy copy : List.of(earlier, subtree.present())) {
-            copy.znodes().forEach((path, znode) -> {
-                if (!znode.isEphemeral() && (!caller.may(Acl.READ, znode.acl()) || subtree.isHidden(path))) {
-                    throw forbidden("you may not read all earlier and present znodes at and below " + root);
+        List<Identity> identities = new ArrayList<>(caller.identities());
+        identities.add(target.marker());
+        ApiCaller marked = new ApiCaller(caller.name(), caller.role(), List.copyOf(identities), caller.isAdmitted());
+        UndoWrites writes = undo.writes();
+        try {
+            for (List<Request> piece = writes.next(); !piece.isEmpty(); piece = writes.next()) {
+                progress = new Progress(caller, target.root(), writes.done(), summary.total());
+                CompletableFuture<AdminAnswer> reply = new CompletableFuture<>();
+                ApiCall part = new ApiCall(call.request(), marked, reply::complete);
+                List<Request> requests = piece;
+                access.onLoop(state ->
+                        ApiCall.attempt(part.then(), () -> sender.send(part, requests, last -> new JsonObject())));
+                AdminAnswer answer = History.Access.await(reply);
+                if (answer.error() != null) {
+                    return stopped(answer, writes.done(), summary.total());
                 }
-            });
-        }
-        RestorePlan plan = new RestorePlan(earlier.znodes(), subtree.present().znodes(), true, new Sender(caller));
-        if (plan.forbidden() != null) {
-            throw forbidden("the access list of " + plan.forbidden() + " forbids the writes");
-        }
-        for (RestorePlan.Step step : plan.changes()) {
-            boolean setsList = step.action() == RestorePlan.Action.CREATE || step.action() == RestorePlan.Action.ACL;
-            SavedZnode saved = earlier.znodes().get(step.path());
-            if (setsList
-                    && saved != null
-                    && !AccessControl.shown(saved.acl(), caller.identities()).equals(saved.acl())) {
-                throw forbidden("the earlier access list of " + step.path() + " has hashes of passwords");
             }
-        }
-        return plan;
-    }
-
-    private static ApiException forbidden(String reason) {
-        return new ApiException(
-                ApiException.FORBIDDEN, "no_auth", reason + ": log in as the owner, or with a token of the role admin");
-    }
-
-    /** The parent is outside the subtree, so the restore neither creates nor opens it. */
-    private void checkParent(ApiCall call, EarlierSubtree subtree) {
-        if (!subtree.present().znodes().isEmpty()) {
-            return;
-        }
-        Bytes path = Paths.parent(call.path());
-        ZnodeRow parent = work.node().tree().rows().find(path);
-        if (parent == null) {
-            throw new ApiException(
-                    ApiException.NOT_FOUND,
-                    "no_node",
-                    Paths.text(path) + " does not exist either: restore or create it first");
-        }
-        if (!call.caller().may(Acl.CREATE, parent.acl())) {
-            throw forbidden("the access list of " + Paths.text(path) + " forbids the writes");
+            return null;
+        } catch (UndoException e) {
+            return stopped(refusal(e).answer(), writes.done(), summary.total());
+        } catch (ApiException e) {
+            return stopped(e.answer(), writes.done(), summary.total());
+        } finally {
+            progress = null;
         }
     }
 
-    private static void describe(RestorePlan plan, int limit, JsonObject answer) {
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        List<JsonObject> listed = new ArrayList<>();
-        long bytes = 0;
-        for (RestorePlan.Step step : plan.changes()) {
-            String op = JsonObject.word(step.action());
-            counts.merge(op, 1, Integer::sum);
-            bytes += step.path().length();
-            if (listed.size() < limit && bytes <= SlicedWork.PAGE_BYTES) {
-                listed.add(JsonObject.of("op", op).with("path", step.path()));
-            }
-        }
-        answer.with(
-                        "total",
-                        counts.values().stream().mapToInt(Integer::intValue).sum())
+    private static AdminAnswer stopped(AdminAnswer refusal, long done, long total) {
+        String advice = switch (String.valueOf(refusal.fields().get("code"))) {
+            case "changed", "sequence", "no_auth", "too_large" -> "";
+            case "quota_exceeded" -> ": raise the quota or the heap, or delete other data, and then repeat it";
+            case "bad_version", "node_exists", "not_empty", "no_node" ->
+                ": another client writes there, so preview it again";
+            default -> ": repeat it";
+        };
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(refusal.fields());
+        fields.put("done", done);
+        fields.put("total", total);
+        return new AdminAnswer(
+                refusal.status(),
+                fields,
+                refusal.error() + ". The restore has stopped after " + done + " of " + total + " changes" + advice);
+    }
+
+    private static @Nullable JsonObject json(@Nullable ChangeGroup action) {
+        return action == null
+                ? null
+                : JsonObject.of("zxid", JsonObject.hex(action.first().zxid()))
+                        .with("timeMillis", action.first().timeMillis())
+                        .with("op", JsonObject.word(action.first().op()))
+                        .with("count", action.count());
+    }
+
+    private static void describe(UndoSummary summary, JsonObject answer) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        summary.counts().forEach((action, count) -> counts.put(JsonObject.word(action), count));
+        answer.with("total", summary.total())
                 .with("counts", counts)
-                .with("changes", listed)
-                .with("totalKept", plan.kept().size())
+                .with(
+                        "changes",
+                        summary.lines().stream()
+                                .map(line -> JsonObject.of("op", JsonObject.word(line.action()))
+                                        .with("path", line.path()))
+                                .toList())
+                .with("totalKept", summary.totalKept())
                 .with(
                         "kept",
-                        plan.kept().stream()
-                                .limit(Math.min(limit, 100))
+                        summary.kept().stream()
                                 .map(kept -> JsonObject.of("path", kept.path()).with("reason", kept.reason()))
                                 .toList());
     }

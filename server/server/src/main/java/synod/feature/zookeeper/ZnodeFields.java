@@ -82,13 +82,17 @@ final class ZnodeFields {
     }
 
     static String kind(ZnodeRow row) {
-        if (Lifetime.isContainer(row.lifetime())) {
+        return kind(row.lifetime());
+    }
+
+    static String kind(long lifetime) {
+        if (Lifetime.isContainer(lifetime)) {
             return "container";
         }
-        if (Lifetime.hasTtl(row.lifetime())) {
+        if (Lifetime.hasTtl(lifetime)) {
             return "ttl";
         }
-        return row.isEphemeral() ? "ephemeral" : "persistent";
+        return Lifetime.isSession(lifetime) ? "ephemeral" : "persistent";
     }
 
     /** Returns an access list as a client with these identities gets it. */

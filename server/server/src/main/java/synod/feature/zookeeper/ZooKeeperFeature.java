@@ -2,7 +2,6 @@ package synod.feature.zookeeper;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import synod.feature.AdminPort;
 import synod.feature.Feature;
@@ -18,13 +17,24 @@ import synod.server.disk.HistoryFiles;
 import synod.server.http.AdminCommand;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
+import synod.server.metrics.Metric;
 import synod.server.metrics.MetricsSink;
 import synod.server.net.ConnectionBudget;
 
 /** ZooKeeper's commands and metrics, and the routes for znodes and sessions. */
 public final class ZooKeeperFeature implements Feature {
-    private static final int WAITING_REPLAYS = 4;
-    private static final int PRUNE_SECONDS = 2;
+    private static final Metric HISTORY_REACH =
+            Metric.of("synod_history_reach_seconds", "Age of the oldest moment that this server can restore");
+    private static final Metric HISTORY_BYTES =
+            Metric.of("synod_history_bytes", "Size of the history of znodes on disk");
+    private static final Metric HISTORY_GAPS =
+            Metric.of("synod_history_gaps_total", "Times that the history of znodes has lost its earlier changes");
+    private static final int WAITING_REQUESTS = 4;
+
+    @Override
+    public List<Metric> metrics() {
+        return List.of(HISTORY_REACH, HISTORY_BYTES, HISTORY_GAPS);
+    }
 
     @Override
     public KeyGroup<?> keys() {
@@ -51,27 +61,20 @@ public final class ZooKeeperFeature implements Feature {
 
     @Override
     public OpenFeature open(FeatureContext context) {
-        HistoryKeys.Settings settings = context.configuration().get(HistoryKeys.GROUP);
         HistoryFiles files = new HistoryFiles(
                 context.folder().journal(),
                 context.folder().snapshots(),
-                settings.keepMillis(),
-                settings.maxBytes(),
-                context.upkeep().disks()::spareBytes);
+                context.configuration().get(HistoryKeys.GROUP),
+                context.upkeep().disks()::spareBytes,
+                context.environment().wallMillis());
         context.host().keepIn(files);
-        ScheduledFuture<?> pruning = context.loop()
-                .scheduleWithFixedDelay(
-                        () -> context.background().execute(files::prune),
-                        PRUNE_SECONDS,
-                        PRUNE_SECONDS,
-                        TimeUnit.SECONDS);
-        return new Open(context, files, pruning);
+        return new Open(context, files);
     }
 
-    private record Open(FeatureContext context, HistoryFiles files, ScheduledFuture<?> pruning) implements OpenFeature {
+    private record Open(FeatureContext context, HistoryFiles files) implements OpenFeature {
         @Override
         public void close() {
-            pruning.cancel(false);
+            files.close();
         }
 
         @Override
@@ -84,11 +87,7 @@ public final class ZooKeeperFeature implements Feature {
             List<Route> all = new ArrayList<>(new AdminCommands(context).all(listings));
             ApiCalls api = port.api();
             History history = new History(
-                    files,
-                    api.work(),
-                    api.thread("synod-history", WAITING_REPLAYS),
-                    context.spare(),
-                    context.node().self());
+                    files, api.work(), context.loop(), context.node().self());
             all.addAll(List.of(tree(api), history(api, history), restore(api, history), sessions(api)));
             return all;
         }
@@ -123,24 +122,38 @@ public final class ZooKeeperFeature implements Feature {
         }
 
         private Route history(ApiCalls api, History history) {
+            HistoryRoute route = new HistoryRoute(history, api.thread("synod-history", WAITING_REQUESTS));
             return Route.of(
-                            "/api/v1/history/ subtree=true group=false limit=100 before=0x9-0 member=1",
+                            "/api/v1/history/ subtree=true group=false limit=100 before=0x9-0 since=0 until=9"
+                                    + " op=delete by=ann member=1",
                             RouteRole.LOGIN,
                             "Lists the changes of the znode after the prefix",
-                            api.slowOfMember(new HistoryRoute(history, api.work())::answer))
+                            api.slowOfMember(route::list))
+                    .method(
+                            "post op=purge at=0x9 member=1",
+                            RouteRole.ADMIN,
+                            "Purges the whole history of this server",
+                            api.slowOfMember(route::purge))
                     .always();
         }
 
         private Route restore(ApiCalls api, History history) {
             int maxBytes = context.configuration().gateway().maxFrameBytes();
             AdminCommand.Handler restore = api.slowOfMember(new RestoreRoute(
-                    history, api.work(), new WriteSender(context.gateway(), maxBytes), maxBytes)::answer);
+                    history,
+                    api.thread("synod-restore", WAITING_REQUESTS),
+                    new WriteSender(context.gateway(), maxBytes),
+                    maxBytes)::answer);
             return Route.of(
-                            "/api/v1/restore/ at=0x9 limit=100 member=1",
+                            "/api/v1/restore/ at=0x9 before=0x9 seen=0x9 limit=100 progress=false member=1",
                             RouteRole.LOGIN,
                             "Compares the subtree after the prefix with its state at a zxid or a time",
                             restore)
-                    .method("post at=0x9 limit=100 member=1", RouteRole.OPERATOR, "Brings that state back", restore)
+                    .method(
+                            "post at=0x9 before=0x9 seen=0x9 limit=100 member=1",
+                            RouteRole.OPERATOR,
+                            "Brings that state back",
+                            restore)
                     .always();
         }
 
@@ -159,6 +172,10 @@ public final class ZooKeeperFeature implements Feature {
         public void metrics(MetricsSink sink) {
             MonitorMetrics.write(sink, context.state().latest().figures());
             context.gateway().times().write(sink, System.nanoTime());
+            HistoryFiles.Figures history = files.figures();
+            sink.one(HISTORY_REACH, history == null ? 0 : TimeUnit.MILLISECONDS.toSeconds(history.reachMillis()));
+            sink.one(HISTORY_BYTES, history == null ? 0 : history.bytes());
+            sink.one(HISTORY_GAPS, history == null ? 0 : history.gaps());
         }
     }
 }

@@ -35,7 +35,7 @@ import synod.server.files.TransferException;
  * dataDir/synod/binding          what the two next folders must contain; each has a stamp of the same name
  * dataDir/synod/snapshots/       snapshots of the state
  * dataLogDir/synod/journal/      promises and accepted values; dataLogDir has its own lock if it is another folder
- * synod/history/                 in both folders: old snapshots and segments, for the history of znodes
+ * dataDir/synod/history/changes/ the earlier states of changed znodes
  * *.format-1/                    the journal and the snapshots from before a conversion; no server reads them
  * dataLogDir/synod/changes/      the change log, if this ensemble has mirrors or readers of changes
  * dataLogDir/synod/relay/        the relay logs, if this ensemble is a mirror

@@ -129,7 +129,7 @@ public final class JournalMove {
         }
     }
 
-    /** Returns relative paths. Of the history, only the segments move: its snapshots stay in {@code dataDir}. */
+    /** Returns relative paths. The history stays in {@code dataDir}, except for the segments that an earlier release has kept. */
     private static List<Path> companions(Path root) throws IOException {
         List<Path> found = new ArrayList<>();
         COMPANIONS.stream()

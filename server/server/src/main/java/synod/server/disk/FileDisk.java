@@ -43,17 +43,6 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileLock lock;
     private volatile @Nullable FileStore store;
     private volatile Runnable afterFsync = () -> {};
-    private volatile Keeper keeper = (file, reusable) -> false;
-
-    /** Takes files that the server gives up. */
-    public interface Keeper {
-        /**
-         * Moves a file away, or returns false and leaves it.
-         *
-         * @param reusable a place for another file that may be overwritten, see {@link Disk#retire}
-         */
-        boolean keep(Path file, @Nullable Path reusable);
-    }
 
     private FileDisk(Path folder, FileChannel lockFile, FileLock lock) {
         this.folder = folder;
@@ -213,19 +202,6 @@ public final class FileDisk implements Disk, AutoCloseable {
         } catch (IOException e) {
             throw new DiskFailureException("cannot examine " + file, e);
         }
-    }
-
-    /** Offers each file that is retired from now on to a keeper. */
-    public void retireTo(Keeper next) {
-        keeper = next;
-    }
-
-    @Override
-    public boolean retire(String name, @Nullable String reusable) {
-        if (keeper.keep(path(name), reusable == null ? null : path(reusable))) {
-            return reusable != null && exists(reusable);
-        }
-        return Disk.super.retire(name, reusable);
     }
 
     @Override

@@ -4,75 +4,74 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.journal.DiskFailureException;
-import synod.journal.DiskFile;
-import synod.journal.JournalScan;
-import synod.replica.LogReplay;
-import synod.snapshot.SnapshotFile;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.history.HistoryLog;
+import synod.service.zookeeper.history.HistoryRecorder;
+import synod.service.zookeeper.history.HistoryView;
+import synod.service.zookeeper.history.Reach;
+import synod.service.zookeeper.restore.Scratch;
 
 /**
- * Keeps old segments and snapshots for the history of znodes (decision 0069). They move into the folder {@code history} next to
- * their own, so keeping them copies nothing. No start of a server reads them, and they need not be durable.
+ * The history of znodes of one server, in the folder {@code history/changes} next to its snapshots (decision 0069). The server runs
+ * without a history if that folder cannot be used.
  *
- * <p>The files are the only state. So any thread may call any method, and the journal never waits for a lock.
+ * <p>Each load of the node calls {@link #prepare}, then {@link #begin} when the journal is open, and {@link #record} with the state.
  */
-public final class HistoryFiles implements FileDisk.Keeper {
+public final class HistoryFiles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
+    private static final String CHANGES = "changes";
 
-    /** A replay needs memory for each slot between two snapshots. */
-    private static final long SLOTS_BETWEEN = 1 << 19;
+    private static final int MIN_QUEUE_BYTES = 1 << 20;
+    private static final int MAX_QUEUE_BYTES = 16 << 20;
+    private static final int HEAP_PER_QUEUE = 128;
 
-    /** The kept time has at least this many snapshots, because the history gets shorter only from one to the next. */
-    private static final int PERIODS = 8;
-
-    /** A segment or a snapshot. */
-    private record Item(Path path, String name, long bytes, long millis, boolean isKept) {
-        boolean isSegment() {
-            return JournalScan.isSegment(name);
-        }
-
-        long slot() {
-            return SnapshotFile.slotOf(name);
-        }
-
-        long position() {
-            return isSegment() ? JournalScan.positionOf(name) : SnapshotFile.positionOf(name);
+    /** The limits of the history. */
+    public record Settings(long keepMillis, long maxBytes) {
+        boolean isOff() {
+            return keepMillis == 0 || maxBytes == 0;
         }
     }
 
-    private final Part journal;
-    private final Part snapshots;
-    private final long keepMillis;
-    private final long maxBytes;
+    /**
+     * The state of the history, for the operator.
+     *
+     * @param gaps the number of gaps since the start of the server
+     */
+    public record Figures(Reach reach, long reachMillis, long bytes, long gaps) {}
+
+    private record Open(FileDisk disk, HistoryLog.Folder folder, HistoryThread thread) {}
+
+    private final Path journal;
+    private final Path snapshots;
+    private final Settings settings;
     private final LongSupplier spareBytes;
+    private final LongSupplier wallMillis;
+    private volatile @Nullable Open open;
+    private volatile long floorZxid;
+    private boolean isConverted;
 
-    /** The folder for the files of the open journal; null if there is no history. */
-    private volatile @Nullable String identity;
-
-    /** @param spareBytes returns the space that the other files of the server do not need, including that of the kept files */
-    public HistoryFiles(Path journal, Path snapshots, long keepMillis, long maxBytes, LongSupplier spareBytes) {
-        this.journal = new Part(journal, JournalScan::isSegment);
-        this.snapshots = new Part(snapshots, name -> SnapshotFile.slotOf(name) >= 0);
-        this.keepMillis = keepMillis;
-        this.maxBytes = keepMillis == 0 ? 0 : maxBytes;
+    /** @param spareBytes returns the space that the other files of the server do not need, including that of the history */
+    public HistoryFiles(
+            Path journal, Path snapshots, Settings settings, LongSupplier spareBytes, LongSupplier wallMillis) {
+        this.journal = journal;
+        this.snapshots = snapshots;
+        this.settings = settings;
         this.spareBytes = spareBytes;
+        this.wallMillis = wallMillis;
     }
 
-    /** Returns the bytes of the kept files next to these folders of journals or snapshots. It reads the disk. */
+    /** Returns the bytes of the history next to these folders of journals or snapshots. It reads the disk. */
     public static long bytesNextTo(List<Path> folders) {
         return folders.stream()
                 .map(HistoryFiles::rootOf)
@@ -98,222 +97,203 @@ public final class HistoryFiles implements FileDisk.Keeper {
     }
 
     /** A folder that cannot be listed counts as empty, because the server cannot free its space either. */
-    private static Stream<File> filesIn(File folder) {
+    static Stream<File> filesIn(File folder) {
         return Stream.ofNullable(folder.listFiles()).flatMap(Stream::of);
     }
 
-    /** The files of one kind, both those in use and the kept ones. */
-    public final class Part implements LogReplay.Folder {
-        private final Path folder;
-        private final Predicate<String> isOfKind;
-
-        private Part(Path folder, Predicate<String> isOfKind) {
-            this.folder = folder;
-            this.isOfKind = isOfKind;
-        }
-
-        private Path root() {
-            return rootOf(folder);
-        }
-
-        private Path kept() {
-            return root().resolve(String.valueOf(identity));
-        }
-
-        private List<String> namesIn(Path place) {
-            return list(place).stream()
-                    .map(file -> String.valueOf(file.getFileName()))
-                    .filter(isOfKind)
-                    .sorted()
-                    .toList();
-        }
-
-        /** Lists the folder in use first, so that it misses no file that moves meanwhile. */
-        private List<Item> items() {
-            Map<String, Item> found = new TreeMap<>();
-            for (Path place : List.of(folder, kept())) {
-                for (Path file : list(place)) {
-                    String name = String.valueOf(file.getFileName());
-                    long millis = file.toFile().lastModified();
-                    if (isOfKind.test(name) && millis != 0) {
-                        found.put(name, new Item(file, name, file.toFile().length(), millis, !place.equals(folder)));
-                    }
-                }
-            }
-            return new ArrayList<>(found.values());
-        }
-
-        @Override
-        public List<String> names() {
-            return items().stream().map(Item::name).toList();
-        }
-
-        @Override
-        public DiskFile read(String name) {
-            try {
-                return FileDisk.readOnly(folder.resolve(name));
-            } catch (DiskFailureException moved) {
-                return FileDisk.readOnly(kept().resolve(name));
-            }
-        }
-
-        /** Returns the time at which a file was complete, in milliseconds since 1970; 0 if it does not exist. */
-        public long millisOf(String name) {
-            return Math.max(
-                    folder.resolve(name).toFile().lastModified(),
-                    kept().resolve(name).toFile().lastModified());
-        }
-    }
-
-    private static List<Path> list(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
-        } catch (IOException | UncheckedIOException e) {
-            throw new DiskFailureException("cannot list " + folder + ": " + e);
-        }
-    }
-
-    public Part journal() {
-        return journal;
-    }
-
-    public Part snapshots() {
-        return snapshots;
+    /** Returns the folders in which earlier releases have kept segments or snapshots. */
+    static Stream<File> earlierFoldersNextTo(Path folder) {
+        return filesIn(rootOf(folder).toFile()).filter(each -> !each.getName().equals(CHANGES));
     }
 
     /**
-     * Deletes the files of earlier journals, whose positions mean nothing in this one, and those that do not lead to the files in use.
+     * Opens the folder, and converts the history of an earlier release. That can take as long as a replay of its journal.
      *
-     * @param journalIdentity the identity of the open journal; null if its protocol has no history
+     * @param serverLines the lines that the server shows in {@code /zookeeper/config}
+     */
+    public void prepare(Bytes serverLines) {
+        if (open != null) {
+            return;
+        }
+        Path path = rootOf(snapshots).resolve(CHANGES);
+        FileDisk disk = null;
+        try {
+            disk = FileDisk.open(path);
+            Scratch.clear(disk);
+            HistoryLog.Folder folder = new HistoryLog.Folder(
+                    disk, name -> FileDisk.readOnly(path.resolve(name)), new BlockCompressor(this::isBehind));
+            HistoryLog files = new HistoryLog(folder, settings.keepMillis, limitBytes());
+            isConverted = !settings.isOff() && HistoryLog.isUnused(disk);
+            if (isConverted) {
+                new EarlierHistory(files, wallMillis.getAsLong()).convert(journal, snapshots, serverLines);
+            }
+            long share = Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE;
+            int queueBytes = (int) Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
+            HistoryThread thread = new HistoryThread(files, queueBytes, this::limitBytes, wallMillis);
+            thread.start();
+            open = new Open(disk, folder, thread);
+        } catch (DiskFailureException e) {
+            warnUnusable(e);
+            if (disk != null) {
+                disk.close();
+            }
+        }
+    }
+
+    private boolean isBehind() {
+        Open now = open;
+        return now != null && now.thread.isBehind();
+    }
+
+    /** The data has priority: as it grows, the history gives all its room back. */
+    private long limitBytes() {
+        return settings.isOff() ? 0 : Math.min(settings.maxBytes, spareBytes.getAsLong() / 4);
+    }
+
+    private static void warnUnusable(DiskFailureException cause) {
+        log.warn("this server keeps no history of znodes: {}. Repair the folder and restart", cause.getMessage());
+    }
+
+    /**
+     * Binds the history to the open journal, and deletes that of any other.
+     *
+     * @param journalIdentity the identity of the journal; null if its protocol has no history
      */
     public void begin(@Nullable Long journalIdentity) {
-        identity = journalIdentity == null ? null : Long.toHexString(journalIdentity);
-        try {
-            boolean isStale = isAhead();
-            for (Part part : List.of(journal, snapshots)) {
-                for (Path earlier : list(part.root())) {
-                    if (isStale || !earlier.equals(part.kept())) {
-                        list(earlier).forEach(HistoryFiles::delete);
-                        delete(earlier);
+        Open now = open;
+        if (journalIdentity == null) {
+            close();
+            delete(rootOf(snapshots).resolve(CHANGES).toFile());
+        } else if (now != null) {
+            boolean adopts = isConverted;
+            isConverted = false;
+            try {
+                floorZxid = HistoryThread.await(now.thread.submit(files -> {
+                    if (adopts) {
+                        files.adopt(journalIdentity);
                     }
-                }
+                    files.open(journalIdentity, wallMillis.getAsLong());
+                    if (settings.isOff()) {
+                        files.restart(files.reach());
+                    }
+                    return files.reach().zxid();
+                }));
+            } catch (DiskFailureException e) {
+                warnUnusable(e);
+                close();
             }
-        } catch (DiskFailureException e) {
-            log.warn("cannot delete an earlier history: {}", e.getMessage());
         }
+        Stream.of(journal, snapshots)
+                .flatMap(HistoryFiles::earlierFoldersNextTo)
+                .forEach(HistoryFiles::delete);
     }
 
-    /** Returns true if an operator has put an older copy of the files back, or if the server has discarded wrong snapshots. */
-    private boolean isAhead() {
-        List<String> segments = journal.namesIn(journal.folder);
-        List<String> bases = snapshots.namesIn(snapshots.folder);
-        String firstSegment = segments.isEmpty() ? "" : segments.get(0);
-        String lastBase = bases.isEmpty() ? "" : bases.get(bases.size() - 1);
-        return journal.namesIn(journal.kept()).stream().anyMatch(name -> name.compareTo(firstSegment) >= 0)
-                || snapshots.namesIn(snapshots.kept()).stream().anyMatch(name -> name.compareTo(lastBase) >= 0);
+    private static void delete(File file) {
+        filesIn(file).forEach(HistoryFiles::deleteOne);
+        deleteOne(file);
     }
 
-    @Override
-    public boolean keep(Path file, @Nullable Path reusable) {
-        String name = String.valueOf(file.getFileName());
-        boolean isSegment = JournalScan.isSegment(name);
-        long bytes = file.toFile().length();
+    private static void deleteOne(File file) {
         try {
-            if (identity == null || bytes > maxBytes || !(isSegment || isWorthKeeping(name, bytes))) {
-                return false;
-            }
-            Path folder = Files.createDirectories((isSegment ? journal : snapshots).kept());
-            Files.move(file, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException | DiskFailureException e) {
-            log.warn("cannot keep {} for the history of znodes, which gets shorter: {}", file, e.toString());
-            return false;
-        }
-        // A full history gives a file back for each one that it takes, so the journal writes each byte once.
-        Path wanted = reusable;
-        for (Item item : surplus()) {
-            boolean fits = isSegment ? item.isSegment() && item.bytes == bytes : !item.isSegment();
-            if (wanted != null && fits && item.path.toFile().renameTo(wanted.toFile())) {
-                wanted = null;
-            } else {
-                delete(item.path);
-            }
-        }
-        return true;
-    }
-
-    /** A snapshot only shortens replays. So it must not take more room than the journal since the previous one. */
-    private boolean isWorthKeeping(String name, long bytes) {
-        Item previous = null;
-        for (Item item : snapshots.items()) {
-            previous = item.isKept ? item : previous;
-        }
-        if (previous == null) {
-            return true;
-        }
-        long after = previous.position();
-        long between = journal.items().stream()
-                .filter(segment -> segment.position() > after && segment.position() <= SnapshotFile.positionOf(name))
-                .mapToLong(Item::bytes)
-                .sum();
-        return between >= bytes
-                || SnapshotFile.slotOf(name) - SnapshotFile.slotOf(previous.name) >= SLOTS_BETWEEN
-                || snapshots.millisOf(name) - previous.millis >= keepMillis / PERIODS;
-    }
-
-    /** Deletes the files that are too old, or for which there is no room. */
-    public void prune() {
-        surplus().forEach(item -> delete(item.path));
-    }
-
-    /** Returns the oldest files beyond the limits. */
-    private List<Item> surplus() {
-        ArrayDeque<Item> bases;
-        List<Item> segments;
-        try {
-            bases = new ArrayDeque<>(snapshots.items());
-            segments = journal.items();
-        } catch (DiskFailureException e) {
-            log.debug("cannot prune the history", e);
-            return List.of();
-        }
-        // A snapshot that is held for a transfer can be older than kept ones, and must not protect them.
-        long lastKept =
-                bases.stream().filter(Item::isKept).mapToLong(Item::slot).max().orElse(-1);
-        bases.removeIf(base -> !base.isKept && base.slot() <= lastKept);
-        long bytes = Stream.concat(bases.stream(), segments.stream())
-                .filter(Item::isKept)
-                .mapToLong(Item::bytes)
-                .sum();
-        // The data has priority: as it grows, the history gives all its room back.
-        long limit = Math.min(maxBytes, spareBytes.getAsLong() / 4);
-        long oldestMillis = System.currentTimeMillis() - keepMillis;
-        List<Item> surplus = new ArrayList<>();
-        for (int first = 0; ; ) {
-            Item base = bases.pollFirst();
-            boolean isSegmentFirst = first + 1 < segments.size()
-                    && segments.get(first).isKept
-                    && (base == null || !base.isKept || segments.get(first + 1).position() <= base.position());
-            Item oldest = isSegmentFirst ? segments.get(first++) : base;
-            if (isSegmentFirst && base != null) {
-                bases.addFirst(base);
-            }
-            // Without the oldest file, the history begins at the next snapshot.
-            boolean isExpired = !bases.isEmpty() && bases.getFirst().millis <= oldestMillis;
-            if (oldest == null || !oldest.isKept || !(isExpired || bytes > limit)) {
-                return surplus;
-            }
-            surplus.add(oldest);
-            bytes -= oldest.bytes;
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
+            Files.deleteIfExists(file.toPath());
         } catch (IOException e) {
             log.warn("cannot delete {} of the history of znodes: {}", file, e.toString());
+        }
+    }
+
+    /** Records the changes of a state that was just loaded. */
+    public void record(ZooKeeperState state) {
+        Open now = open;
+        if (now != null && !settings.isOff()) {
+            state.recordWith(
+                    new HistoryRecorder(state.tree(), now.thread, floorZxid, HistoryRecorder.BLOCK_BYTES),
+                    wallMillis.getAsLong());
+        }
+    }
+
+    /** Makes all blocks durable, before a snapshot lets the journal drop their slots. Not for the event loop. */
+    public void fsync() {
+        Open now = open;
+        try {
+            if (now != null) {
+                HistoryThread.await(now.thread.submit(HistoryLog::fsync)).run();
+            }
+        } catch (DiskFailureException e) {
+            log.warn("cannot fsync the history of znodes, so a crash can leave a gap in it: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Asks for all changes up to the present state. For the event loop only.
+     *
+     * @return the way to wait for them, on another thread
+     * @throws DiskFailureException if the folder cannot be used
+     */
+    public Supplier<HistoryView> view(ZooKeeperState state) {
+        Open now = usable();
+        HistoryRecorder recorder = state.recorder();
+        long zxid = state.zxid();
+        long millis = wallMillis.getAsLong();
+        if (recorder == null) {
+            return () -> HistoryView.empty(now.folder, zxid, millis);
+        }
+        recorder.flush();
+        CompletableFuture<HistoryView> view = now.thread.submit(files -> files.view(zxid, millis));
+        return () -> HistoryThread.await(view);
+    }
+
+    /**
+     * Deletes all changes, and records none up to a zxid from now on. For the event loop only.
+     *
+     * @return the way to wait until this is durable, on another thread
+     */
+    public Runnable purge(ZooKeeperState state, long zxid) {
+        Open now = usable();
+        HistoryRecorder recorder = state.recorder();
+        Reach reach = new Reach(zxid, wallMillis.getAsLong(), Reach.Limit.PURGE);
+        if (recorder != null) {
+            recorder.dropUpTo(zxid);
+        }
+        CompletableFuture<Boolean> done = now.thread.restartNow(reach);
+        return () -> HistoryThread.await(done);
+    }
+
+    /** Returns the place for the files of a restore. Only one may run at a time. */
+    public Scratch scratch() {
+        return new Scratch(usable().disk, Scratch.SORT_BYTES);
+    }
+
+    private Open usable() {
+        Open now = open;
+        if (now == null) {
+            throw new DiskFailureException("the folder of the history cannot be used, see the log of the server");
+        }
+        return now;
+    }
+
+    /** Returns null if this server keeps no history. For any thread. */
+    public @Nullable Figures figures() {
+        Open now = open;
+        if (now == null || settings.isOff()) {
+            return null;
+        }
+        long millis = wallMillis.getAsLong();
+        Reach reach = now.thread.reach().notBefore(millis - settings.keepMillis);
+        return new Figures(reach, Math.max(0, millis - reach.millis()), now.thread.bytes(), now.thread.gaps());
+    }
+
+    /** Closes the files. The journal has the changes that they lack. */
+    @Override
+    public void close() {
+        Open now = open;
+        open = null;
+        if (now != null) {
+            try (FileDisk disk = now.disk) {
+                now.thread.close();
+                Scratch.clear(disk);
+            } catch (DiskFailureException e) {
+                log.warn("cannot close the history of znodes: {}", e.getMessage());
+            }
         }
     }
 }

@@ -36,6 +36,7 @@ public final class SnapshotThread implements AutoCloseable {
     private final Thread thread;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
 
+    private Runnable beforeCommit = () -> {};
     private boolean isClosing;
 
     /** @param transfers used only by this thread from now on */
@@ -45,6 +46,11 @@ public final class SnapshotThread implements AutoCloseable {
         this.fatalExit = fatalExit;
         this.thread = new Thread(this::run, "synod-snapshot");
         thread.setDaemon(true);
+    }
+
+    /** Sets the work that must be done before a snapshot replaces a part of the journal. Call it before {@link #start}. */
+    public void beforeEachCommit(Runnable step) {
+        beforeCommit = step;
     }
 
     public void start() {
@@ -60,6 +66,7 @@ public final class SnapshotThread implements AutoCloseable {
     }
 
     public void commit() {
+        queue.add(beforeCommit);
         queue.add(work::commit);
     }
 

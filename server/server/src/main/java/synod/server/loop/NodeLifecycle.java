@@ -121,9 +121,14 @@ public final class NodeLifecycle {
         mirrors = host;
     }
 
-    /** Keeps old segments and snapshots. Call it before {@link #start}. */
+    /** Records the history of znodes. Call it before {@link #start}. */
     public void keepIn(HistoryFiles files) {
         history = files;
+    }
+
+    /** Returns the state of the history of znodes; null if this server keeps none. Any thread may call it. */
+    public HistoryFiles.@Nullable Figures historyFigures() {
+        return history == null ? null : history.figures();
     }
 
     /** Passes the audited writes of clients to a log. Call it before {@link #start}. */
@@ -178,15 +183,23 @@ public final class NodeLifecycle {
         long began = System.nanoTime();
         NodeProtocol protocol = state.protocol();
         NodeSettings settings = protocol.settings();
+        boolean hasHistory = view.can(Capability.HISTORY);
+        if (history != null && hasHistory) {
+            history.prepare(settings.replica().membership().addresses());
+            protocol.whenLoaded(history::record);
+        }
         ReplicaFiles files = protocol.open(members.lines(), settings.journal().withIdentity(random.nextLong()));
         if (history != null) {
-            files.keepIn(history, view.can(Capability.HISTORY));
+            history.begin(hasHistory ? Long.valueOf(files.journal().identity()) : null);
         }
         JournalThread journal =
                 new JournalThread(files.journal(), protocol.loop()::onDurable, settings.fsyncWarningNanos(), fatalExit);
         journal.reportTo(stalls, view.journalTimes());
         journal.limitBy(view.journalGrowth());
         SnapshotThread snapshots = new SnapshotThread(files.snapshots(), protocol.loop(), fatalExit);
+        if (history != null) {
+            snapshots.beforeEachCommit(history::fsync);
+        }
         state = state.withDisks(new NodeState.Disks(files, journal, snapshots));
         journal.start();
         snapshots.start();

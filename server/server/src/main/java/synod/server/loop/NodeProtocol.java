@@ -3,6 +3,7 @@ package synod.server.loop;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.HostPort;
@@ -13,6 +14,7 @@ import synod.server.disk.JournalThread;
 import synod.server.disk.SnapshotThread;
 import synod.server.loop.notes.PeerProgress;
 import synod.server.peers.ServerLinks;
+import synod.service.zookeeper.commands.ZooKeeperState;
 
 /** The parts of a node that depend on the protocol between the servers. */
 interface NodeProtocol {
@@ -27,6 +29,9 @@ interface NodeProtocol {
 
     /** Sets the host of mirrors, if the protocol has them. Call it before {@link #install}. */
     default void connect(MirrorInputs.Host mirrors) {}
+
+    /** Shows the state of each later {@link #open} to a receiver, before the journal is replayed. */
+    default void whenLoaded(Consumer<ZooKeeperState> receiver) {}
 
     /** Returns the connections to other servers; null if this server is the whole ensemble. */
     @Nullable

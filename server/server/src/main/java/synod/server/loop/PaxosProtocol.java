@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
@@ -26,6 +27,7 @@ import synod.server.peers.PeerSettings;
 import synod.server.peers.ServerLinks;
 import synod.server.peers.StartHistory;
 import synod.server.process.Background;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.SessionSecrets;
 
 /** Node that uses Multi-Paxos. */
@@ -39,6 +41,7 @@ final class PaxosProtocol implements NodeProtocol {
 
     private @Nullable WayBack wayBack;
     private boolean hasNewFiles;
+    private Consumer<ZooKeeperState> whenLoaded = state -> {};
 
     /** The data of the last {@link #open}, for the next {@link #install}. */
     private volatile @Nullable ReplicaStart start;
@@ -105,6 +108,11 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
+    public void whenLoaded(Consumer<ZooKeeperState> receiver) {
+        whenLoaded = receiver;
+    }
+
+    @Override
     public void expectNewFiles() {
         hasNewFiles = true;
     }
@@ -113,7 +121,10 @@ final class PaxosProtocol implements NodeProtocol {
     public ReplicaFiles open(MemberSettings lines, JournalSettings journal) {
         ReplicaStart loader = new ReplicaStart(
                 settings.replica().withMembers(lines),
-                settings.environment().services().apply(settings.replica().zookeeper()));
+                settings.environment()
+                        .services()
+                        .apply(settings.replica().zookeeper())
+                        .whenLoaded(whenLoaded));
         if (wayBack != null) {
             loader.allow(wayBack);
         }

@@ -18,7 +18,6 @@ import synod.replica.migration.files.ProtocolFiles;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.server.disk.FileDisk;
-import synod.server.disk.HistoryFiles;
 import synod.server.disk.WrongData;
 import synod.snapshot.WrongStateMark;
 
@@ -128,13 +127,6 @@ final class ReplicaFiles implements AutoCloseable {
 
     OpenedJournal opened() {
         return storage.opened();
-    }
-
-    /** Passes the files that the node gives up to the history, if its protocol has one. */
-    void keepIn(HistoryFiles history, boolean hasHistory) {
-        history.begin(hasHistory ? Long.valueOf(journal().identity()) : null);
-        journalDisk.retireTo(history);
-        snapshotDisk.retireTo(history);
     }
 
     /** Takes every snapshot away, because the state in them is wrong. If a repair has to begin again, the first evidence stays. */

@@ -1,5 +1,5 @@
 // The changes of a znode or a subtree, and a way to put an old value back.
-import {h, useEffect, useState} from '../core/view.js';
+import {h, useEffect, useMemo, useState} from '../core/view.js';
 import {call, historyPath, post, restorePath, treePath} from '../core/api.js';
 import {plural} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
@@ -54,13 +54,13 @@ const SLOW_MILLIS = 600_000;
 const slowly = (method, path, query) => call(method, restorePath(path), {query, signal: AbortSignal.timeout(SLOW_MILLIS)});
 
 /** Returns the plan of the first server whose history reaches the moment. */
-async function findPlan(path, at) {
+async function findPlan(path, moment) {
     try {
-        return await slowly('GET', path, {at});
+        return await slowly('GET', path, moment);
     } catch (error) {
         for (const member of ['too_early', 'too_large'].includes(error.code) ? error.others : []) {
             // If no other server has a plan either, the first refusal tells the reason.
-            const plan = await slowly('GET', path, {at, member}).catch(() => null);
+            const plan = await slowly('GET', path, {...moment, member}).catch(() => null);
             if (plan) {
                 return {...plan, member};
             }
@@ -69,22 +69,34 @@ async function findPlan(path, at) {
     }
 }
 
-/** Shows the difference first. It then restores the zxid of that preview, because a time ago moves on. */
-function RestoreDialog({path, onDone, onClose}) {
-    const [moment, setMoment] = useState('10');
+/**
+ * Shows the difference first. It then restores the zxid of that preview, because a time ago moves on. The server stops at changes that
+ * the preview has not seen. With the zxid of a first change, the preview begins at once.
+ */
+function RestoreDialog({path, zxid, onDone, onClose}) {
+    const [moment, setMoment] = useState(zxid ?? '10');
     const [plan, setPlan] = useState(null);
     const action = useAction();
     const text = moment.trim();
     const isZxid = /^0x[0-9a-f]+$/.test(text);
     async function submit() {
         if (!plan) {
-            setPlan(await findPlan(path, isZxid ? `0x${(BigInt(text) - 1n).toString(16)}` : Math.round(Date.now() - text * 60_000)));
+            setPlan(await findPlan(path, {at: isZxid ? `0x${(BigInt(text) - 1n).toString(16)}` : Math.round(Date.now() - text * 60_000)}));
             return;
         }
-        const done = await slowly('POST', path, {at: plan.zxid, member: plan.member}).finally(onDone);
+        const done = await slowly('POST', path, {at: plan.zxid, seen: plan.seen, member: plan.member}).catch(error => {
+            // The next click must show what is left to do.
+            setPlan(null);
+            throw error;
+        }).finally(onDone);
         announce(`Restored ${path} with ${plural(done.total, 'change')}.`);
         onClose();
     }
+    useEffect(() => {
+        if (zxid) {
+            action.run(submit);
+        }
+    }, []);
     const isReady = plan ? plan.total > 0 : isZxid || /^\d+(\.\d+)?$/.test(text);
     const change = value => {
         if (!action.isBusy) {
@@ -96,55 +108,67 @@ function RestoreDialog({path, onDone, onClose}) {
         h(Field, {label: 'Minutes ago, or the zxid of the first change to undo', value: moment, onChange: change}),
         plan && h('p', {role: 'status'}, `${plural(plan.total, 'change')} to reach the state at zxid ${plan.zxid}.`,
             plan.counts.delete > 0 && ` This deletes ${plural(plan.counts.delete, 'newer znode')}.`),
+        plan?.splits && h(Notice, {level: 'warning'}, `This time is inside an action of one client. To undo all of it, enter ${plan.splits.zxid}.`),
+        plan?.deletesRoot && h(Notice, {level: 'warning'}, `${path} did not exist then, so the restore deletes it.`),
         plan?.total > 0 && h('pre.value', {tabIndex: 0, role: 'group', 'aria-label': 'Changes'},
             plan.changes.map(step => `${step.op} ${step.path}`).join('\n'), plan.total > plan.changes.length && '\n…'),
         plan?.kept.map(kept => h(Notice, {key: kept.path, level: 'warning'}, `${kept.path} stays: ${kept.reason}.`)));
 }
 
-function Change({change, onPutBack}) {
-    const {op, before, after, session, address, identities, cause} = change;
+function Change({change, onPutBack, onUndo}) {
+    const {op, before, after, session, address, identities, cause, group} = change;
     const sides = op === 'acl' ? [aclBytes(before), aclBytes(after)] : [before && bytesOf(before.value), after && bytesOf(after.value)];
     const others = identities.filter(identity => !identity.startsWith('ip:'));
     return h('li.change',
-        h('div.tools', h(Time, {at: change.timeMillis}), h(Badge, {level: op === 'delete' ? 'warning' : null}, VERBS[op] ?? op), h(PathLink, change)),
+        h('div.tools', h(Time, {at: change.timeMillis}), h(Badge, {level: op === 'delete' ? 'warning' : null}, group?.isRestore ? 'restored' : VERBS[op] ?? op),
+            group && h('span', `${plural(group.count, group.isRestore ? 'change' : 'znode')} in`), h(PathLink, {path: group?.within ?? change.path})),
         h('p.muted', 'By ', cause !== 'request' && `${CAUSES[cause] ?? cause} `,
             others.length > 0 && [h('b', others.join(', ')), session && ' in '],
             session && ['session ', h(SessionLink, {id: session})],
             cause === 'request' && !session && others.length === 0 && 'a caller without a session',
             address && ` from ${address}`, `, zxid ${change.zxid}`),
-        h(Difference, {from: sides[0], to: sides[1], maxRows: 12}),
-        before && h('button.small', {onClick: () => onPutBack(change)}, 'Put the old state back'));
+        !group && h(Difference, {from: sides[0], to: sides[1], maxRows: 12}),
+        group && cause === 'request' && h('button.small', {onClick: () => onUndo({path: group.within, zxid: change.zxid})}, 'Undo'),
+        !group && before && h('button.small', {onClick: () => onPutBack(change)}, 'Put the old state back'));
 }
 
-export function HistoryPage({query: {path, subtree, before}}) {
+export function HistoryPage({query: {path, subtree, each, op, by, minutes, before}}) {
     const [form, setForm] = useState({});
-    useEffect(() => setForm({path: path ?? '/', subtree: path ? Boolean(subtree) : true}), [path, subtree]);
+    useEffect(() => setForm({path: path ?? '/', subtree: path ? Boolean(subtree) : true, each: Boolean(each), op: op ?? '', by: by ?? '', minutes: minutes ?? ''}),
+        [path, subtree, each, op, by, minutes]);
     const [chosen, setChosen] = useState(null);
-    const [isRestoring, setRestoring] = useState(false);
+    const [restored, setRestored] = useState(null);
+    const until = useMemo(() => minutes > 0 ? Math.round(Date.now() - minutes * 60_000) : null, [minutes]);
     const isValid = path?.startsWith('/');
-    const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, before, limit: PAGE_ROWS});
+    const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, group: each ? null : true, op, by, until, before, limit: PAGE_ROWS});
     const submit = event => {
         event.preventDefault();
-        const query = {path: form.path, subtree: form.subtree || null};
+        const query = Object.fromEntries(Object.entries(form).map(([name, value]) => [name, value || null]));
         return href('history', query) === location.hash ? answer.reload() : go('history', query);
     };
+    const set = name => value => setForm({...form, [name]: value});
     return [
         h('form.card.inline', {onSubmit: submit},
-            h(Field, {label: 'Path', value: form.path, onChange: text => setForm({...form, path: text})}),
-            h(Check, {label: 'With everything below it', checked: form.subtree, onChange: value => setForm({...form, subtree: value})}),
+            h(Field, {label: 'Path', value: form.path, onChange: set('path')}),
+            h(Field, {label: 'Kind of change', tag: 'select', value: form.op, onChange: set('op')},
+                [['', 'any'], ...Object.entries(VERBS)].map(([value, text]) => h('option', {value}, text))),
+            h(Field, {label: 'User, address or session', value: form.by, onChange: set('by')}),
+            h(Field, {label: 'At least minutes ago', value: form.minutes, onChange: set('minutes')}),
+            h(Check, {label: 'With everything below it', checked: form.subtree, onChange: set('subtree')}),
+            h(Check, {label: 'An entry for each znode', checked: form.each, onChange: set('each')}),
             h('button.primary', 'Show the history'),
-            isValid && path !== '/' && h('button', {type: 'button', onClick: () => setRestoring(true)}, 'Restore the subtree')),
-        !isValid && h(Notice, 'Enter a path that starts with a slash. It may belong to a deleted znode. The server then reads its journal, which can take some seconds.'),
+            isValid && path !== '/' && h('button', {type: 'button', onClick: () => setRestored({path})}, 'Restore the subtree')),
+        !isValid && h(Notice, 'Enter a path that starts with a slash. It may belong to a deleted znode.'),
         isValid && h(Card, {title: answer.data ? plural(answer.data.changes.length, 'change') : 'Changes', tools: h(Reload, {answer})},
-            h(Loaded, {answer}, ({changes, sinceMillis, next}) => [
+            h(Loaded, {answer}, ({changes, sinceMillis, limitedBy, isGap, reason, next}) => [
                 changes.length
-                    ? h('ol.changes', changes.map(change => h(Change, {key: `${change.zxid} ${change.path} ${change.op}`, change, onPutBack: setChosen})))
-                    : h(Empty, 'The journal has no change of this path that you may read.'),
+                    ? h('ol.changes', changes.map((change, i) => h(Change, {key: `${change.zxid} ${change.path} ${i}`, change, onPutBack: setChosen, onUndo: setRestored})))
+                    : h(Empty, 'The history has no such change of this path that you may read.'),
                 h('div.tools',
-                    next && h('a.button', {href: href('history', {path, subtree, before: next})}, 'Older changes'),
-                    sinceMillis && h('span.muted', 'The history reaches back to ', h(Time, {at: sinceMillis}), '.')),
+                    next && h('a.button', {href: href('history', {path, subtree, each, op, by, minutes, before: next})}, 'Older changes'),
+                    h(isGap ? 'b' : 'span.muted', 'The history reaches back to ', h(Time, {at: sinceMillis}), limitedBy === 'start' ? '.' : `; ${reason}.`)),
             ])),
-        isRestoring && h(RestoreDialog, {path, onDone: answer.reload, onClose: () => setRestoring(false)}),
+        restored && h(RestoreDialog, {...restored, onDone: answer.reload, onClose: () => setRestored(null)}),
         chosen && h(PutBackDialog, {change: chosen, onDone: answer.reload, onClose: () => setChosen(null)}),
     ];
 }

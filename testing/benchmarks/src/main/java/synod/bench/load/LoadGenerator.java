@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
@@ -49,6 +50,9 @@ public final class LoadGenerator implements AutoCloseable {
     /** Length of a slice of {@link #alternate}. It does not divide a second, so timers fire during the slices of both plans. */
     private static final long SLICE_MILLIS = 47;
 
+    /** Far more than a compressor looks back. */
+    private static final int NOISE_BYTES = 8 << 20;
+
     private final LoadPlan plan;
     private final int perSecond;
     private final Bytes payload;
@@ -70,6 +74,9 @@ public final class LoadGenerator implements AutoCloseable {
     private long issuedBefore;
 
     private boolean isIssuing;
+
+    /** The source of the values of setData, if they must not compress. */
+    private byte @Nullable [] noise;
 
     private LoadGenerator(LoadPlan plan, int perSecond) throws IOException {
         this.perSecond = perSecond;
@@ -105,7 +112,19 @@ public final class LoadGenerator implements AutoCloseable {
      * @param perSecond requests per second, or 0 for a new request after each reply
      */
     public static LoadResult run(LoadPlan plan, int perSecond) throws IOException {
+        return run(plan, perSecond, null);
+    }
+
+    /** Runs a plan whose setData writes values that do not compress. */
+    public static LoadResult runWithNoise(LoadPlan plan) throws IOException {
+        byte[] noise = new byte[NOISE_BYTES + plan.scenario().payloadBytes(plan.payloadBytes())];
+        new SplittableRandom(1).nextBytes(noise);
+        return run(plan, 0, noise);
+    }
+
+    private static LoadResult run(LoadPlan plan, int perSecond, byte @Nullable [] noise) throws IOException {
         try (LoadGenerator generator = new LoadGenerator(plan, perSecond)) {
+            generator.noise = noise;
             generator.makeZnodes();
             generator.connect();
             generator.prepare();
@@ -459,7 +478,9 @@ public final class LoadGenerator implements AutoCloseable {
             connection.getData(path, payload.length());
         } else {
             // Each write changes the data, so that no server can skip it.
-            connection.setData(path, payload, issued);
+            int length = payload.length();
+            Bytes value = noise == null ? payload : Bytes.wrap(noise, (int) (issued * length % NOISE_BYTES), length);
+            connection.setData(path, value, issued);
         }
         connection.sent(now);
     }

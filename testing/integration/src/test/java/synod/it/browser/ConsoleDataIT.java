@@ -21,6 +21,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -410,6 +411,24 @@ final class ConsoleDataIT {
         tab.confirm("Restore");
         tab.await("document.querySelector('dialog') === null");
         assertThat(read("/story/child")).isEqualTo("small");
+    }
+
+    @Test
+    void deleteallIsOneEntryWithOneButton() throws Exception {
+        create("/forest", "");
+        for (int i = 0; i < 201; i++) {
+            create("/forest/n" + i, "leaf");
+        }
+        ZKUtil.deleteRecursive(client, "/forest");
+        tab.go("history?path=/forest&subtree=true");
+        assertThat(tab.texts(".change")).hasSize(2).first().asString().contains("deleted", "202 znodes");
+
+        tab.click("Undo");
+        tab.await("document.querySelector('dialog [role=status]')?.textContent.includes('202 changes') === true");
+        tab.confirm("Restore");
+        tab.await("document.querySelector('dialog') === null");
+
+        assertThat(client.getChildren("/forest", false)).hasSize(201);
     }
 
     /** Item 115. */

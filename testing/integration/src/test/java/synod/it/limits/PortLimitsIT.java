@@ -199,9 +199,7 @@ final class PortLimitsIT {
         for (int i = 0; i < 70; i++) {
             create(client, "/big/" + i, value);
         }
-        assertThat(get(adminPort, "/api/v1/history/big"))
-                .startsWith("HTTP/1.1 413")
-                .contains("-Xmx");
+        assertThat(get(adminPort, "/api/v1/history/big")).startsWith("HTTP/1.1 200");
         assertThat(get(adminPort, "/changes?from=start")).contains("raise -Xmx");
 
         for (int i = 0; i < 60; i++) {

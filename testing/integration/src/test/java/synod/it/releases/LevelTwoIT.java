@@ -1,7 +1,26 @@
 package synod.it.releases;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.it.cluster.Backup;
+import synod.it.cluster.Clients;
 import synod.kernel.FeatureLevel;
+import synod.testkit.Await;
+import synod.testkit.Cluster;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Runs the same upgrades from the release of feature level 2. */
 @Tag("full")
@@ -14,5 +33,55 @@ final class LevelTwoIT extends LevelOneIT {
     @Override
     int level() {
         return FeatureLevel.SECOND;
+    }
+
+    /** The release keeps old segments and snapshots as its history. */
+    @Test
+    void historyOfTheReleaseStaysUsable() throws Exception {
+        int port = Ports.free();
+        List<String> settings = new ArrayList<>(Backup.settings(port));
+        settings.add("snapCount=20");
+        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 1), settings)) {
+            ServerProcess server = cluster.servers().get(0);
+            server.useClasspath(release().classpath());
+            ZooKeeper old = Clients.connect(cluster.startAndWait().connectString());
+            old.create("/busy", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            old.create("/app", new byte[] {1, 2}, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            String at = "0x" + Long.toHexString(old.exists("/app", false).getCzxid());
+            old.delete("/app", -1);
+            Path history = server.folder().resolve("data/synod/history");
+            Await.until(() -> {
+                for (int i = 0; i < 20; i++) {
+                    old.setData("/busy", new byte[50_000], -1);
+                }
+                return names(history).stream().anyMatch(name -> name.startsWith("journal-"));
+            });
+            old.close();
+            server.kill();
+            server.install(null);
+
+            // The second start must find the converted history.
+            for (int start = 0; start < 2; start++) {
+                cluster.startAndWait();
+                assertThat(Http.at(port)
+                                .as(Backup.SUPER_USER)
+                                .get("/api/v1/history/app")
+                                .body())
+                        .containsSubsequence("\"delete\"", "\"create\"", "\"127.0.0.1\"");
+                server.kill();
+            }
+            assertThat(names(history)).noneMatch(name -> name.startsWith("journal-") || name.startsWith("snapshot-"));
+            ZooKeeper zk = Clients.connect(cluster.startAndWait().connectString());
+            Http.at(port).as(Backup.SUPER_USER).send("POST", "/api/v1/restore/app?at=" + at);
+            assertThat(zk.getData("/app", false, null)).containsExactly(1, 2);
+            zk.close();
+        }
+    }
+
+    private static List<String> names(Path history) {
+        return Stream.ofNullable(history.toFile().listFiles())
+                .flatMap(Stream::of)
+                .flatMap(folder -> Stream.ofNullable(folder.list()).flatMap(Stream::of))
+                .toList();
     }
 }

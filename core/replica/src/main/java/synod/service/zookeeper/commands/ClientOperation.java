@@ -3,10 +3,13 @@ package synod.service.zookeeper.commands;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.access.IdentityList;
+import synod.service.zookeeper.history.HistoryRecorder;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
@@ -74,7 +77,10 @@ final class ClientOperation extends TreeTransaction {
             Request request = RequestDecoder.write(type, body);
             results.onDecoded(request);
             Caller caller = new Caller(session, identities.decode(encodedIdentities), isBounded, featureLevel);
-            results.onCaller(caller);
+            HistoryRecorder recorder = state.recorder();
+            if (recorder != null) {
+                recorder.onRequest(caller.identities());
+            }
             Txn refusal = refusal(request, caller, zxid, timeMillis);
             reply = refusal != null
                     ? tree.apply(refusal, changes)
@@ -94,6 +100,7 @@ final class ClientOperation extends TreeTransaction {
         StateMemory memory = state.memory();
         if (memory.admitsData()
                 || !growth.adds(request)
+                || usesReserve(caller)
                 || memory.admitsLock(memory.limitBytes(), growth.lockUse(request, caller.identities()), session)) {
             return null;
         }
@@ -103,6 +110,13 @@ final class ClientOperation extends TreeTransaction {
         }
         state.results().onDataFull();
         return growth.refusal(request, zxid, timeMillis);
+    }
+
+    /** The last write before the limit can exceed it. So a restore needs the reserve to bring back the state of a full server. */
+    private boolean usesReserve(Caller caller) {
+        return featureLevel >= FeatureLevel.THIRD
+                && state.memory().hasReserve()
+                && ZnodeChange.Author.isRestore(caller.identities());
     }
 
     @Override

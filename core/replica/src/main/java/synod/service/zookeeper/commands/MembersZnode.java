@@ -6,6 +6,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.Turn;
 import synod.replica.members.list.ServerList;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -43,6 +44,11 @@ final class MembersZnode extends TreeTransaction {
             show(membership.addresses(), state.zxid(), turn.timeMillis(), events);
             report(state.zxid(), events);
         }
+    }
+
+    @Override
+    ZnodeChange.Cause reason() {
+        return ZnodeChange.Cause.MEMBERS;
     }
 
     @Override

@@ -9,6 +9,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
 import synod.service.mirror.state.ChangeEntry;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.ZnodeRow;
@@ -88,6 +89,11 @@ final class SessionClosing extends TreeTransaction {
     @Override
     long zxidAfter(long last) {
         return last + earlyParts.size() + 1;
+    }
+
+    @Override
+    ZnodeChange.Cause reason() {
+        return isExpired ? ZnodeChange.Cause.SESSION_EXPIRED : ZnodeChange.Cause.SESSION_CLOSED;
     }
 
     @Override

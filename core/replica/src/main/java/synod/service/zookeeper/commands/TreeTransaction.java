@@ -1,6 +1,7 @@
 package synod.service.zookeeper.commands;
 
 import synod.kernel.WriteMode;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.tree.Changes;
 
 /**
@@ -40,6 +41,11 @@ abstract class TreeTransaction {
     /** Returns the zxid of this transaction, given the last one. */
     long zxidAfter(long last) {
         return last + 1;
+    }
+
+    /** Returns the cause of its changes, for the history. */
+    ZnodeChange.Cause reason() {
+        return cause == Cause.ENSEMBLE ? ZnodeChange.Cause.LOCK : ZnodeChange.Cause.REQUEST;
     }
 
     /** Changes znodes and sessions. Returns false if the command has no effect; it has then reported the reason, if any. */

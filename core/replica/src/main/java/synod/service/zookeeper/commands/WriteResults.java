@@ -1,6 +1,5 @@
 package synod.service.zookeeper.commands;
 
-import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.tree.Changes;
 import synod.tree.Reply;
 import synod.tree.Request;
@@ -15,9 +14,6 @@ public interface WriteResults {
 
     /** The next result is that of this request. Not called if the request cannot be decoded. */
     default void onDecoded(Request request) {}
-
-    /** The next result is that of a request of this caller. Only Multi-Paxos reports it. */
-    default void onCaller(Caller caller) {}
 
     /**
      * A write was applied or refused.

@@ -6,6 +6,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Znode;
 import synod.tree.Reply;
@@ -35,6 +36,11 @@ final class ZnodeRemoval extends TreeTransaction {
             state.transaction(this, turn.timeMillis());
         }
         path = Bytes.EMPTY;
+    }
+
+    @Override
+    ZnodeChange.Cause reason() {
+        return ZnodeChange.Cause.LIFETIME;
     }
 
     @Override

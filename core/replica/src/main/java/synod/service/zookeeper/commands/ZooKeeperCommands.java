@@ -17,6 +17,8 @@ import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.ShippingMachine;
 import synod.service.mirror.state.ShippingObserver;
 import synod.service.outcomes.state.RegistryHandover;
+import synod.service.zookeeper.history.HistoryRecorder;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.session.PasswordHash;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.FencePaths;
@@ -149,6 +151,10 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     @Override
     public SnapshotSection snapshot() {
         shipping.onSnapshot();
+        HistoryRecorder recorder = state.recorder();
+        if (recorder != null) {
+            recorder.checkpoint(state.zxid());
+        }
         return new ZooKeeperSection(state);
     }
 
@@ -156,6 +162,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
         long before = state.zxid();
         state.results().onTurn();
+        state.onOrigin(ZnodeChange.Cause.MIRROR, 0, turn.timeMillis());
         switch (RequestKind.of(command.readByte())) {
             case OPERATION -> operation.apply(turn, command, false);
             case BOUNDED_OPERATION -> operation.apply(turn, command, true);

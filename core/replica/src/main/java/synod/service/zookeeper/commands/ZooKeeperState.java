@@ -1,9 +1,12 @@
 package synod.service.zookeeper.commands;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.WriteMode;
 import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.state.TransactionListener;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.history.HistoryRecorder;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.CanonicalTree;
 import synod.service.zookeeper.tree.Changes;
@@ -24,6 +27,7 @@ public final class ZooKeeperState {
     private final Changes changes = new Changes();
     private TransactionListener listener = TransactionListener.NONE;
     private WriteResults results = new WriteResults() {};
+    private @Nullable HistoryRecorder recorder;
     private long zxid;
     private long attachments;
     private boolean isMigrating;
@@ -84,11 +88,36 @@ public final class ZooKeeperState {
         long next = transaction.zxidAfter(zxid);
         changes.clear();
         listener.begin();
-        if (transaction.change(next, timeMillis, changes)) {
+        onOrigin(transaction.reason(), transaction.session, timeMillis);
+        boolean hasEffect = transaction.change(next, timeMillis, changes);
+        onOrigin(ZnodeChange.Cause.MIRROR, 0, timeMillis);
+        if (hasEffect) {
             zxid = next;
             listener.end(timeMillis, transaction.session, transaction.cause == TreeTransaction.Cause.SESSION);
             transaction.report(next, changes);
         }
+    }
+
+    /** Tells the history the origin of the next changes. Outside of a transaction, only a mirror changes znodes. */
+    void onOrigin(ZnodeChange.Cause cause, long session, long timeMillis) {
+        if (recorder != null) {
+            recorder.onTransaction(cause, session, timeMillis);
+        }
+    }
+
+    /**
+     * Records the history of znodes from now on. The state must be a loaded one, to which no command was applied.
+     *
+     * @param nowMillis the time of this server, in milliseconds since 1970
+     */
+    public void recordWith(HistoryRecorder next, long nowMillis) {
+        recorder = next;
+        next.begin(zxid, nowMillis);
+    }
+
+    /** Returns the recorder of the history of znodes; null if this server keeps none. */
+    public @Nullable HistoryRecorder recorder() {
+        return recorder;
     }
 
     /** Passes the rows of the running transaction to the listener, as an entry of their own. The transaction needs a further zxid. */

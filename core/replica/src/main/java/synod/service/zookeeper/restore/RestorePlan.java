@@ -1,25 +1,16 @@
 package synod.service.zookeeper.restore;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.tree.Acl;
+import synod.service.zookeeper.restore.SubtreeComparison.Stage;
 
-/**
- * The writes that make a subtree equal to saved znodes. A plan depends only on the two states, so a new plan completes an
- * interrupted one.
- *
- * <p>An access list can forbid the writes, for example those of its children. The client then adds an entry for itself, and sets
- * the saved list at the end. That can take away its permission admin, so a phase must begin only after the previous one has
- * succeeded.
- */
+/** The writes that make a subtree equal to saved znodes, for two states that are in memory. {@link SubtreeComparison} has the rules. */
 public final class RestorePlan {
     /** The most marks in one multi. */
     private static final int MARKS = 500;
@@ -27,7 +18,7 @@ public final class RestorePlan {
     /** The largest gap that single marks close. Each of them is a create and a delete in the log. */
     public static final int MAX_MARKS = 1_000_000;
 
-    /** The kinds of steps, in the order of the phases. */
+    /** The kinds of steps, in the order of a preview. */
     public enum Action {
         /** Adds the client to the access list of an existing znode. */
         OPEN,
@@ -53,51 +44,48 @@ public final class RestorePlan {
     /** A znode that the restore leaves as it is, although it differs. */
     public record Kept(String path, String reason) {}
 
-    private final Map<String, SavedZnode> present;
-    private final Restorer client;
-    private final Map<String, SavedZnode> wanted = new LinkedHashMap<>();
-    private final List<String> surplus = new ArrayList<>();
-
-    /** The permissions that the writes need, by the path of the access list. */
-    private final Map<String, Integer> needs = new LinkedHashMap<>();
-
-    private final Map<String, Integer> newChildren = new LinkedHashMap<>();
-    private final List<Step> opens = new ArrayList<>();
-    private final List<Step> writes = new ArrayList<>();
-    private final List<Step> sequences = new ArrayList<>();
-    private final List<Step> lists = new ArrayList<>();
+    private final Map<Stage, List<Step>> stages = new EnumMap<>(Stage.class);
     private final List<Kept> kept = new ArrayList<>();
     private @Nullable String forbidden;
 
     /**
-     * Compares two states of a subtree. In both, each parent comes before its children.
+     * Compares two states of a subtree. A client cannot read the lifetime of a znode, so an existing one keeps its own.
      *
      * @param deletes true to delete the persistent znodes that were not saved
      */
     public RestorePlan(
             Map<String, SavedZnode> saved, Map<String, SavedZnode> present, boolean deletes, Restorer client) {
-        this.present = present;
-        this.client = client;
-        findWanted(saved);
-        if (deletes) {
-            findSurplus();
+        for (Stage stage : Stage.values()) {
+            stages.put(stage, new ArrayList<>());
         }
-        wanted.forEach((path, znode) -> {
-            if (!present.containsKey(path)) {
-                need(parentOf(path), Acl.CREATE);
-                newChildren.merge(parentOf(path), 1, Integer::sum);
+        SubtreeComparison comparison = new SubtreeComparison(deletes, client, new SubtreeComparison.Sink() {
+            @Override
+            public void onStep(Stage stage, Step step, boolean isLate) {
+                Objects.requireNonNull(stages.get(stage)).add(step);
+            }
+
+            @Override
+            public void onKept(Kept znode) {
+                kept.add(znode);
+            }
+
+            @Override
+            public void onForbidden(String path) {
+                forbidden = path;
             }
         });
-        present.forEach((path, znode) -> {
-            if (!wanted.containsKey(path)) {
-                open(path, znode, znode.acl());
+        Stream.concat(saved.keySet().stream(), present.keySet().stream())
+                .distinct()
+                .sorted(PathKeys.PARENTS_FIRST)
+                .forEach(path -> comparison.add(new SubtreeComparison.Pair(
+                        path, saved.get(path), present.get(path), SubtreeComparison.Kind.SAME, false)));
+        comparison.finish();
+        stages.forEach((stage, steps) -> {
+            if (!stage.hasChildrenFirst()) {
+                steps.sort(Comparator.comparing(Step::path, PathKeys.PARENTS_FIRST));
             }
         });
-        surplus.forEach(path -> writes.add(new Step(Action.DELETE, path, Objects.requireNonNull(present.get(path)))));
-        wanted.forEach(this::plan);
-        writes.sort(Comparator.comparing(Step::action));
-        // A closed parent can hide its children from a repetition, so they must be complete before.
-        Collections.reverse(lists);
+        kept.sort(Comparator.comparing(Kept::path, PathKeys.PARENTS_FIRST));
     }
 
     /** Returns the path of the parent; the root is its own. */
@@ -105,122 +93,17 @@ public final class RestorePlan {
         return path.substring(0, Math.max(1, path.lastIndexOf('/')));
     }
 
-    private void findWanted(Map<String, SavedZnode> saved) {
-        saved.forEach((path, znode) -> {
-            SavedZnode now = present.get(path);
-            boolean hasParent = wanted.containsKey(parentOf(path)) || !saved.containsKey(parentOf(path));
-            if (znode.isEphemeral() || !hasParent) {
-                return;
-            }
-            if (now != null && now.isEphemeral()) {
-                kept.add(new Kept(path, "it is ephemeral now, so its saved data and children are not restored"));
-            } else {
-                wanted.put(path, znode);
-            }
-        });
-    }
-
-    private void findSurplus() {
-        List<String> childrenFirst = new ArrayList<>(present.keySet());
-        Collections.reverse(childrenFirst);
-        Set<String> occupied = new LinkedHashSet<>();
-        for (String path : childrenFirst) {
-            if (wanted.containsKey(path)) {
-                continue;
-            }
-            if (Objects.requireNonNull(present.get(path)).isEphemeral()) {
-                occupied.add(parentOf(path));
-            } else if (occupied.contains(path)) {
-                occupied.add(parentOf(path));
-                kept.add(new Kept(path, "it is newer, but has an ephemeral znode below it"));
-            } else {
-                surplus.add(path);
-                need(parentOf(path), Acl.DELETE);
-            }
-        }
-        // A znode that stays has no saved list, so a repetition could not remove the entry of the client.
-        kept.forEach(znode -> requireAll(znode.path, needs.remove(znode.path)));
-    }
-
-    private void requireAll(String path, @Nullable Integer permissions) {
-        if (permissions != null
-                && !mayAll(
-                        permissions, Objects.requireNonNull(present.get(path)).acl())) {
-            forbidden = path;
-        }
-    }
-
-    private void need(String path, int permissions) {
-        needs.merge(path, permissions, (one, other) -> one | other);
-    }
-
-    private boolean mayAll(int permissions, List<Acl> acl) {
-        for (int bit = 1; bit <= permissions; bit <<= 1) {
-            if ((permissions & bit) != 0 && !client.may(bit, acl)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void plan(String path, SavedZnode znode) {
-        SavedZnode now = present.get(path);
-        int reached = (now == null ? 0 : now.sequence()) + newChildren.getOrDefault(path, 0);
-        boolean raises = reached >= 0 && reached < znode.sequence();
-        if (raises) {
-            need(path, Acl.CREATE | Acl.DELETE | (now == null ? Acl.READ | Acl.ADMIN : 0));
-            sequences.add(new Step(Action.SEQUENCE, path, znode));
-        }
-        if (now == null) {
-            boolean isOpened = !mayAll(needs.getOrDefault(path, 0), znode.acl());
-            writes.add(new Step(Action.CREATE, path, isOpened ? granted(znode, znode.acl()) : znode));
-            if (isOpened) {
-                lists.add(new Step(Action.CLOSE, path, znode));
-            }
-            return;
-        }
-        if (!Objects.equals(now.data(), znode.data())) {
-            need(path, Acl.WRITE);
-            writes.add(new Step(Action.SET, path, znode));
-        }
-        boolean differs = !now.acl().equals(znode.acl());
-        if (differs) {
-            need(path, Acl.ADMIN);
-        }
-        if (open(path, znode, now.acl()) || differs) {
-            lists.add(new Step(differs ? Action.ACL : Action.CLOSE, path, znode));
-        }
-    }
-
-    /** Adds the client to the list of an existing znode, if the writes need that and the client may do it. */
-    private boolean open(String path, SavedZnode znode, List<Acl> acl) {
-        if (mayAll(needs.getOrDefault(path, 0), acl)) {
-            return false;
-        }
-        if (!client.may(Acl.ADMIN, acl)) {
-            forbidden = path;
-            return false;
-        }
-        opens.add(new Step(Action.OPEN, path, granted(znode, acl)));
-        return true;
-    }
-
-    private SavedZnode granted(SavedZnode znode, List<Acl> acl) {
-        List<Acl> longer = new ArrayList<>(acl);
-        longer.add(client.grant());
-        return new SavedZnode(znode.data(), longer, znode.lifetime(), znode.sequence());
-    }
-
     /** Returns the steps in groups. The steps of a group need their order, but not the replies to each other. */
     public List<List<Step>> phases() {
-        return List.of(opens, writes, sequences, lists);
+        return List.copyOf(stages.values());
     }
 
-    /** Returns the steps that make a difference at the end. */
+    /** Returns the steps that make a difference at the end, by their kinds and paths. */
     public List<Step> changes() {
         return phases().stream()
                 .flatMap(List::stream)
                 .filter(step -> step.action.isShown())
+                .sorted(Comparator.comparing(Step::action).thenComparing(Step::path, PathKeys.PARENTS_FIRST))
                 .toList();
     }
 
@@ -248,6 +131,30 @@ public final class RestorePlan {
         // All marks must fit into a short request, whatever the length of the path is.
         int fitting = Math.max(1, MARKS * 64 / (64 + step.path.length()));
         return gap > MAX_MARKS ? -1 : Math.min(fitting, gap);
+    }
+
+    /** Returns true for the root, and for the subtree of ZooKeeper's own znodes. */
+    public static boolean isReserved(String path) {
+        return path.equals("/") || (path + "/").startsWith("/zookeeper/");
+    }
+
+    /** Returns the reason why no client can replace the subtree at a valid path; null if a client can. */
+    public static @Nullable String refusal(String root) {
+        String path = root + "/";
+        if (root.equals("/synod") || path.startsWith("/synod/fences/")) {
+            return root + " cannot be restored, because only the servers write the fences of locks: name another znode"
+                    + " below /synod";
+        }
+        return isReserved(root)
+                ? root + " cannot be restored into a running ensemble: name a znode below the root"
+                : null;
+    }
+
+    /** Returns the message for writes at or below a guarded path. */
+    public static String guarded(String path) {
+        return path
+                + " has a guard, so only the holder of its lock may write there, and no admin: run synod guard remove "
+                + path + ", restore, and add the guard again";
     }
 
     /** Returns the message for a counter that is too far behind. */

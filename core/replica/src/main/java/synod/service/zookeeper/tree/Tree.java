@@ -311,6 +311,7 @@ public final class Tree {
         walk.countBelowAncestors(1);
         parent.record = ZnodeRecord.withChild(parent.record, zxid, parentCreates, figures);
         rows.recordChild(ZnodeRow.Kind.CREATE, path, record, parent);
+        rows.report(TreeRows.Op.CREATE, path, record, record);
         index(lifetime, path);
         memory.add(path, record, 1);
         nodes++;
@@ -344,6 +345,7 @@ public final class Tree {
         parent.record = ZnodeRecord.withChild(parent.record, zxid, ZnodeRecord.creates(parent.record), figures);
         List<Acl> acl = acl(record);
         rows.recordChild(ZnodeRow.Kind.DELETE, path, record, parent);
+        rows.report(TreeRows.Op.DELETE, path, record, null);
         uncount(path, record);
         foldPath(ChangeKind.DELETE, path);
         changes.add(EventType.DELETED, path, zxid, acl, acl(parent.record));
@@ -369,6 +371,7 @@ public final class Tree {
         dataSize += ZnodeRecord.dataLength(after) - ZnodeRecord.dataLength(before);
         memory.replace(path, before, after);
         rows.record(ZnodeRow.Kind.DATA, path, after, walk.childCount());
+        rows.report(TreeRows.Op.SET, path, before, after);
         foldPath(ChangeKind.SET_DATA, path);
         foldData(data);
         digest = Hash64.fold(digest, version);
@@ -387,7 +390,11 @@ public final class Tree {
         lastZxid = Math.max(lastZxid, zxid);
         figures.mzxid = zxid;
         figures.mtime = timeMillis;
+        byte[] before = walk.record();
         replaceData(walk, text);
+        if (zxid != 0 && zxid == lastZxid) {
+            rows.report(TreeRows.Op.SET, Paths.CONFIG, before, walk.record());
+        }
         changes.add(EventType.DATA_CHANGED, Paths.CONFIG, zxid, acl(walk.record()), null);
     }
 
@@ -436,6 +443,7 @@ public final class Tree {
         if (cursor != null) {
             cursor.putAsideUncounted(path, before);
         }
+        rows.report(TreeRows.Op.ACL, path, before, before);
         int aclId = acls.acquire(acl);
         acls.release(ZnodeRecord.acl(before));
         figures.read(before);

@@ -19,11 +19,32 @@ import synod.tree.Paths;
 
 /** Reads, writes and records the znodes of a tree as {@link ZnodeRow}s. Writes bypass permissions and versions. */
 public final class TreeRows {
+    /** The kinds of changes that an {@link Observer} gets. The order is part of the format of the history. */
+    public enum Op {
+        CREATE,
+        SET,
+        ACL,
+        DELETE
+    }
+
+    /** Receives each change of a znode that a client can see, except those of counters. */
+    public interface Observer {
+        /**
+         * Takes a change at the last zxid of the tree. The arguments are valid during the call only.
+         *
+         * @param record the znode before the change, or the new one of a create
+         * @param acl the access list of that record
+         * @param newLength the length of the data after the change
+         */
+        void onChange(Op op, Bytes path, byte[] record, List<Acl> acl, int newLength);
+    }
+
     private final Tree tree;
     private final PathCursor walk;
     private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
     private ByteWriter recording = new ByteWriter(1);
     private boolean isRecording;
+    private @Nullable Observer observer;
 
     TreeRows(Tree tree, Directory root) {
         this.tree = tree;
@@ -42,6 +63,18 @@ public final class TreeRows {
     void record(ZnodeRow.Kind kind, Bytes path, byte[] record, int children) {
         if (isRecording) {
             ZnodeRow.write(kind, path, record, children, tree.acl(record), recording);
+        }
+    }
+
+    /** Reports all further changes. */
+    public void observe(Observer next) {
+        observer = next;
+    }
+
+    /** The tree must still have the access list of {@code record}. */
+    void report(Op op, Bytes path, byte[] record, byte @Nullable [] after) {
+        if (observer != null) {
+            observer.onChange(op, path, record, tree.acl(record), after == null ? 0 : ZnodeRecord.dataLength(after));
         }
     }
 
@@ -193,6 +226,7 @@ public final class TreeRows {
         walk.countBelowAncestors(1);
         count(path, record);
         record(ZnodeRow.Kind.CREATE, path, record, 0);
+        report(Op.CREATE, path, record, record);
         changes.add(EventType.CREATED, path, tree.lastZxid(), row.acl(), tree.acl(parent.record));
     }
 
@@ -209,6 +243,7 @@ public final class TreeRows {
         }
         List<Acl> oldAcl = tree.acl(before);
         byte[] after = pack(row, row.kind().hasData() ? row.data() : ZnodeRecord.data(before));
+        reportReplaced(row, before, after);
         walk.replaceRecord(after);
         uncount(path, before);
         count(path, after);
@@ -218,6 +253,17 @@ public final class TreeRows {
             changes.add(EventType.CREATED, path, tree.lastZxid(), row.acl(), tree.acl(walk.record()));
         } else if (row.kind().hasData() && isWritten(before, row)) {
             changes.add(EventType.DATA_CHANGED, path, tree.lastZxid(), row.acl(), null);
+        }
+    }
+
+    private void reportReplaced(ZnodeRow row, byte[] before, byte[] after) {
+        if (row.czxid() != ZnodeRecord.czxid(before)) {
+            report(Op.DELETE, row.path(), before, null);
+            report(Op.CREATE, row.path(), after, after);
+        } else if (row.kind().hasData() && isWritten(before, row)) {
+            report(Op.SET, row.path(), before, after);
+        } else if (ZnodeRecord.acl(before) != ZnodeRecord.acl(after)) {
+            report(Op.ACL, row.path(), before, after);
         }
     }
 
@@ -276,6 +322,7 @@ public final class TreeRows {
             tree.cursor.putAside(path, record);
         }
         record(ZnodeRow.Kind.DELETE, path, record, 0);
+        report(Op.DELETE, path, record, null);
         changes.add(EventType.DELETED, path, tree.lastZxid(), tree.acl(record), tree.acl(parent.record));
         parent.remove(walk.child);
         parent.descendants--;

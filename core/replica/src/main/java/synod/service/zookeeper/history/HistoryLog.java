@@ -1,0 +1,343 @@
+package synod.service.zookeeper.history;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import synod.journal.Disk;
+import synod.journal.DiskFailureException;
+import synod.journal.DiskFile;
+import synod.kernel.Bytes;
+
+/**
+ * The files of a history. All calls block. Not thread-safe.
+ *
+ * <p>A write needs no fsync. A start cuts the log at the checkpoint of the loaded snapshot, and the replay of the journal records the
+ * rest again. Without that checkpoint, the changes do not lead to the state of the server, and the history begins anew.
+ *
+ * <p>After a {@link DiskFailureException}, the caller must {@link #restart} the log.
+ */
+public final class HistoryLog implements AutoCloseable {
+    private static final String PREFIX = "changes-";
+
+    /** A file expires as a whole. So it has the changes of at most this time, or of a share of a long kept time. */
+    private static final long FILE_MILLIS = 600_000;
+
+    private static final long NO_JOURNAL = 0;
+    private static final int FILES_IN_TIME = 144;
+    private static final int FILES_IN_SIZE = 16;
+    private static final long MAX_FILE_BYTES = 64 << 20;
+
+    /**
+     * The folder of a history.
+     *
+     * @param reader opens a file without creating it, for any thread
+     */
+    public record Folder(Disk disk, Function<String, DiskFile> reader, Compressor compressor) {}
+
+    /** One file. */
+    private static final class Segment {
+        final String name;
+        final BlockHeader first;
+        long bytes;
+        long lastMillis;
+        boolean isDurable = true;
+
+        Segment(BlockHeader first) {
+            this.name =
+                    PREFIX + Long.toHexString(Long.MIN_VALUE | first.number()).substring(1);
+            this.first = first;
+        }
+    }
+
+    private final Folder folder;
+    private final Disk disk;
+    private final long keepMillis;
+    private final ArrayDeque<Segment> segments = new ArrayDeque<>();
+    private long maxBytes;
+    private long bytes;
+    private long journal;
+    private @Nullable DiskFile open;
+    private Reach reach = new Reach(0, 0, Reach.Limit.START);
+
+    /** True until the history of this journal has had its first state. */
+    private boolean isNew = true;
+
+    // The end of the log, which is unknown until a resume or a restart.
+    private boolean isResumed;
+    private long nextNumber;
+    private long lastZxid;
+    private long lastMillis;
+
+    public HistoryLog(Folder folder, long keepMillis, long maxBytes) {
+        this.folder = folder;
+        this.disk = folder.disk();
+        this.keepMillis = keepMillis;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns true if a folder has never had a history, or only the part of a conversion. */
+    public static boolean isUnused(Disk disk) {
+        return !disk.exists(ReachFile.NAME) || ReachFile.read(disk, NO_JOURNAL) != null;
+    }
+
+    /** Begins an empty log before the journal is open, for a conversion. {@link #resume} must follow, and {@link #adopt} at the end. */
+    public void openWithoutJournal(long nowMillis) {
+        disk.delete(ReachFile.NAME);
+        open(NO_JOURNAL, nowMillis);
+    }
+
+    /** Makes the log of a conversion durable, as that of a journal. */
+    public void adopt(long journalIdentity) {
+        fsync().run();
+        journal = journalIdentity;
+        if (isNew) {
+            disk.delete(ReachFile.NAME);
+        } else {
+            ReachFile.write(disk, journal, reach);
+        }
+    }
+
+    /**
+     * Finds the files, and deletes those of another journal. {@link #resume} must follow.
+     *
+     * @param journalIdentity the identity of the journal of the server
+     */
+    public void open(long journalIdentity, long nowMillis) {
+        close();
+        segments.clear();
+        bytes = 0;
+        journal = journalIdentity;
+        Reach stored = ReachFile.read(disk, journal);
+        isNew = stored == null;
+        isResumed = false;
+        reach = stored == null ? new Reach(0, nowMillis, Reach.Limit.START) : stored;
+        for (String name : names()) {
+            find(name, nowMillis);
+        }
+        BlockHeader oldest = segments.isEmpty() ? null : segments.getFirst().first;
+        if (oldest != null && oldest.previousZxid() >= reach.zxid()) {
+            Reach.Limit limit = oldest.previousZxid() == reach.zxid() ? reach.limit() : Reach.Limit.SIZE;
+            reach = new Reach(oldest.previousZxid(), oldest.previousMillis(), limit);
+        }
+    }
+
+    private List<String> names() {
+        return disk.list().stream().filter(name -> name.startsWith(PREFIX)).toList();
+    }
+
+    private void find(String name, long nowMillis) {
+        try (DiskFile file = disk.open(name)) {
+            BlockHeader first = isNew ? null : BlockHeader.at(file, 0);
+            Segment segment = first == null ? null : new Segment(first);
+            if (segment != null && segment.name.equals(name)) {
+                if (!segments.isEmpty()) {
+                    segments.getLast().lastMillis = Math.min(nowMillis, segment.first.previousMillis());
+                }
+                segment.bytes = file.size();
+                segment.lastMillis = nowMillis;
+                bytes += segment.bytes;
+                segments.addLast(segment);
+                return;
+            }
+        }
+        disk.delete(name);
+    }
+
+    /** Continues the log at a state that the server has loaded. */
+    public void resume(long zxid, long digest, long nowMillis) {
+        close();
+        while (!segments.isEmpty() && !cutAtCheckpoint(segments.getLast(), zxid, digest, nowMillis)) {
+            delete(segments.removeLast());
+        }
+        if (!segments.isEmpty()) {
+            disk.fsyncDirectory();
+        } else if (isNew) {
+            restart(new Reach(zxid, nowMillis, Reach.Limit.START));
+        } else {
+            // The journal has all changes after an older state.
+            restart(zxid <= reach.zxid() ? reach : new Reach(zxid, nowMillis, Reach.Limit.COPY));
+        }
+    }
+
+    private boolean cutAtCheckpoint(Segment segment, long zxid, long digest, long nowMillis) {
+        if (segment.first.previousZxid() > zxid) {
+            return false;
+        }
+        try (DiskFile file = disk.open(segment.name)) {
+            long end = 0;
+            for (BlockHeader block = segment.first; block != null; block = BlockHeader.at(file, end)) {
+                end += block.frameBytes();
+                boolean isState = block.lastZxid() == zxid
+                        && block.checkpoint().isPresent()
+                        && block.checkpoint().getAsLong() == digest;
+                if (isState && end <= segment.bytes) {
+                    file.truncate(end);
+                    file.fsync();
+                    bytes -= segment.bytes - end;
+                    segment.bytes = end;
+                    segment.lastMillis = Math.min(nowMillis, block.lastMillis());
+                    continueAfter(block);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void continueAfter(BlockHeader block) {
+        isResumed = true;
+        nextNumber = block.number() + 1;
+        lastZxid = block.lastZxid();
+        lastMillis = block.lastMillis();
+    }
+
+    /** Deletes all changes durably. The history then begins at a reach, also if this call fails. */
+    public void restart(Reach next) {
+        reach = next;
+        isNew = false;
+        isResumed = true;
+        lastZxid = next.zxid();
+        lastMillis = next.millis();
+        segments.clear();
+        bytes = 0;
+        close();
+        names().forEach(disk::delete);
+        ReachFile.write(disk, journal, next);
+    }
+
+    /** Appends a block, and deletes the files that exceed the limits. */
+    public void append(HistoryBlock block, long nowMillis) {
+        boolean hasChanges = block.changes().length() > 0;
+        if (block.lastZxid() < reach.zxid()) {
+            return;
+        }
+        if (segments.isEmpty() && hasChanges && block.firstMillis() < lastMillis) {
+            // A replay shows that the first state is older than the start of the server.
+            lastMillis = block.firstMillis();
+            reach = new Reach(reach.zxid(), lastMillis, reach.limit());
+        }
+        Bytes stored = folder.compressor().compress(block.changes());
+        BlockHeader header = new BlockHeader(
+                nextNumber,
+                lastZxid,
+                lastMillis,
+                block.lastZxid(),
+                hasChanges ? block.lastMillis() : lastMillis,
+                block.checkpoint(),
+                block.changes().length(),
+                stored.length(),
+                BlockHeader.checksum(stored));
+        if (segments.isEmpty() || isFull(segments.getLast(), header)) {
+            close();
+            segments.addLast(new Segment(header));
+        }
+        Segment segment = segments.getLast();
+        DiskFile file = open == null ? disk.open(segment.name) : open;
+        open = file;
+        file.write(segment.bytes, header.frame(stored));
+        segment.bytes += header.frameBytes();
+        // A leader with a wrong clock must not keep a file for ever.
+        segment.lastMillis = Math.min(nowMillis, header.lastMillis());
+        segment.isDurable = false;
+        bytes += header.frameBytes();
+        continueAfter(header);
+        prune(maxBytes, nowMillis);
+    }
+
+    private boolean isFull(Segment segment, BlockHeader next) {
+        return segment.bytes >= Math.min(MAX_FILE_BYTES, maxBytes / FILES_IN_SIZE)
+                || Math.abs(next.lastMillis() - segment.first.lastMillis())
+                        > Math.max(FILE_MILLIS, keepMillis / FILES_IN_TIME);
+    }
+
+    /** Sets the limit for all files, and deletes those that are too old or have no room. */
+    public void prune(long limitBytes, long nowMillis) {
+        maxBytes = limitBytes;
+        while (isResumed
+                && !segments.isEmpty()
+                && (bytes > maxBytes || segments.getFirst().lastMillis < nowMillis - keepMillis)) {
+            if (segments.size() == 1) {
+                restart(new Reach(lastZxid, Math.min(nowMillis, lastMillis), Reach.Limit.SIZE));
+            } else {
+                delete(segments.removeFirst());
+                BlockHeader oldest = segments.getFirst().first;
+                reach = new Reach(
+                        Math.max(reach.zxid(), oldest.previousZxid()), oldest.previousMillis(), Reach.Limit.SIZE);
+            }
+        }
+    }
+
+    private void delete(Segment segment) {
+        bytes -= segment.bytes;
+        disk.delete(segment.name);
+    }
+
+    /** Returns the work that makes all blocks durable. Another thread may run it, so that new blocks need not wait. */
+    public Runnable fsync() {
+        List<String> names = new ArrayList<>();
+        for (Segment segment : segments) {
+            if (!segment.isDurable) {
+                names.add(segment.name);
+                segment.isDurable = true;
+            }
+        }
+        return () -> {
+            names.forEach(this::fsyncUnlessPruned);
+            if (!names.isEmpty()) {
+                disk.fsyncDirectory();
+            }
+        };
+    }
+
+    private void fsyncUnlessPruned(String name) {
+        try (DiskFile file = folder.reader().apply(name)) {
+            file.fsync();
+        } catch (DiskFailureException e) {
+            if (disk.exists(name)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Returns the oldest state, without regard to the kept time. */
+    public Reach reach() {
+        return reach;
+    }
+
+    /** Returns the zxid at the end of the log. */
+    public long lastZxid() {
+        return lastZxid;
+    }
+
+    /** Returns the length of all files. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Returns the present blocks, for any thread.
+     *
+     * @param zxid the zxid of the state when the recorder passed on its last block
+     */
+    public HistoryView view(long zxid, long nowMillis) {
+        return new HistoryView(
+                folder,
+                segments.stream()
+                        .map(segment -> new HistoryView.Part(segment.name, segment.bytes))
+                        .toList(),
+                nextNumber - 1,
+                new HistoryView.Range(reach, zxid, nowMillis - keepMillis));
+    }
+
+    /** Closes the newest file. The next block opens it again. */
+    @Override
+    public void close() {
+        DiskFile file = open;
+        open = null;
+        if (file != null) {
+            file.close();
+        }
+    }
+}

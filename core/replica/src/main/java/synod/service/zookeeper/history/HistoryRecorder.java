@@ -1,0 +1,180 @@
+package synod.service.zookeeper.history;
+
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeRows;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
+import synod.tree.Acl;
+import synod.tree.Identity;
+
+/**
+ * Copies the earlier state of each changed znode into blocks. A block can stay open for long: after a crash, the replay of the journal
+ * records its changes again. For the event loop only.
+ */
+public final class HistoryRecorder implements TreeRows.Observer {
+    /** LZ4 looks back no further. */
+    public static final int BLOCK_BYTES = 64 << 10;
+
+    /** A block expires as a whole, so its changes must have about the same age. */
+    private static final long BLOCK_MILLIS = 60_000;
+
+    private final Tree tree;
+    private final HistorySink sink;
+    private final int blockBytes;
+    private ByteWriter out;
+
+    /** The changes up to this zxid are not recorded. So the replay of the journal does not bring back what was purged. */
+    private long floorZxid;
+
+    private long lastZxid;
+    private int part;
+    private long firstMillis;
+    private long lastMillis;
+
+    // The running transaction.
+    private long millis;
+    private ZnodeChange.Cause cause = ZnodeChange.Cause.MIRROR;
+    private long session;
+    private List<Identity> identities = List.of();
+    private boolean isWritten;
+
+    /** The last lists in the open block. */
+    private @Nullable List<Identity> writtenIdentities;
+
+    private @Nullable List<Acl> writtenAcl;
+
+    /** @param floorZxid the zxid of the {@link HistoryLog#reach} */
+    public HistoryRecorder(Tree tree, HistorySink sink, long floorZxid, int blockBytes) {
+        this.tree = tree;
+        this.sink = sink;
+        this.floorZxid = floorZxid;
+        this.blockBytes = blockBytes;
+        this.out = newBlock();
+    }
+
+    private ByteWriter newBlock() {
+        return new ByteWriter(blockBytes + blockBytes / 8);
+    }
+
+    /** Begins to record, at a state that a snapshot has, or at the empty one. */
+    public void begin(long zxid, long nowMillis) {
+        millis = nowMillis;
+        sink.resume(zxid, tree.digest(), nowMillis);
+        tree.rows().observe(this);
+    }
+
+    /**
+     * Sets the origin of the next changes.
+     *
+     * @param timeMillis 0 if the transaction has no time
+     */
+    public void onTransaction(ZnodeChange.Cause nextCause, long nextSession, long timeMillis) {
+        cause = nextCause;
+        session = nextSession;
+        millis = timeMillis == 0 ? millis : timeMillis;
+        isWritten = false;
+    }
+
+    /** Sets the identities for the changes of a request. */
+    public void onRequest(List<Identity> callers) {
+        identities = callers;
+    }
+
+    @Override
+    // The tree and the decoder share their lists, and an equal copy only costs room. The order of Op is part of the
+    // format.
+    @SuppressWarnings({"ReferenceEquality", "EnumOrdinal"})
+    public void onChange(TreeRows.Op op, Bytes path, byte[] record, List<Acl> acl, int newLength) {
+        long zxid = tree.lastZxid();
+        if (zxid < lastZxid) {
+            // A mirror has started over with a source that is behind it.
+            restart(new Reach(zxid, millis, Reach.Limit.COPY));
+        }
+        if (out.length() > 0 && Math.abs(millis - firstMillis) > BLOCK_MILLIS) {
+            flush();
+        }
+        part = zxid == lastZxid ? part + 1 : 0;
+        lastZxid = zxid;
+        if (zxid <= floorZxid) {
+            return;
+        }
+        firstMillis = out.length() == 0 ? millis : firstMillis;
+        lastMillis = millis;
+        List<Identity> callers = cause == ZnodeChange.Cause.REQUEST ? identities : List.of();
+        boolean hasTransaction = !isWritten || part == 0;
+        out.writeByte(op.ordinal()
+                | (hasTransaction ? ChangeFormat.HAS_TRANSACTION : 0)
+                | (callers != writtenIdentities ? ChangeFormat.HAS_IDENTITIES : 0)
+                | (acl != writtenAcl ? ChangeFormat.HAS_ACL : 0));
+        if (hasTransaction) {
+            out.writeLong(zxid);
+            out.writeLong(millis);
+            out.writeConstant(cause);
+            out.writeLong(session);
+            isWritten = true;
+        }
+        if (callers != writtenIdentities) {
+            ChangeFormat.writeIdentities(callers, out);
+            writtenIdentities = callers;
+        }
+        if (acl != writtenAcl) {
+            ChangeFormat.writeAcl(acl, out);
+            writtenAcl = acl;
+        }
+        out.writeInt(part);
+        out.writeSized(path);
+        out.writeLong(ZnodeRecord.owner(record));
+        out.writeInt(ZnodeRecord.version(record));
+        out.writeInt(ZnodeRecord.creates(record));
+        out.writeInt(newLength);
+        ChangeFormat.writeData(op == TreeRows.Op.CREATE ? null : ZnodeRecord.data(record), out);
+        if (out.length() >= blockBytes) {
+            flush();
+        }
+    }
+
+    /** Passes on the open block, so that the log has all changes. */
+    public void flush() {
+        if (out.length() > 0) {
+            seal(lastZxid, OptionalLong.empty());
+        }
+    }
+
+    /** Marks the present state as one that a start can load. Its snapshot must not be committed before the log is durable. */
+    public void checkpoint(long zxid) {
+        seal(zxid, OptionalLong.of(tree.digest()));
+    }
+
+    private void seal(long zxid, OptionalLong checkpoint) {
+        // The queue counts the arrays, so a short block must not take a long one with it.
+        boolean isShort = out.length() < blockBytes;
+        Bytes changes = isShort ? out.toBytes() : Bytes.wrap(out.array(), 0, out.length());
+        out = isShort ? out : newBlock();
+        clear();
+        if (!sink.append(new HistoryBlock(changes, firstMillis, lastMillis, zxid, checkpoint))) {
+            restart(new Reach(Math.max(zxid, lastZxid), millis, Reach.Limit.OVERLOAD));
+        }
+    }
+
+    private void clear() {
+        out.reset();
+        isWritten = false;
+        writtenIdentities = null;
+        writtenAcl = null;
+    }
+
+    /** Drops the open block, and records only the changes after a zxid. The log must restart there. */
+    public void dropUpTo(long zxid) {
+        clear();
+        floorZxid = zxid;
+    }
+
+    private void restart(Reach reach) {
+        dropUpTo(reach.zxid());
+        sink.restart(reach);
+    }
+}

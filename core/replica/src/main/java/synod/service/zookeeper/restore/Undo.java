@@ -1,0 +1,320 @@
+package synod.service.zookeeper.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.history.ChangeGroup;
+import synod.service.zookeeper.history.HistoryView;
+import synod.service.zookeeper.history.ZnodeChange;
+import synod.service.zookeeper.restore.ChangedZnodes.Changed;
+import synod.service.zookeeper.restore.RestorePlan.Action;
+import synod.service.zookeeper.restore.RestorePlan.Step;
+import synod.service.zookeeper.restore.SubtreeComparison.Kind;
+import synod.service.zookeeper.restore.SubtreeComparison.Stage;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.ZnodeRow;
+import synod.tree.Acl;
+import synod.tree.Identity;
+import synod.tree.Paths;
+
+/**
+ * One restore from the history. It looks only at the znodes that have changed since the wanted moment, and at their ancestors. It sorts
+ * them in files, so its heap is fixed. All calls block. Not thread-safe.
+ */
+public final class Undo implements AutoCloseable {
+    /** The work of one read of the tree. */
+    static final int BATCH_ZNODES = 500;
+
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /**
+     * The wanted state.
+     *
+     * @param zxid the last change to keep
+     * @param seenZxid the state that the preview has shown; {@link #UNSEEN} to undo all later changes
+     */
+    public record Target(Bytes root, long zxid, long seenZxid) {
+        public static final long UNSEEN = Long.MAX_VALUE;
+
+        /** Returns the identity that the writes must have besides those of the caller. A repetition knows them by it. */
+        public Identity marker() {
+            return new Identity(ZnodeChange.RESTORE, Paths.of("0x" + Long.toHexString(zxid)));
+        }
+    }
+
+    /** A znode of the comparison; {@code changed} is null for an ancestor that has not changed. */
+    private record Visit(Bytes path, @Nullable Changed changed) {}
+
+    private final Target target;
+    private final Restorer client;
+    private final HistoryView history;
+    private final LiveTree tree;
+    private final Scratch scratch;
+    private final UndoWrites writes;
+    private List<Bytes> guarded = List.of();
+    private @Nullable String firstLate;
+    private long lateSteps;
+    private boolean deletesRoot;
+
+    /** @param maxFrameBytes the length of the longest request */
+    public Undo(
+            Target target, Restorer client, HistoryView history, LiveTree tree, Scratch scratch, int maxFrameBytes) {
+        this.target = target;
+        this.client = client;
+        this.history = history;
+        this.tree = tree;
+        this.scratch = scratch;
+        long newestZxid = target.seenZxid == Target.UNSEEN ? Target.UNSEEN : history.zxid();
+        this.writes = new UndoWrites(scratch, tree, newestZxid, maxFrameBytes);
+    }
+
+    /**
+     * Finds the writes. Call it once.
+     *
+     * @param limit the number of changes to list
+     * @throws UndoException if the restore cannot succeed, or would do more than its preview
+     */
+    public UndoSummary plan(int limit) {
+        UndoSummary summary = new UndoSummary(limit);
+        guarded = tree.read(Tree::guardedPaths).stream()
+                .filter(path -> Paths.contains(path, target.root) || Paths.contains(target.root, path))
+                .toList();
+        try (ChangedZnodes changed = new ChangedZnodes(scratch)) {
+            read(changed);
+            SubtreeComparison comparison = new SubtreeComparison(true, client, new Steps(summary));
+            compare(changed, comparison);
+            checkParent(comparison.finish());
+        }
+        if (firstLate != null) {
+            throw UndoException.changed(firstLate + (lateSteps > 1 ? " and other znodes" : ""));
+        }
+        return summary;
+    }
+
+    private void read(ChangedZnodes changed) {
+        Identity marker = target.marker();
+        if (target.zxid >= history.reach().zxid()) {
+            history.scan(change -> {
+                if (change.zxid() > target.zxid && Paths.contains(target.root, change.path())) {
+                    boolean isLate = change.zxid() > target.seenZxid
+                            && !change.author().identities().contains(marker);
+                    changed.add(
+                            change, isLate, client.may(Acl.READ, change.znode().acl()));
+                }
+                return change.zxid() > target.zxid;
+            });
+        }
+        if (target.zxid < history.reach().zxid()) {
+            throw tooEarly(history);
+        }
+    }
+
+    /** Returns the refusal for a moment before the reach of a history. */
+    public static UndoException tooEarly(HistoryView history) {
+        return new UndoException(
+                UndoException.Code.TOO_EARLY,
+                "the history of this server does not reach that moment: "
+                        + history.reach().limit().reason() + ". Ask another server, or restore from a backup");
+    }
+
+    private void compare(ChangedZnodes changed, SubtreeComparison comparison) {
+        List<Visit> batch = new ArrayList<>();
+        long bytes = 0;
+        Bytes previous = null;
+        for (Changed next = changed.next(); next != null; next = changed.next()) {
+            Bytes path = next.path();
+            for (int end = target.root.length(); end < path.length(); end++) {
+                if (path.at(end) == '/' && (previous == null || !Paths.contains(path.slice(0, end), previous))) {
+                    batch.add(new Visit(path.slice(0, end), null));
+                }
+            }
+            batch.add(new Visit(path, next));
+            previous = path;
+            bytes += path.length() + (next.saved() == null ? 0 : next.saved().bytes());
+            if (batch.size() >= BATCH_ZNODES || bytes >= BATCH_BYTES) {
+                compare(batch, comparison);
+                batch.clear();
+                bytes = 0;
+            }
+        }
+        if (previous == null) {
+            batch.add(new Visit(target.root, null));
+        }
+        compare(batch, comparison);
+    }
+
+    private void compare(List<Visit> batch, SubtreeComparison comparison) {
+        List<@Nullable ZnodeRow> rows = tree.read(present -> {
+            List<@Nullable ZnodeRow> found = new ArrayList<>();
+            batch.forEach(visit -> found.add(present.rows().find(visit.path)));
+            return found;
+        });
+        for (int i = 0; i < batch.size(); i++) {
+            comparison.add(pair(batch.get(i), rows.get(i)));
+        }
+    }
+
+    private SubtreeComparison.Pair pair(Visit visit, @Nullable ZnodeRow row) {
+        Changed changed = visit.changed;
+        String path = Paths.text(visit.path);
+        SavedZnode present = row == null ? null : SavedZnode.of(row);
+        SavedZnode saved = changed == null ? present : changed.saved();
+        boolean wasThere = saved != null && !saved.isEphemeral();
+        boolean isThere = present != null && !present.isEphemeral();
+        if (!wasThere && !isThere && visit.path.equals(target.root)) {
+            throw new UndoException(
+                    UndoException.Code.NO_NODE,
+                    path + " was no persistent znode at zxid 0x" + Long.toHexString(target.zxid)
+                            + ", and is none now: choose a moment from its history");
+        }
+        if (changed == null && !isThere) {
+            throw UndoException.changed(path);
+        }
+        if ((wasThere && changed != null && changed.isHidden())
+                || (present != null && isThere && !client.may(Acl.READ, present.acl()))) {
+            throw UndoException.forbidden(
+                    "you may not read all earlier and present znodes at and below " + Paths.text(target.root));
+        }
+        Kind kind = Kind.SAME;
+        if (saved != null && row != null && wasThere && isThere && saved.lifetime() != row.lifetime()) {
+            kind = row.children() > 0 && hasEphemeralBelow(visit.path) ? Kind.PINNED : Kind.REPLACED;
+        }
+        boolean isNewer = target.seenZxid != Target.UNSEEN && row != null && row.mzxid() > history.zxid();
+        return new SubtreeComparison.Pair(path, saved, present, kind, changed != null && (changed.isLate() || isNewer));
+    }
+
+    /** The znode is newer than the wanted moment, so this visits only changed znodes. */
+    private boolean hasEphemeralBelow(Bytes parent) {
+        @Nullable Bytes[] at = {parent};
+        boolean isFound = false;
+        while (!isFound && at[0] != null) {
+            isFound = tree.read(present -> {
+                for (int i = 0; i < BATCH_ZNODES && at[0] != null; i++) {
+                    Bytes next = present.rows().next(at[0], true);
+                    at[0] = next != null && Paths.contains(parent, next) ? next : null;
+                    if (next != null
+                            && at[0] != null
+                            && Objects.requireNonNull(present.rows().find(next)).isEphemeral()) {
+                        return true;
+                    }
+                }
+                return false;
+            });
+        }
+        return isFound;
+    }
+
+    /** The parent is outside the subtree, so the restore neither creates nor opens it. */
+    private void checkParent(int permissions) {
+        Bytes path = Paths.parent(target.root);
+        List<Acl> acl = tree.read(present -> {
+            ZnodeRow row = present.rows().find(path);
+            return row == null ? List.<Acl>of() : row.acl();
+        });
+        if (permissions != 0 && acl.isEmpty()) {
+            throw new UndoException(
+                    UndoException.Code.NO_NODE,
+                    Paths.text(path) + " does not exist either: restore or create it first");
+        }
+        if (!SubtreeComparison.mayAll(client, permissions, acl)) {
+            throw UndoException.forbidden("the access list of " + Paths.text(path) + " forbids the writes");
+        }
+        deletesRoot = permissions == Acl.DELETE;
+    }
+
+    /** Returns true if the subtree did not exist at the wanted moment, so that the plan deletes all of it. */
+    public boolean deletesRoot() {
+        return deletesRoot;
+    }
+
+    /**
+     * Returns the action of one author that a time cuts in two, or that ends exactly then; null if there is none. The history prints
+     * the time of the first change, so the caller probably wants to undo the whole action.
+     *
+     * @param mayBePrinted false if the caller has not named this time itself
+     */
+    public @Nullable ChangeGroup actionAt(long millis, boolean mayBePrinted) {
+        @Nullable ZnodeChange[] firstUndone = {null};
+        @Nullable ChangeGroup[] found = {null};
+        history.scan(change -> {
+            ChangeGroup group = found[0];
+            boolean isInside = Paths.contains(target.root, change.path())
+                    && client.may(Acl.READ, change.znode().acl());
+            if (change.zxid() > target.zxid) {
+                firstUndone[0] = isInside ? change.withoutData() : firstUndone[0];
+                return true;
+            }
+            if (group != null) {
+                boolean isOwn = isInside && ChangeGroup.authorOf(change).equals(ChangeGroup.authorOf(group.first()));
+                return isOwn ? group.takes(change.withoutData()) : !group.isOverAt(change.timeMillis());
+            }
+            ZnodeChange later = firstUndone[0];
+            if (isInside
+                    && ((mayBePrinted && change.timeMillis() == millis)
+                            || (later != null
+                                    && ChangeGroup.authorOf(later).equals(ChangeGroup.authorOf(change))
+                                    && new ChangeGroup(later).takes(change)))) {
+                found[0] = new ChangeGroup(change.withoutData());
+            }
+            return millis - change.timeMillis() <= ChangeGroup.PAUSE_MILLIS;
+        });
+        return found[0];
+    }
+
+    /** Returns the writes of the {@link #plan}. */
+    public UndoWrites writes() {
+        return writes;
+    }
+
+    /** Deletes the files. */
+    @Override
+    public void close() {
+        writes.close();
+    }
+
+    /** Checks and stores the steps. */
+    private final class Steps implements SubtreeComparison.Sink {
+        private final UndoSummary summary;
+
+        Steps(UndoSummary summary) {
+            this.summary = summary;
+        }
+
+        @Override
+        public void onStep(Stage stage, Step step, boolean isLate) {
+            for (Bytes guard : guarded) {
+                if (Paths.contains(guard, Paths.of(step.path()))) {
+                    throw new UndoException(UndoException.Code.GUARDED, RestorePlan.guarded(Paths.text(guard)));
+                }
+            }
+            boolean setsList = step.action() == Action.CREATE || step.action() == Action.ACL;
+            if (setsList && !client.seesHashes(step.znode().acl())) {
+                throw UndoException.forbidden("the earlier access list of " + step.path() + " has hashes of passwords");
+            }
+            if (isLate && lateSteps++ == 0) {
+                firstLate = step.path();
+            }
+            if (step.action().isShown()) {
+                summary.add(step.action(), step.path());
+            }
+            writes.add(stage, step);
+        }
+
+        @Override
+        public void onEarlyMark(String path, int number) {
+            writes.addMark(path, number);
+        }
+
+        @Override
+        public void onKept(RestorePlan.Kept kept) {
+            summary.add(kept);
+        }
+
+        @Override
+        public void onForbidden(String path) {
+            throw UndoException.forbidden("the access list of " + path + " forbids the writes");
+        }
+    }
+}

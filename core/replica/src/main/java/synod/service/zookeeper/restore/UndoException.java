@@ -1,0 +1,41 @@
+package synod.service.zookeeper.restore;
+
+/** A restore from the history cannot begin or continue. The message is a sentence for the operator. */
+public final class UndoException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /** The kinds of refusals. */
+    public enum Code {
+        /** The history does not reach the moment. */
+        TOO_EARLY,
+        NO_NODE,
+        NO_AUTH,
+        /** Only the holder of a lock may write a znode. */
+        GUARDED,
+        /** Another client has changed a znode since the preview. */
+        CHANGED,
+        /** A counter cannot be raised. */
+        SEQUENCE
+    }
+
+    private final Code code;
+
+    UndoException(Code code, String message) {
+        super(message);
+        this.code = code;
+    }
+
+    static UndoException changed(String what) {
+        return new UndoException(
+                Code.CHANGED, "another client has changed " + what + " since the preview: preview the restore again");
+    }
+
+    /** Returns the refusal for a caller that lacks a permission. */
+    public static UndoException forbidden(String reason) {
+        return new UndoException(Code.NO_AUTH, reason + ": log in as the owner, or with a token of the role admin");
+    }
+
+    public Code code() {
+        return code;
+    }
+}

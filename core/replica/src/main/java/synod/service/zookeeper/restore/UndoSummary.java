@@ -1,0 +1,83 @@
+package synod.service.zookeeper.restore;
+
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Function;
+import synod.service.zookeeper.restore.RestorePlan.Action;
+import synod.service.zookeeper.restore.RestorePlan.Kept;
+
+/** The preview of a restore: the numbers of all changes, and the first ones by their kinds and paths. */
+public final class UndoSummary {
+    private static final int MAX_KEPT = 100;
+    private static final int LIST_CHARS = 1 << 20;
+
+    /** One change. */
+    public record Line(Action action, String path) {}
+
+    /** The lowest items, up to a number and a length of their paths. */
+    private static final class FirstItems<T> {
+        final TreeSet<T> items;
+        final Function<T, String> path;
+        int limit;
+        long chars;
+        long total;
+
+        FirstItems(int limit, Comparator<T> order, Function<T, String> path) {
+            this.limit = limit;
+            this.path = path;
+            this.items = new TreeSet<>(order.thenComparing(path, PathKeys.PARENTS_FIRST));
+        }
+
+        void add(T item) {
+            total++;
+            chars += items.add(item) ? path.apply(item).length() : 0;
+            while (items.size() > limit || chars > LIST_CHARS) {
+                chars -= path.apply(Objects.requireNonNull(items.pollLast())).length();
+                limit = Math.min(limit, items.size());
+            }
+        }
+    }
+
+    private final Map<Action, Long> counts = new EnumMap<>(Action.class);
+    private final FirstItems<Line> lines;
+    private final FirstItems<Kept> kept;
+
+    UndoSummary(int limit) {
+        lines = new FirstItems<>(limit, Comparator.comparing(Line::action), Line::path);
+        kept = new FirstItems<>(Math.min(limit, MAX_KEPT), (one, other) -> 0, Kept::path);
+    }
+
+    void add(Action action, String path) {
+        counts.merge(action, 1L, Long::sum);
+        lines.add(new Line(action, path));
+    }
+
+    void add(Kept znode) {
+        kept.add(znode);
+    }
+
+    public long total() {
+        return lines.total;
+    }
+
+    public Map<Action, Long> counts() {
+        return counts;
+    }
+
+    public List<Line> lines() {
+        return List.copyOf(lines.items);
+    }
+
+    /** Returns the number of znodes that stay different because of ephemeral znodes. */
+    public long totalKept() {
+        return kept.total;
+    }
+
+    public List<Kept> kept() {
+        return List.copyOf(kept.items);
+    }
+}

@@ -1,0 +1,60 @@
+package synod.server.disk;
+
+import java.util.function.BooleanSupplier;
+import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.service.zookeeper.history.Compressor;
+import synod.service.zookeeper.history.HistoryRecorder;
+
+/** Compresses the blocks of the history with LZ4, if that is worth the time. The Java code of the library needs no native files. */
+final class BlockCompressor implements Compressor {
+    /** After a block that saves less than a quarter, this many stay as they are. */
+    private static final int SKIPPED_BLOCKS = 15;
+
+    private static final int MIN_BYTES = 256;
+    private static final int KEPT_BUFFER_BYTES = 2 * HistoryRecorder.BLOCK_BYTES;
+
+    private final BooleanSupplier isBehind;
+    private final byte[] buffer = new byte[KEPT_BUFFER_BYTES];
+    private int skipped;
+
+    /** @param isBehind returns true if there is no time to compress */
+    BlockCompressor(BooleanSupplier isBehind) {
+        this.isBehind = isBehind;
+    }
+
+    @Override
+    public Bytes compress(Bytes plain) {
+        if (plain.length() < MIN_BYTES || isBehind.getAsBoolean()) {
+            return plain;
+        }
+        if (skipped > 0) {
+            skipped--;
+            return plain;
+        }
+        LZ4Compressor compressor = LZ4Factory.safeInstance().fastCompressor();
+        int room = compressor.maxCompressedLength(plain.length());
+        byte[] out = room <= buffer.length ? buffer : new byte[room];
+        int length = compressor.compress(plain.array(), plain.offset(), plain.length(), out, 0, room);
+        skipped = length > plain.length() / 4 * 3 ? SKIPPED_BLOCKS : 0;
+        return length < plain.length() ? Bytes.wrap(out, 0, length) : plain;
+    }
+
+    @Override
+    public Bytes expand(Bytes stored, int plainLength) throws MalformedBytesException {
+        byte[] plain = new byte[plainLength];
+        try {
+            return Bytes.wrap(
+                    plain,
+                    0,
+                    LZ4Factory.safeInstance()
+                            .safeDecompressor()
+                            .decompress(stored.array(), stored.offset(), stored.length(), plain, 0));
+        } catch (LZ4Exception e) {
+            throw new MalformedBytesException(String.valueOf(e.getMessage()));
+        }
+    }
+}
