@@ -212,17 +212,26 @@ final class Stage implements AutoCloseable {
 
     private void play() {
         try {
-            row.script().play(this);
-            machines.checkEffect();
-            probes.killHolder();
-            probes.awaitLock();
-            probes.awaitWrites();
-            hasEnded = true;
-        } catch (IOException | RuntimeException e) {
-            problem = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
+            playScript();
+            // The other figures also count if a server has exited.
+            if (hasBegun) {
+                probes.killHolder();
+                probes.awaitLock();
+                probes.awaitWrites();
+                hasEnded = true;
+            }
         } catch (InterruptedException e) {
             // The time is over, and finish has reported that.
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void playScript() throws InterruptedException {
+        try {
+            row.script().play(this);
+            machines.checkEffect();
+        } catch (IOException | RuntimeException e) {
+            problem = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
         }
     }
 }
