@@ -131,6 +131,24 @@ final class MemoryLimitsTest {
     }
 
     @Test
+    void aRestartedServerDoesNotReportTheDataOfThePast() {
+        Ensemble ensemble = ensemble(20_000, 20_000, 20_000);
+        Ensemble.Node away = ensemble.follower();
+        TestClient client = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
+        int count = fill(client, "/a");
+        ensemble.run(500);
+        away.crash();
+        for (int i = 0; i < count; i++) {
+            delete(client, "/a" + i);
+        }
+        away.notes.clear();
+        away.start();
+        ensemble.runUntilServing();
+        ensemble.run(500);
+        assertThat(notes(away, ClientNote.DataLevel.class)).isEmpty();
+    }
+
+    @Test
     void theLimitStaysWhileItsVoterIsDownAndRisesWithItsHeap() {
         Ensemble ensemble = ensemble(40_000, 20_000, 40_000);
         fill(connect(ensemble, 1), "/a");

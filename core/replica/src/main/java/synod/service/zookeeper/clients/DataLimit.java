@@ -117,8 +117,12 @@ final class DataLimit {
                 ClientLimit.SESSIONS, connection.address(), memory.forSessions(limitBytes())));
     }
 
-    /** Adjusts the loans of this server, and reports if the data has crossed a threshold. */
-    void check(ClientTable clients) {
+    /**
+     * Adjusts the loans of this server, and reports if the data has crossed a threshold.
+     *
+     * @param isCurrent false while this server replays its journal or catches up
+     */
+    void check(ClientTable clients, boolean isCurrent) {
         Watches watches = clients.watches();
         loans.adjust(memory.dataBytes() + memory.sessionBytes(), memory.agreedCapacity(), watches.memoryBytes());
         // The log cannot wait for room, and a client can move to another server.
@@ -126,6 +130,10 @@ final class DataLimit {
         if (largest != null) {
             port.note(new ClientNote.LimitReached(ClientLimit.WATCHES, largest.address(), loans.watchRoom()));
             clients.close(largest, CloseReason.TOO_MANY_WATCHES);
+        }
+        if (!isCurrent) {
+            // An old snapshot has the data and the limit of its time.
+            return;
         }
         long used = memory.dataBytes();
         long limit = memory.forData(limitBytes());

@@ -308,7 +308,7 @@ public final class ZooKeeperClients implements ClientSide {
         budget.check(server.now, connection -> control.keepAlive(connection.id));
         budget.serve(router::onRoom);
         connections.backpressure().release(this::onFrame);
-        router.dataLimit().check(clients);
+        router.dataLimit().check(clients, server.isServing());
         if (reconfigurations != null) {
             reconfigurations.onTick();
         }
