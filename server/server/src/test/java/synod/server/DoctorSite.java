@@ -33,6 +33,7 @@ final class DoctorSite {
         final FakeMachine machine;
         final Path data;
         long dataBytes;
+        long connectionsOfOneAddress;
 
         Map<String, Object> figures() {
             long heap = (javaOptions.contains("-Xmx2048m") ? 2 : 1) * FakeMachine.GIBIBYTE;
@@ -102,6 +103,13 @@ final class DoctorSite {
                     false);
             Map<String, Object> facts = new HashMap<>(result.facts());
             facts.put("wall_millis", 5_000 + server.machine.clockAheadMillis);
+            facts.put(
+                    "load",
+                    Map.of(
+                            "address_connections",
+                            server.connectionsOfOneAddress,
+                            "max_address_connections",
+                            Long.parseLong(server.lines.getOrDefault("maxClientCnxns", "60"))));
             Map<String, Object> fields = new HashMap<>(result.report().fields());
             fields.put("facts", facts);
             answers.add(new DoctorAnswer(Integer.toString(answers.size()), fields, 4_900, 5_100));

@@ -300,6 +300,10 @@ final class DoctorTest {
                 site -> site.first.lines.put("server.4", "db4:2888:3888:observer"));
         ensemble(FindingKind.NEAR_LIMIT, "data (256 MiB) is 87 % full", site -> site.first.dataBytes = 224 << 20);
         ensemble(FindingKind.LIMIT_REACHED, "refuses writes that add data", site -> site.first.dataBytes = 256 << 20);
+        ensemble(FindingKind.LIMIT_AFTER_LOSS, "If server 2 fails, this server can get 65 connections", site -> {
+            site.first.connectionsOfOneAddress = 50;
+            site.servers.get(1).connectionsOfOneAddress = 30;
+        });
         ensemble(FindingKind.DIFFERENT_MAXBUFFER, "4000000", site -> site.first.lines.put("jute.maxbuffer", "4000000"));
         ensemble(
                 FindingKind.SHARED_ZONE,

@@ -8,11 +8,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
+import synod.server.gateway.GatewaySettings;
+import synod.server.state.EnsembleUse;
 import synod.server.state.Release;
+import synod.service.capacity.HeapUse;
 
 /** Decides from the metrics of all servers whether they can be restarted one after the other, and in which order. */
 final class UpgradeCheck {
@@ -39,8 +43,18 @@ final class UpgradeCheck {
             return find("^" + metric + "\\{\\w+=\"(\\w+)\"\\} 1$");
         }
 
+        long heapBytes() {
+            String value = find("^jvm_memory_bytes_max\\{area=\"heap\",?\\} (\\S+)$");
+            return value.isEmpty() ? 0 : (long) Double.parseDouble(value);
+        }
+
         String release() {
             return new Release(info("version"), "", info("commit")).build();
+        }
+
+        /** Returns true if the server has a limit for the data, the sessions or the watches, and is below it. */
+        boolean reportsRoomFor(String part) {
+            return value("synod_memory_" + part + "_bytes") < value("synod_memory_" + part + "_limit_bytes");
         }
 
         String role() {
@@ -55,6 +69,10 @@ final class UpgradeCheck {
 
     private final List<Scrape> servers = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
+
+    /** The limits that the ensemble would exceed. Their cure needs a restart of each server, so they do not hide the order. */
+    private final List<String> shortages = new ArrayList<>();
+
     private final List<String> notes = new ArrayList<>();
 
     /**
@@ -72,7 +90,36 @@ final class UpgradeCheck {
         });
         servers.sort(Comparator.comparingInt(server -> ROLES.indexOf(server.role())));
         servers.forEach(this::checkServer);
+        checkLimits();
         checkEnsemble(members);
+    }
+
+    /** Compares the use of the ensemble with the limits that this release derives from the heap of each server. */
+    private void checkLimits() {
+        EnsembleUse use = new EnsembleUse(servers.stream()
+                .map(server ->
+                        new EnsembleUse.ServerUse("server " + server.info("member"), name -> (long) server.value(name)))
+                .toList());
+        int frameBytes = GatewaySettings.DEFAULT_FRAME_BYTES;
+        notes.add(use.summary(frameBytes));
+        for (Scrape server : servers) {
+            String name = "server " + server.info("member");
+            long heap = server.heapBytes();
+            List<String> above = heap <= 0
+                    ? List.of()
+                    : use.above(HeapUse.limitsOf(heap, frameBytes)).stream()
+                            // The keys synod.memory.* can give a part more than its default.
+                            .filter(part -> !server.reportsRoomFor(part))
+                            .toList();
+            if (!above.isEmpty()) {
+                shortages.add(name + " has a heap of " + (heap >> 20) + " MiB, with which this release refuses "
+                        + String.join(" and ", above) + " of this ensemble: restart it with -Xmx"
+                        + use.advisedHeapMiB(frameBytes) + "m");
+            } else if (server.value("synod_memory_data_limit_bytes") > 0 && !server.reportsRoomFor("data")) {
+                notes.add("The data is full at " + name + ". If synod.memory.dataMiB is set, raise it.");
+            }
+        }
+        shortages.addAll(use.fileProblems());
     }
 
     private void checkServer(Scrape server) {
@@ -122,12 +169,12 @@ final class UpgradeCheck {
                         : "The last scheduled backup is from " + Instant.ofEpochSecond(backup) + ".");
     }
 
-    /** Returns the reasons why no server should be stopped now. */
+    /** Returns the reasons why no server should be upgraded now. */
     List<String> problems() {
-        return problems;
+        return Stream.concat(problems.stream(), shortages.stream()).toList();
     }
 
-    /** Returns the servers, the findings, and the order if there is no problem. */
+    /** Returns the servers, the findings, and the order if a server may be stopped. */
     List<String> lines() {
         String row = "%-8s%-12s%-9s%s";
         List<String> lines = new ArrayList<>(List.of(row.formatted("SERVER", "ROLE", "DISK", "RELEASE")));
@@ -137,11 +184,14 @@ final class UpgradeCheck {
         }
         lines.add("");
         lines.addAll(notes);
-        problems.forEach(problem -> lines.add("Problem: " + problem));
+        problems().forEach(problem -> lines.add("Problem: " + problem));
         if (problems.isEmpty()) {
             lines.add(servers.stream()
                     .map(server -> server.info("member"))
-                    .collect(Collectors.joining(", ", "Upgrade the servers in this order: ", ".")));
+                    .collect(Collectors.joining(
+                            ", ",
+                            (shortages.isEmpty() ? "Upgrade" : "Restart") + " the servers in this order: ",
+                            ".")));
         }
         return lines;
     }

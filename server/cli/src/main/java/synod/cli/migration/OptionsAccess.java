@@ -2,7 +2,9 @@ package synod.cli.migration;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.output.JsonText;
 import synod.cli.status.ServerStatus;
@@ -63,7 +65,16 @@ record OptionsAccess(ConnectionOptions options, Servers servers) implements Live
         String version = status.figures().getOrDefault("Zookeeper version", "");
         String count = status.figures().getOrDefault("Node count", "");
         long znodes = count.matches("[0-9]{1,18}") ? Long.parseLong(count) : 0;
-        return new LiveServer(address, 0, String.valueOf(status.role()), version, znodes);
+        Map<String, Long> figures = new HashMap<>();
+        figures.put("znode_count", znodes);
+        status.figures().forEach((name, value) -> {
+            if (value.matches("[0-9]{1,18}")) {
+                figures.put(
+                        name.equals("Connections") ? "num_alive_connections" : name.replaceFirst("^zk_", ""),
+                        Long.parseLong(value));
+            }
+        });
+        return new LiveServer(address, 0, String.valueOf(status.role()), version, znodes, figures);
     }
 
     @Override

@@ -31,6 +31,7 @@ import synod.server.files.MigrationMark;
 import synod.server.files.TransferException;
 import synod.server.security.ClientPortTls;
 import synod.server.security.SaslConfigurationException;
+import synod.service.zookeeper.ClientLimits;
 
 /**
  * The part of a takeover that runs in a process of its own, with the user, the working directory and the Java options of the
@@ -83,6 +84,8 @@ final class Preparation {
                 "tls_servers",
                 tls == null ? null : servers(ensemble, hasSecurePort ? tls.address() : plain, !hasSecurePort));
         facts.put("heap_bytes", Runtime.getRuntime().maxMemory());
+        facts.put("frame_bytes", configuration.gateway().maxFrameBytes());
+        facts.put("limits", fields(configuration.limits()));
         facts.put(
                 "free_bytes",
                 Math.min(data.toFile().getUsableSpace(), journal.toFile().getUsableSpace()));
@@ -92,6 +95,31 @@ final class Preparation {
             MigrationMark.write(data);
         }
         return facts;
+    }
+
+    private static Map<String, Long> fields(ClientLimits limits) {
+        return Map.of(
+                "state", limits.stateBytes(),
+                "replies", limits.replyBytes(),
+                "watches", limits.watchBytes(),
+                "loans", limits.loans().maxBytes(),
+                "connections", limits.loans().connectionBytes(),
+                "max_connections", limits.loans().maxConnectionBytes());
+    }
+
+    /** Returns the limits that the server will have, without those at which requests only wait. */
+    static ClientLimits limits(JsonPart facts) {
+        JsonPart limits = facts.at("limits");
+        long none = ClientLimits.UNLIMITED;
+        return new ClientLimits(
+                limits.number("state"),
+                limits.number("replies"),
+                none,
+                limits.number("watches"),
+                none,
+                none,
+                new ClientLimits.Loans(
+                        limits.number("loans"), limits.number("connections"), limits.number("max_connections")));
     }
 
     private static void checkFolders(Path data, Path journal) throws IOException, TransferException {

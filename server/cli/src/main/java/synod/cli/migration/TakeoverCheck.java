@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.output.HumanText;
-import synod.cli.status.ServerStatus;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
 import synod.feature.migration.LiveServer;
@@ -18,6 +20,7 @@ import synod.feature.migration.StoppedException;
 import synod.journal.JournalSettings;
 import synod.kernel.JsonPart;
 import synod.server.Features;
+import synod.server.state.EnsembleUse;
 
 /** The checks before a takeover stops a server. They print their findings, change nothing, and throw at a problem. */
 final class TakeoverCheck {
@@ -119,10 +122,11 @@ final class TakeoverCheck {
     /** Runs the checks that need the other servers, and returns the record of the takeover. */
     TakeoverRecord ofEnsemble() throws IOException, InterruptedException {
         int id = (int) facts.number("id");
+        RollingReplacement replacement =
+                new RollingReplacement(new OptionsAccess(connection, servers()), Features.ALL.parser(), out);
         RollingReplacement.Member member;
         try {
-            member = new RollingReplacement(new OptionsAccess(connection, servers()), Features.ALL.parser(), out)
-                    .checkMember(id);
+            member = replacement.checkMember(id);
         } catch (NotConnectedException e) {
             throw new NotConnectedException(e.getMessage() + ". All members must serve before one of them stops"
                     + (connection.namesServers() ? "" : ". If they have other client ports, name them with --server"));
@@ -138,7 +142,7 @@ final class TakeoverCheck {
                             + " sessions. Name the JAAS file with java.security.auth.login.config in "
                             + apache.config());
         }
-        checkRoom(own);
+        checkRoom(replacement, member);
         if (own.role().equals("leader") && member.others().stream().anyMatch(other -> !other.isSynod())) {
             out.println("Warning: this server leads. If you take it last, the ensemble needs only one election");
         }
@@ -154,21 +158,32 @@ final class TakeoverCheck {
     }
 
     /** Checks the room for the switch too, which needs a second copy of the data. */
-    private void checkRoom(LiveServer own) {
-        Map<String, String> figures = ServerStatus.ask(
-                        own.address(), connection.transport(), connection.replyTimeoutMillis())
-                .figures();
-        // The size of the data is known only if the whitelist has mntr.
-        long counted = ZNODE_BYTES * Long.parseLong(figures.getOrDefault("Node count", "0"))
-                + Long.parseLong(figures.getOrDefault("zk_approximate_data_size", "0"));
-        long tree = Math.max(counted, facts.number("snapshot_bytes"));
-        // The data may fill 31.5 % of the heap.
-        long heap = tree * 10 / 3;
-        if (facts.number("heap_bytes") < heap) {
-            throw new StoppedException("about " + HumanText.size(tree) + " of data need a larger heap than "
-                    + HumanText.size(facts.number("heap_bytes")) + ": add --heap " + (heap * 5 / 4 / MIB + 1) + "m");
+    private void checkRoom(RollingReplacement replacement, RollingReplacement.Member member) {
+        List<LiveServer> all = new ArrayList<>(member.others());
+        // A server without mntr does not report the length of its data, but its snapshot shows it.
+        Map<String, Long> figures = new HashMap<>(member.server().figures());
+        figures.putIfAbsent("approximate_data_size", facts.number("snapshot_bytes"));
+        all.add(member.server().withFigures(figures));
+        int frameBytes = (int) facts.number("frame_bytes");
+        replacement.checkUse(all, frameBytes);
+
+        EnsembleUse use = LiveServer.useOf(all);
+        long tree = Math.max(
+                ZNODE_BYTES * member.server().znodes()
+                        + member.server().figures().getOrDefault("approximate_data_size", 0L),
+                facts.number("snapshot_bytes"));
+        List<String> above = use.above(Preparation.limits(facts));
+        // The switch needs two trees, and room for the garbage collector.
+        if (!above.isEmpty() || facts.number("heap_bytes") < 3 * tree) {
+            long heap = Math.max(use.advisedHeapMiB(frameBytes), 3 * tree * 5 / 4 / MIB + 1);
+            throw new StoppedException((above.isEmpty()
+                            ? "the switch needs room for two copies of about " + HumanText.size(tree) + " of data"
+                            : "Synod would refuse " + String.join(" and ", above) + " of this ensemble")
+                    + ", with a heap of " + HumanText.size(facts.number("heap_bytes")) + ": add --heap " + heap
+                    + "m, and raise the keys synod.memory.* if you have set any");
         }
-        long disk = 3 * tree + 2L * JournalSettings.defaults().segmentBytes();
+        // The data may fill a quarter of the space that the journal leaves.
+        long disk = 4 * tree + 2L * JournalSettings.defaults().segmentBytes();
         if (facts.number("free_bytes") < disk) {
             throw new StoppedException(
                     "the move needs " + HumanText.size(disk) + " of free space in dataDir and dataLogDir,"

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the findings of {@code synod upgrade check}. {@code OperationPagesIT} runs it with real servers. */
 class UpgradeCheckTest {
@@ -61,6 +62,53 @@ class UpgradeCheckTest {
 
         assertThat(check.problems()).first().asString().contains(problem);
         assertThat(check.lines()).noneMatch(line -> line.contains("in this order"));
+    }
+
+    /** Gives all servers a heap of 256 MiB and these metrics, with commas between them. */
+    private UpgradeCheck checkWith(String figures) {
+        String heap = "jvm_memory_bytes_max{area=\"heap\"} 2.68435456E8\n";
+        metrics.replaceAll((address, page) -> page + heap + figures.replace(", ", "\n") + "\n");
+        return new UpgradeCheck(metrics, MEMBERS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            znode_count 200000, approximate_data_size 2.0E8 | data
+            global_sessions 500000 | sessions
+            watch_count 900000 | watches
+            num_alive_connections 20000 | connections
+            max_client_response_size 2.0E7 | replies
+            """)
+    void useAboveALimitNamesAHeapThatIsEnough(String figures, String part) {
+        UpgradeCheck check = checkWith(figures);
+
+        assertThat(check.problems()).hasSize(4).allMatch(problem -> problem.contains(part));
+        assertThat(check.lines()).endsWith("Restart the servers in this order: 4, 2, 3, 1.");
+        long advised = Long.parseLong(check.problems().get(0).replaceFirst(".*-Xmx([0-9]+)m", "$1")) << 20;
+        metrics.replaceAll((address, page) -> page.replace("2.68435456E8", Long.toString(advised)));
+        assertThat(new UpgradeCheck(metrics, MEMBERS).problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "znode_count 110000, approximate_data_size 1.1E8",
+                "synod_memory_data_bytes 2.0E8, synod_memory_data_limit_bytes 2.1E8",
+                "max_client_response_size 3.0E7, synod_memory_replies_limit_bytes 5.0E7",
+                "num_alive_connections 400, max_file_descriptor_count 1024"
+            })
+    void useWithinTheLimitsIsNoProblem(String figures) {
+        assertThat(checkWith(figures).problems()).isEmpty();
+    }
+
+    @Test
+    void connectionsMustFitWithOneServerDown() {
+        assertThat(checkWith("num_alive_connections 600, max_file_descriptor_count 1024")
+                        .problems())
+                .first()
+                .asString()
+                .startsWith("server 4 may open 1024 files")
+                .contains("would have 800 with one server down");
     }
 
     @Test

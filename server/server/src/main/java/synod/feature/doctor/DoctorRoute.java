@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.feature.AdminPort;
@@ -26,6 +27,7 @@ import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.server.net.ConnectionBudget;
+import synod.server.net.PortQuota;
 import synod.server.process.Background;
 import synod.server.state.NearLimit;
 
@@ -52,6 +54,7 @@ final class DoctorRoute implements OpenFeature {
     private final List<Consumer<AdminAnswer>> waiting = new ArrayList<>();
     private Doctor.@Nullable Examination latest;
     private long latestNanos;
+    private Map<String, Long> latestLoad = Map.of();
 
     DoctorRoute(FeatureContext context) {
         this.connections = context.connections();
@@ -77,6 +80,7 @@ final class DoctorRoute implements OpenFeature {
             waiting.add(then);
             if (waiting.size() == 1) {
                 ProcessState process = process();
+                latestLoad = load();
                 ServerList servers = node.servers();
                 DoctorReport access = access().plus(HistoryChecks.of(history.get()));
                 thread.execute(() -> examine(process, servers, access));
@@ -94,6 +98,27 @@ final class DoctorRoute implements OpenFeature {
                         figures.get("approximate_data_size") instanceof Number bytes ? bytes.longValue() : 0,
                         gateway.refusedWords(),
                         NearLimit.of(figures, connections.used())));
+    }
+
+    /** Returns the uses that grow if another server fails, each with its maximum. 0 stands for no limit. */
+    private Map<String, Long> load() {
+        Map<String, Object> figures = gateway.quickMetrics();
+        ToLongFunction<String> figure = name -> figures.get(name) instanceof Number value ? value.longValue() : 0;
+        PortQuota port = connections.quota(ConnectionBudget.Port.CLIENT);
+        long open = port.connections();
+        // The used part includes the memory of TLS.
+        long max = open == 0 ? port.maxConnections(false) : Math.round(open / port.used());
+        int configured = configuration.gateway().maxConnections();
+        Map<String, Long> load = new LinkedHashMap<>();
+        load.put("heap_bytes", Runtime.getRuntime().maxMemory());
+        load.put("connections", open);
+        load.put("max_connections", configured > 0 ? Math.min(configured, max) : max);
+        load.put("address_connections", (long) gateway.mostConnectionsOfAnAddress());
+        load.put("max_address_connections", (long) configuration.gateway().maxConnectionsPerAddress());
+        load.put("watch_kib", figure.applyAsLong("synod_memory_watches_bytes") >> 10);
+        // New watches may fill half of the room.
+        load.put("max_watch_kib", 2 * (figure.applyAsLong("synod_memory_watches_limit_bytes") >> 10));
+        return load;
     }
 
     private DoctorReport access() {
@@ -140,6 +165,7 @@ final class DoctorRoute implements OpenFeature {
         facts.put("wall_millis", System.currentTimeMillis());
         HistoryFiles.Figures kept = history.get();
         facts.put("history_reach_millis", kept == null ? 0 : kept.reachMillis());
+        facts.put("load", latestLoad);
         Map<String, Object> fields = new LinkedHashMap<>(latest.report().fields());
         fields.put("facts", facts);
         return AdminAnswer.of(fields);

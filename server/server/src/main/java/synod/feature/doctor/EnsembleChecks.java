@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.JsonPart;
 import synod.server.files.ShellWord;
+import synod.server.state.EnsembleUse;
 
 /** Collects the findings of running servers, and compares the servers with each other. */
 public final class EnsembleChecks {
@@ -50,6 +52,10 @@ public final class EnsembleChecks {
             return new JsonPart(fields).at("facts", name);
         }
 
+        private long load(String name) {
+            return fact("load").at(name).number(0);
+        }
+
         private String id() {
             return fact("id").text();
         }
@@ -83,6 +89,7 @@ public final class EnsembleChecks {
         checks.compareSettings();
         checks.comparePlaces();
         checks.compareClocks();
+        answers.forEach(checks::checkLossOfAnother);
         return new DoctorReport(areas, checks.findings);
     }
 
@@ -176,6 +183,53 @@ public final class EnsembleChecks {
             }
         }
         return groups;
+    }
+
+    /** Connections spread over the remaining servers. The watches of a failed server can belong to one client, and move together. */
+    private void checkLossOfAnother(DoctorAnswer own) {
+        int servers = (int) answers.stream().map(DoctorAnswer::id).distinct().count();
+        LongBinaryOperator spread = (here, there) -> EnsembleUse.afterLoss(here, there, servers);
+        Fix heap = Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + 2 * (own.load("heap_bytes") >> 20) + "m\"");
+        checkLoss(
+                own,
+                "connections",
+                "connections",
+                spread,
+                "Raise maxCnxns, -Xmx or the limit of open files, or add an observer.",
+                heap);
+        checkLoss(
+                own,
+                "address_connections",
+                "connections from one address",
+                spread,
+                "Raise maxClientCnxns.",
+                Fix.set("maxClientCnxns", Long.toString(2 * own.load("max_address_connections"))));
+        checkLoss(
+                own,
+                "watch_kib",
+                "KiB of watches",
+                Long::sum,
+                "Give all servers the same heap, and raise it or synod.memory.watchesMiB.",
+                heap);
+    }
+
+    private void checkLoss(DoctorAnswer own, String use, String unit, LongBinaryOperator sum, String advice, Fix fix) {
+        long limit = own.load("max_" + use);
+        answers.stream()
+                .filter(other -> !other.id().equals(own.id()))
+                .max(Comparator.comparingLong(other -> other.load(use)))
+                .ifPresent(failed -> {
+                    long wanted = sum.applyAsLong(own.load(use), failed.load(use));
+                    if (limit > 0 && wanted > limit) {
+                        add(
+                                own,
+                                FindingKind.LIMIT_AFTER_LOSS.of(
+                                        "If " + failed.name() + " fails, this server can get " + wanted + " " + unit
+                                                + ", and its limit is " + limit + ".",
+                                        advice,
+                                        fix));
+                    }
+                });
     }
 
     /** Each server has read its clock between the request and the answer. Only a certain difference counts. */

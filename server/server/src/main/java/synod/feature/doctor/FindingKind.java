@@ -92,6 +92,10 @@ public enum FindingKind {
             "Each connection needs a file. At the limit, the server cannot accept clients or write snapshots."),
     NEAR_LIMIT(CheckArea.LIMITS, false, "At the limit, requests of clients fail."),
     LIMIT_REACHED(CheckArea.LIMITS, true, "Requests of clients fail."),
+    LIMIT_AFTER_LOSS(
+            CheckArea.LIMITS,
+            false,
+            "Clients of a failed server must find room at the others, or they lose their sessions."),
     DIFFERENT_MAXBUFFER(
             CheckArea.LIMITS, false, "A request that works at one server closes the connection at another."),
     OPEN_ROOT(

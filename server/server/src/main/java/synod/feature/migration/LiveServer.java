@@ -1,7 +1,9 @@
 package synod.feature.migration;
 
 import java.util.List;
+import java.util.Map;
 import synod.client.Servers;
+import synod.server.state.EnsembleUse;
 
 /**
  * A server that serves clients.
@@ -10,12 +12,27 @@ import synod.client.Servers;
  * @param role as {@code srvr} shows it
  * @param version as {@code srvr} shows it
  * @param znodes as {@code srvr} shows it
+ * @param figures the numbers of {@code mntr} by their names without {@code zk_}. Without that command, only those of {@code srvr}
  */
-public record LiveServer(Servers.Address address, int id, String role, String version, long znodes) {
+public record LiveServer(
+        Servers.Address address, int id, String role, String version, long znodes, Map<String, Long> figures) {
     private static final String SYNOD = "-synod-";
 
     LiveServer withId(int otherId) {
-        return new LiveServer(address, otherId, role, version, znodes);
+        return new LiveServer(address, otherId, role, version, znodes, figures);
+    }
+
+    /** Returns the same server with other figures. */
+    public LiveServer withFigures(Map<String, Long> others) {
+        return new LiveServer(address, id, role, version, znodes, others);
+    }
+
+    /** Returns the use of these servers, which form an ensemble. */
+    public static EnsembleUse useOf(List<LiveServer> servers) {
+        return new EnsembleUse(servers.stream()
+                .map(server -> new EnsembleUse.ServerUse(
+                        server.address.toString(), name -> server.figures.getOrDefault(name, 0L)))
+                .toList());
     }
 
     /** Returns true if it serves as a member of an ensemble, and not alone or read-only. */

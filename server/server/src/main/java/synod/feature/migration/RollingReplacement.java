@@ -11,6 +11,7 @@ import synod.kernel.NodeId;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.ZooConfig;
 import synod.server.files.TransferException;
+import synod.server.state.EnsembleUse;
 
 /** Replaces the servers of an ensemble one at a time. It keeps no state, so a second run continues an interrupted one. */
 public final class RollingReplacement {
@@ -35,6 +36,9 @@ public final class RollingReplacement {
     private final ZooConfig parser;
     private final PrintWriter out;
 
+    /** The largest {@code jute.maxbuffer} of the checked files. */
+    private int maxFrameBytes;
+
     /** @param parser knows the keys of all features */
     public RollingReplacement(LiveEnsemble.Access access, ZooConfig parser, PrintWriter out) {
         this.access = access;
@@ -47,6 +51,7 @@ public final class RollingReplacement {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
             MigrationPlan plan = show(ensemble, files);
             if (!isBack) {
+                checkUse(ensemble.servers(), maxFrameBytes);
                 out.println("Warning: this check does not see the Java options of the servers. Run synod migrate check"
                         + " without --config on each machine");
                 out.println("Take a backup now: Synod takes none while it uses ZAB.");
@@ -55,6 +60,24 @@ public final class RollingReplacement {
                     .map(server -> "server " + plan.numberOf(server))
                     .collect(Collectors.joining(", then "));
             out.println(steps.isEmpty() ? "No server is left to replace." : "Plan: replace " + steps + ".");
+        }
+    }
+
+    /** Prints the use of the servers and the heap for it. Fails if a server may open too few files. */
+    public void checkUse(List<LiveServer> servers, int frameBytes) {
+        EnsembleUse use = LiveServer.useOf(servers);
+        out.println(use.summary(frameBytes));
+        servers.stream()
+                .filter(server -> !server.figures().containsKey("watch_count"))
+                .forEach(server -> out.println("Warning: " + server.address() + " does not answer mntr, so its watches"
+                        + " and the length of the data are not counted. Add mntr to 4lw.commands.whitelist"));
+        stopAt(use.fileProblems());
+    }
+
+    private void stopAt(List<String> problems) {
+        if (!problems.isEmpty()) {
+            problems.forEach(problem -> out.println("Problem: " + problem));
+            throw new StoppedException("solve the problems above, and run this command again");
         }
     }
 
@@ -93,10 +116,7 @@ public final class RollingReplacement {
         boolean needsSasl = !files.isEmpty() && ensemble.servers().stream().anyMatch(this::offersSasl);
         MigrationPlan plan = new MigrationPlan(
                 ensemble.servers(), ensemble.members(), files, (file, id) -> checkFile(file, id, needsSasl));
-        if (!plan.problems().isEmpty()) {
-            plan.problems().forEach(problem -> out.println("Problem: " + problem));
-            throw new StoppedException("solve the problems above, and run this command again");
-        }
+        stopAt(plan.problems());
         return plan;
     }
 
@@ -107,6 +127,7 @@ public final class RollingReplacement {
                     "the servers offer SASL, and Synod would not: clients that log in would lose"
                             + " their sessions. Put -Djava.security.auth.login.config into SYNOD_OPTS, here and for the new servers");
         }
+        maxFrameBytes = Math.max(maxFrameBytes, configuration.gateway().maxFrameBytes());
         List<String> warnings = new ArrayList<>(ServerReplacement.check(parser, file, id));
         if (configuration.admin() == null) {
             warnings.add("the servers have no admin port. Run synod migrate switch and finish on the machine of the"

@@ -364,6 +364,10 @@ public final class ClientGateway implements Clients {
         spareCutter = cutter;
     }
 
+    ConnectionLimits limits() {
+        return limits;
+    }
+
     ArrivalPool arrivals() {
         return arrivals;
     }

@@ -68,6 +68,14 @@ final class ConnectionLimits {
         }
     }
 
+    /** Returns the number of connections of the address with the most. */
+    int mostOfAnAddress() {
+        return addresses.values().stream()
+                .mapToInt(ClientAddress::connections)
+                .max()
+                .orElse(0);
+    }
+
     void onClosed(ClientAddress address) {
         quota.onClosed(false);
         address.onClosed();

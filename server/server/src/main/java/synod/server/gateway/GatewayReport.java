@@ -79,6 +79,11 @@ public final class GatewayReport {
         return fields;
     }
 
+    /** Returns the number of connections of the address with the most. */
+    public int mostConnectionsOfAnAddress() {
+        return gateway.limits().mostOfAnAddress();
+    }
+
     /** Returns the number of clients that this server has disconnected after a wrong login. */
     public long failedLogins() {
         return gateway.counters().authenticationFailures();

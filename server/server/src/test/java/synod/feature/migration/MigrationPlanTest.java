@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,7 @@ class MigrationPlanTest {
     private static final String APACHE = "3.9.5-abc, built on a day";
 
     private static LiveServer server(int id, String role, String version) {
-        return new LiveServer(new Servers.Address("h" + id, 2181), id, role, version, 5);
+        return new LiveServer(new Servers.Address("h" + id, 2181), id, role, version, 5, Map.of("watch_count", 0L));
     }
 
     private static List<LiveServer> servers(String leaderVersion) {

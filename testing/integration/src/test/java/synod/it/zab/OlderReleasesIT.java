@@ -80,7 +80,7 @@ class OlderReleasesIT {
     private void moveThereAndBack(String release) throws Exception {
         start(release);
         assertThat(migrate("check", "--config=" + MigrationSteps.fileOf(servers.get(0))))
-                .contains("Apache ZooKeeper " + release + ".", "Plan: replace");
+                .contains("Apache ZooKeeper " + release + ".", "each server needs -Xmx", "Plan: replace");
         writeAllForms(servers.get(0));
         try (Load load = Load.start(cluster, 5)) {
             steps.toSynod(servers.get(0));

@@ -35,6 +35,7 @@ import synod.it.Commands;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Logins;
+import synod.it.cluster.LongReply;
 import synod.it.thirdparty.Patroni;
 import synod.it.thirdparty.SteadyWriters;
 import synod.testkit.Cluster;
@@ -160,6 +161,20 @@ class TakeoverIT {
             await("no folder selects ZAB")
                     .until(() -> cluster.servers().stream()
                             .noneMatch(server -> Files.exists(server.folder().resolve("data/synod/migration"))));
+        }
+    }
+
+    @Test
+    void checkNamesTheHeapForTheUseOfTheEnsemble() throws Exception {
+        options.add("-Xmx256m");
+        cluster.servers().forEach(server -> server.configure("4lw.commands.whitelist=*"));
+        try (Machines machines = new Machines(cluster, options)) {
+            awaitServing();
+            LongReply.read(cluster.servers().get(1), 10);
+            Commands.Outcome small = machines.replace(first, "check", "--heap=128m");
+            assertThat(small.out()).contains("each server needs -Xmx238m or more");
+            assertThat(small.err()).contains("Synod would refuse replies of this ensemble", "add --heap 238m");
+            done(machines.replace(first, "check", "--heap=238m"));
         }
     }
 

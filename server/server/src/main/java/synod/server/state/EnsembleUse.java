@@ -1,0 +1,151 @@
+package synod.server.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import synod.kernel.MemoryBudget;
+import synod.server.net.ConnectionBudget;
+import synod.service.capacity.HeapUse;
+import synod.service.zookeeper.ClientLimits;
+
+/**
+ * The use of a running ensemble, compared with the limits of this release. The ensemble can run Apache ZooKeeper or an earlier Synod.
+ * All results include the clients that move when one server is down.
+ */
+public final class EnsembleUse {
+    private static final long MIB = 1 << 20;
+
+    /** Only Synod reports the memory of its watches. For the others, each watch counts with its own path of this length. */
+    private static final int WATCHED_PATH_BYTES = 100;
+
+    /**
+     * One server.
+     *
+     * @param figures returns a figure of {@code mntr} by its name without {@code zk_}; 0 if the server does not report it
+     */
+    public record ServerUse(String name, ToLongFunction<String> figures) {
+        long of(String figure) {
+            return figures.applyAsLong(figure);
+        }
+
+        long connections() {
+            return of("num_alive_connections");
+        }
+    }
+
+    private final List<ServerUse> servers;
+
+    public EnsembleUse(List<ServerUse> servers) {
+        this.servers = List.copyOf(servers);
+    }
+
+    private long most(String figure) {
+        return servers.stream().mapToLong(server -> server.of(figure)).max().orElse(0);
+    }
+
+    /** Returns the memory of the data, as a server counts it. */
+    public long dataBytes() {
+        long counted = most("synod_memory_data_bytes");
+        return counted > 0
+                ? counted
+                : HeapUse.ofZnodes(most("znode_count"), most("ephemerals_count"), most("approximate_data_size"));
+    }
+
+    private HeapUse heapUse(boolean haveTls) {
+        // ZooKeeper before 3.6 does not count its sessions.
+        long sessions = Math.max(
+                most("global_sessions") + most("local_sessions"),
+                servers.stream().mapToLong(ServerUse::connections).sum());
+        long watchBytes = servers.stream()
+                .mapToLong(server -> server.of("synod_memory_watches_limit_bytes") > 0
+                        ? server.of("synod_memory_watches_bytes")
+                        : HeapUse.ofWatches(server.of("watch_count"), WATCHED_PATH_BYTES))
+                .max()
+                .orElse(0);
+        long connectionBytes = HeapUse.ofConnections(most("num_alive_connections"), haveTls);
+        return new HeapUse(dataBytes(), sessions, watchBytes, connectionBytes, servers.size() == 1);
+    }
+
+    /** Returns the longest reply of the servers that do not limit replies. The others have kept their limit. */
+    private long longestReplyBytes() {
+        return servers.stream()
+                .filter(server -> server.of("synod_memory_replies_limit_bytes") == 0)
+                .mapToLong(server -> server.of("max_client_response_size"))
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the parts that these limits would refuse, of: data, sessions, watches, connections, and replies. */
+    public List<String> above(ClientLimits limits) {
+        HeapUse use = heapUse(false);
+        HeapUse maxima = use.maxima(limits);
+        List<String> parts = new ArrayList<>();
+        addIf(parts, "data", use.dataBytes() >= maxima.dataBytes());
+        addIf(parts, "sessions", use.sessions() >= maxima.sessions());
+        addIf(parts, "watches", use.watchBytes() > maxima.watchBytes());
+        addIf(parts, "connections", use.connectionBytes() > maxima.connectionBytes());
+        addIf(parts, "replies", longestReplyBytes() > limits.longestReplyBytes());
+        return parts;
+    }
+
+    private static void addIf(List<String> parts, String part, boolean isAbove) {
+        if (isAbove) {
+            parts.add(part);
+        }
+    }
+
+    /** Returns a heap for this use in MiB, with a quarter more for growth. */
+    public long advisedHeapMiB(int maxFrameBytes) {
+        return advisedHeapMiB(maxFrameBytes, false);
+    }
+
+    private long advisedHeapMiB(int maxFrameBytes, boolean haveTls) {
+        // A reply may have the same part of the heap as a request.
+        long forReplies = MemoryBudget.neededFor((int) Math.min(Integer.MAX_VALUE, longestReplyBytes()));
+        return Math.max(heapUse(haveTls).neededHeapBytes(maxFrameBytes), forReplies) / MIB * 5 / 4 + 1;
+    }
+
+    /** Returns sentences with the use and the heap for it. */
+    public String summary(int maxFrameBytes) {
+        long plain = advisedHeapMiB(maxFrameBytes, false);
+        long withTls = advisedHeapMiB(maxFrameBytes, true);
+        return "The ensemble has " + (dataBytes() + MIB - 1) / MIB + " MiB of data, and up to " + most("watch_count")
+                + " watches and " + most("num_alive_connections") + " connections on a server. For that, and for the"
+                + " clients of a failed server, each server needs -Xmx" + plain + "m or more"
+                + (withTls > plain + plain / 10 ? ", and -Xmx" + withTls + "m if the clients use TLS." : ".");
+    }
+
+    /** Returns a problem for each server whose limit of open files is too low. */
+    public List<String> fileProblems() {
+        List<String> problems = new ArrayList<>();
+        for (ServerUse server : servers) {
+            long files = server.of("max_file_descriptor_count");
+            long busiest = servers.stream()
+                    .filter(other -> !other.equals(server))
+                    .mapToLong(ServerUse::connections)
+                    .max()
+                    .orElse(0);
+            long wanted = afterLoss(server.connections(), busiest, servers.size());
+            if (files > 0 && wanted > maxConnections(files)) {
+                problems.add(server.name() + " may open " + files + " files, which allows " + maxConnections(files)
+                        + " connections, and would have " + wanted
+                        + " with one server down: raise LimitNOFILE or ulimit -n");
+            }
+        }
+        return problems;
+    }
+
+    private static long maxConnections(long files) {
+        MemoryBudget ample = new MemoryBudget(ClientLimits.UNLIMITED, ClientLimits.UNLIMITED);
+        Set<ConnectionBudget.Port> ports = Set.of(ConnectionBudget.Port.CLIENT, ConnectionBudget.Port.ADMIN);
+        return new ConnectionBudget(Math.min(files, Integer.MAX_VALUE), ample, ports, false)
+                .quota(ConnectionBudget.Port.CLIENT)
+                .maxConnections(false);
+    }
+
+    /** Returns the connections of a server after the clients of a failed one have spread evenly over the rest. */
+    public static long afterLoss(long own, long ofFailed, int servers) {
+        return servers < 2 ? own : own + (ofFailed + servers - 2) / (servers - 1);
+    }
+}
