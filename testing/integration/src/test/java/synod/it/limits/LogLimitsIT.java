@@ -95,7 +95,7 @@ class LogLimitsIT {
     }
 
     @Test
-    void aFollowerWithMuchDataLoadsTheSnapshotOfAPeer() throws Exception {
+    void aFollowerWithMuchDataLearnsFromTheJournalAndAnEmptyOneLoadsASnapshot() throws Exception {
         try (Cluster cluster = start(3);
                 ZooKeeper client = connect(cluster.servers().get(0).address())) {
             for (int i = 0; i < 75; i++) {
@@ -103,12 +103,24 @@ class LogLimitsIT {
             }
             ServerProcess late = cluster.servers().get(1);
             late.kill();
-            rewrite(client, 40);
+            rewrite(client, 80);
             long reloads = late.countInLog("reloading all data");
             late.start();
             cluster.awaitServing();
+
+            assertThat(late.countInLog("reloading all data")).isEqualTo(reloads);
+            requireLastWrite(late, MB, 80);
+
+            await("a snapshot on each source")
+                    .until(() -> cluster.servers().stream()
+                            .allMatch(server -> server == late || server.countInLog("saved a snapshot") > 0));
+            late.kill();
+            late.wipe();
+            late.start();
+            cluster.awaitServing();
+
             assertThat(late.countInLog("reloading all data")).isGreaterThan(reloads);
-            requireLastWrite(late, MB, 40);
+            requireLastWrite(late, MB, 80);
         }
     }
 

@@ -25,6 +25,8 @@ import synod.testkit.Shape;
 /** Runs the same upgrades from the release of feature level 2. */
 @Tag("full")
 final class LevelTwoIT extends LevelOneIT {
+    private static final int SESSION_MILLIS = 30_000;
+
     @Override
     Release release() {
         return Release.LEVEL_TWO;
@@ -83,5 +85,54 @@ final class LevelTwoIT extends LevelOneIT {
                 .flatMap(Stream::of)
                 .flatMap(folder -> Stream.ofNullable(folder.list()).flatMap(Stream::of))
                 .toList();
+    }
+
+    @Test
+    void serversOfBothReleasesBringEachOtherUpToDate() throws Exception {
+        String old = release().classpath();
+        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of())) {
+            List<ServerProcess> servers = cluster.servers();
+            servers.forEach(server -> server.useClasspath(old));
+            cluster.startAndWait();
+
+            servers.get(2).stop();
+            write(servers.get(0), "/first", 45);
+            upgrade(cluster, servers.get(2));
+            assertThat(servers.get(2).countInLog("fetched a snapshot")).isOne();
+
+            servers.get(1).stop();
+            upgrade(cluster, servers.get(1));
+            servers.get(0).stop();
+            write(servers.get(1), "/second", 8);
+            servers.get(0).start();
+            cluster.awaitServing();
+            assertThat(servers.get(0).countInLog("fetched a snapshot")).isZero();
+            assertThat(servers.subList(1, 3)).anyMatch(server -> server.countInLog("sending it the journal") > 0);
+
+            servers.get(2).kill();
+            servers.get(2).useClasspath(old);
+            servers.get(2).start();
+            cluster.awaitServing();
+            for (ServerProcess server : servers) {
+                ZooKeeper reader = Clients.connect(server.address(), SESSION_MILLIS, event -> {});
+                assertThat(reader.exists("/second", false).getVersion()).isEqualTo(8);
+                reader.close();
+            }
+        }
+    }
+
+    private static void upgrade(Cluster cluster, ServerProcess stopped) {
+        stopped.install(null);
+        stopped.start();
+        cluster.awaitServing();
+    }
+
+    private static void write(ServerProcess server, String path, int megabytes) throws Exception {
+        ZooKeeper writer = Clients.connect(server.address(), SESSION_MILLIS, event -> {});
+        writer.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        for (int i = 0; i < megabytes; i++) {
+            writer.setData(path, new byte[1_000_000], -1);
+        }
+        writer.close();
     }
 }
