@@ -513,7 +513,7 @@ final class Ensemble {
         @Override
         public void readJournal(NodeId reader, JournalRead read) {
             List<Entry> entries = storage().snapshots().peerFiles().read(reader, read);
-            pending.add(() -> replica().onJournalRead(reader, read.firstSlot(), entries));
+            snapshotAnswers.add(() -> replica().onJournalRead(reader, read.firstSlot(), entries));
         }
 
         @Override

@@ -53,6 +53,31 @@ final class ReadOnlyTest {
     }
 
     @Test
+    void aServerShowsNoStateWhileItAppliesItsJournal() {
+        ensemble.runUntilServing();
+        TestClient writer = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
+        for (int i = 0; i < 8; i++) {
+            writer.create("/" + i, "v".repeat(300), 0);
+        }
+        ensemble.run(100);
+        Ensemble.Node last = ensemble.follower();
+        ensemble.all().forEach(Ensemble.Node::crash);
+        last.areSnapshotsStalled = true;
+        last.start();
+
+        ensemble.run(3_000);
+        assertThat(last.replica().log().isReplaying()).isTrue();
+        assertThat(last.status().readOnly()).isFalse();
+
+        last.areSnapshotsStalled = false;
+        ensemble.runUntil("it serves those who only read", () -> last.status().readOnly());
+        assertThat(TestClient.reader(ensemble, last, TIMEOUT, 0, NO_PASSWORD)
+                        .get("/5", false)
+                        .error())
+                .isZero();
+    }
+
+    @Test
     void readsAreAnsweredAndWritesRefusedUntilThereIsALeader() {
         Ensemble.Node alone = alone(true);
         TestClient reader = TestClient.reader(ensemble, alone, TIMEOUT, 0, NO_PASSWORD);

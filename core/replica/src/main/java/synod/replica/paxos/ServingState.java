@@ -172,7 +172,9 @@ final class ServingState {
             notes.accept(new ReplicaNote.NotServing(missedNanos));
             drain(missedNanos);
         }
-        boolean beginsReadOnly = !serving && !isReadOnly && !isOver && missedNanos >= readOnlyNanos;
+        // During a replay, the state is older than the one that this server has shown before its start.
+        boolean beginsReadOnly =
+                !serving && !isReadOnly && !isOver && missedNanos >= readOnlyNanos && !log.isReplaying();
         if (isDraining && (beginsReadOnly || !clients.closeSessionsUpTo(endangeredTimeoutNanos()))) {
             // Each client decides for itself whether it accepts a server that only reads, so it has to connect again.
             stop();
