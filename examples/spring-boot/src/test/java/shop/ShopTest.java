@@ -9,6 +9,7 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.TextMessage;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.EntityTransaction;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
@@ -287,24 +288,36 @@ class ShopTest {
     }
 
     @Test
-    void ownTransactionTakesInNoOtherOne() {
-        Runnable insert = () -> main.update("INSERT INTO purchase (id, number) VALUES (gen_random_uuid(), 1)");
+    void onlySynodTakesAMethodIntoTheTransactionOfAnEntityManager() {
         try (EntityManager own = factory.createEntityManager(Map.of())) {
             own.getTransaction().begin();
             try {
-                own.persist(new Purchase(2));
-                if (usesSynod()) {
-                    assertThatThrownBy(() -> probes.usual(insert))
-                            .hasMessageContaining("Probes.usual would not commit");
-                    probes.separate(insert);
-                } else {
-                    probes.usual(insert);
-                }
+                own.persist(new Purchase(1));
+                probes.usual(() -> main.update("INSERT INTO purchase (id, number) VALUES (gen_random_uuid(), 2)"));
+                probes.separate(() -> main.update("INSERT INTO purchase (id, number) VALUES (gen_random_uuid(), 3)"));
             } finally {
                 own.getTransaction().rollback();
             }
         }
-        assertThat(purchases()).containsExactly(1L);
+        assertThat(purchases()).hasSameElementsAs(usesSynod() ? List.of(3L) : List.of(2L, 3L));
+    }
+
+    @Test
+    void ownEntityManagerCannotBeginInsideAnotherTransaction() {
+        try (EntityManager own = factory.createEntityManager()) {
+            EntityTransaction early = own.getTransaction();
+            Map<String, Runnable> calls = Map.of(
+                    "getTransaction", () -> own.getTransaction().begin(),
+                    "beginTransaction", () -> own.unwrap(Session.class).beginTransaction(),
+                    "begin", early::begin);
+            calls.forEach((name, call) -> {
+                assertThatThrownBy(() -> failAfter(() -> {
+                            call.run();
+                            early.commit();
+                        }))
+                        .hasMessageContaining(usesSynod() ? "cannot run " + name + " inside" : "fails the work");
+            });
+        }
     }
 
     private static void renumber(Purchase purchase, long number) {
@@ -312,31 +325,23 @@ class ShopTest {
     }
 
     @Test
-    void ownEntityManagerStoresNothingUntilItJoins() {
+    void onlySynodJoinsAnOwnEntityManager() {
         storeAlone(1);
         UUID id = main.queryForObject("SELECT id FROM purchase", UUID.class);
-        try (EntityManager early = factory.createEntityManager()) {
-            probes.usual(() -> {
-                renumber(early.find(Purchase.class, id), 2);
-                try (EntityManager own = factory.createEntityManager()) {
-                    renumber(own.find(Purchase.class, id), 3);
-                }
-            });
-        }
-        assertThat(purchases()).containsExactly(1L);
         probes.usual(() -> {
             try (EntityManager own = factory.createEntityManager()) {
-                if (usesSynod()) {
-                    assertThatThrownBy(() -> own.unwrap(Session.class).beginTransaction())
-                            .hasMessageContaining("cannot run beginTransaction");
-                    assertThatThrownBy(() -> own.persist(new Purchase(4))).hasMessageContaining("joinTransaction");
-                }
-                own.joinTransaction();
-                own.persist(new Purchase(4));
-                own.flush();
+                renumber(own.find(Purchase.class, id), 2);
             }
         });
-        assertThat(purchases()).containsExactlyInAnyOrder(1L, 4L);
+        assertThat(purchases()).containsExactly(usesSynod() ? 2L : 1L);
+        try (EntityManager early = factory.createEntityManager()) {
+            probes.usual(() -> renumber(early.find(Purchase.class, id), 3));
+            assertThat(purchases()).containsExactly(usesSynod() ? 3L : 1L);
+            probes.usual(() -> early.persist(new Purchase(4)));
+            assertThatThrownBy(() -> failAfter(() -> early.persist(new Purchase(5))))
+                    .hasMessage("the test fails the work");
+        }
+        assertThat(purchases()).hasSameElementsAs(usesSynod() ? List.of(3L, 4L) : List.of(1L));
     }
 
     /** Binds an entity manager to the thread, as {@code spring.jpa.open-in-view} does for a request. */
@@ -353,6 +358,7 @@ class ShopTest {
                 probes.usual(() -> {
                     probes.separate(() -> assertThat(entities.contains(loaded)).isFalse());
                     entities.persist(new Purchase(3));
+                    assertThat(view.getTransaction().isActive()).isTrue();
                 });
                 probes.readOnly(() -> renumber(loaded, 4));
             } finally {

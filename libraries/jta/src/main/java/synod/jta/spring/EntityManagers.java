@@ -47,8 +47,12 @@ final class EntityManagers {
         return isAvailable;
     }
 
-    boolean isJoined(Object manager) {
-        return Objects.equals(call(MANAGER, "isJoinedToTransaction", manager), true);
+    /** Returns true if Spring uses this entity manager, behind its proxy, for the current thread. */
+    boolean isBound(Object factory, Object manager) {
+        Object holder = TransactionSynchronizationManager.getResource(factory);
+        return holder != null
+                && call(HOLDER, "getEntityManager", holder) instanceof InfrastructureProxy guarded
+                && guarded.getWrappedObject().equals(manager);
     }
 
     /** Returns the names of the beans that are entity manager factories. */
@@ -115,7 +119,7 @@ final class EntityManagers {
         }
     }
 
-    Class<?> type(String className) {
+    private Class<?> type(String className) {
         return ClassUtils.resolveClassName(className, beans.getBeanClassLoader());
     }
 
@@ -149,8 +153,7 @@ final class EntityManagers {
                 ofApplication.add(factory);
                 return;
             }
-            Object plain = factory instanceof InfrastructureProxy guarded ? guarded.getWrappedObject() : factory;
-            Object manager = Objects.requireNonNull(call(FACTORY, "createEntityManager", plain));
+            Object manager = Objects.requireNonNull(call(FACTORY, "createEntityManager", factory));
             Object holder = BeanUtils.instantiateClass(
                     Objects.requireNonNull(ClassUtils.getConstructorIfAvailable(type(HOLDER), type(MANAGER))), manager);
             opened.add(new Opened(factory, manager, holder, bound));

@@ -13,7 +13,6 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.CannotCreateTransactionException;
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -122,15 +121,6 @@ class SpringTransactions extends JtaTransactionManager implements ResourceTransa
 
     @Override
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
-        if (status.hasTransaction() && !definition.isReadOnly()) {
-            Object factory = transactions.getResource(OwnEntityManagers.BEGINNER);
-            if (factory != null) {
-                throw new IllegalTransactionStateException("an EntityManager of the bean '" + factory + "' has begun"
-                        + " the transaction of this thread, so "
-                        + Objects.requireNonNullElse(definition.getName(), "this work")
-                        + " would not commit on its own. Use the propagation REQUIRES_NEW");
-            }
-        }
         super.prepareSynchronization(status, definition);
         if (status.isNewTransaction() && status.isNewSynchronization()) {
             TransactionSynchronizationManager.registerSynchronization(entityManagers.synchronization());
