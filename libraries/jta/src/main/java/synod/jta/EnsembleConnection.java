@@ -38,8 +38,13 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
                     (int) settings.sessionTimeout().toMillis(),
                     settings.auths(),
                     this);
-        } catch (NotConnectedException | ServerErrorException | LoginFailedException e) {
-            throw SynodTransaction.failure("cannot connect to Synod: " + e.getMessage(), e);
+        } catch (NotConnectedException e) {
+            throw SynodTransaction.failure(
+                    "cannot connect to Synod at " + settings.servers() + " within the session timeout of "
+                            + settings.sessionTimeout().toMillis() + " ms: " + e.getMessage(),
+                    e);
+        } catch (ServerErrorException | LoginFailedException e) {
+            throw SynodTransaction.failure("cannot connect to Synod at " + settings.servers() + ": " + explain(e), e);
         }
         try {
             announce();
@@ -52,6 +57,9 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
 
     private String explain(RuntimeException failure) {
         ServerError code = failure instanceof ServerErrorException refused ? refused.code() : ServerError.OTHER;
+        if (code == ServerError.AUTH_FAILED) {
+            return "the servers refuse the credentials in auth. These begin with a scheme, as in digest:user:password";
+        }
         return failure.getMessage()
                 + switch (code) {
                     case NO_AUTH ->

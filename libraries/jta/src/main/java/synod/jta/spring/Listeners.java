@@ -15,6 +15,8 @@ import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
@@ -67,6 +69,7 @@ final class Listeners implements BeanPostProcessor {
         DirectFieldAccessor fields = new DirectFieldAccessor(container);
         if (attribute == null
                 || attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRED
+                || commitsAfterAnException(attribute)
                 || broker == null
                 || !container.isSessionTransacted()
                 || fields.getPropertyValue(MANAGER_FIELD) != null
@@ -85,6 +88,12 @@ final class Listeners implements BeanPostProcessor {
         container.setSessionTransacted(false);
         container.setCacheLevel(DefaultMessageListenerContainer.CACHE_CONSUMER);
         container.setTransactionManager(new WithDefinition(manager, definition));
+    }
+
+    /** The container rolls its transaction back after each exception, so {@code noRollbackFor} would have no effect in it. */
+    private static boolean commitsAfterAnException(TransactionAttribute attribute) {
+        return attribute instanceof RuleBasedTransactionAttribute rules
+                && rules.getRollbackRules().stream().anyMatch(NoRollbackRuleAttribute.class::isInstance);
     }
 
     private @Nullable TransactionAttribute attributeOf(MethodJmsListenerEndpoint endpoint) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -74,11 +75,13 @@ final class StartChecks implements SmartInitializingSingleton {
         }
         DataSource main = beans.getBeanProvider(DataSource.class).getIfUnique();
         databases.forEach((name, database) -> checkDatabase(name, database, database.equals(main), databases.size()));
-        Map<RecoverableResource, String> resources = new HashMap<>();
+        Map<Object, String> resources = new HashMap<>();
         databases.forEach((name, database) -> {
             RecoverableResource resource = resourceOf(database);
             if (resource != null && resource.markers() == null && !properties.excludes(name)) {
                 resources.putIfAbsent(resource, name);
+            } else if (isAgroal(database) && takesPart(database) && !properties.excludes(name)) {
+                resources.putIfAbsent(database, name);
             }
         });
         if (resources.size() + brokers > 1) {
@@ -140,11 +143,31 @@ final class StartChecks implements SmartInitializingSingleton {
             return router.getResolvedDataSources().values().stream().allMatch(this::takesPart)
                     && (fallback == null || takesPart(fallback));
         }
-        if (has("io.agroal.api.AgroalDataSource") && database instanceof AgroalDataSource pool) {
-            return pool.getConfiguration().connectionPoolConfiguration().transactionIntegration()
+        if (isAgroal(database)) {
+            return ((AgroalDataSource) database)
+                            .getConfiguration()
+                            .connectionPoolConfiguration()
+                            .transactionIntegration()
                     instanceof AgroalTransactions;
         }
         return resourceOf(database) != null;
+    }
+
+    private boolean isAgroal(DataSource database) {
+        return has("io.agroal.api.AgroalDataSource") && database instanceof AgroalDataSource;
+    }
+
+    private static void checkAgroalDriver(String name, DataSource pool) {
+        Class<?> driver = ((AgroalDataSource) pool)
+                .getConfiguration()
+                .connectionPoolConfiguration()
+                .connectionFactoryConfiguration()
+                .connectionProviderClass();
+        if (driver == null || !XADataSource.class.isAssignableFrom(driver)) {
+            throw new RefusedSettingException("the bean '" + name + "' has no XA, so AgroalTransactions would refuse"
+                    + " each connection. Give the pool the XADataSource class of the driver as its"
+                    + " connectionProviderClass");
+        }
     }
 
     private void checkDatabase(String name, DataSource database, boolean isMain, int count) {
@@ -162,14 +185,20 @@ final class StartChecks implements SmartInitializingSingleton {
             RefusedSettingException refusal = RefusedSettingException.ofBean(
                     name,
                     "is a " + database.getClass().getName() + ", whose statements would commit one by one",
-                    "Declare each pool as a bean of HikariDataSource, and remove spring.datasource.type and"
-                            + " spring.datasource.jndi-name");
+                    isAgroal(database)
+                            ? "Declare the pool as a bean with AgroalTransactions as its transactionIntegration, or"
+                                    + " remove agroal-spring-boot-starter and spring.datasource.type to use HikariCP"
+                            : "Declare each pool as a bean of HikariDataSource, and remove spring.datasource.type and"
+                                    + " spring.datasource.jndi-name");
             if (isMain) {
                 throw refusal;
             }
             // Spring Boot gives no transactions to a further database either.
             LOG.log(Level.WARNING, refusal.getMessage());
             return;
+        }
+        if (isAgroal(database)) {
+            checkAgroalDriver(name, database);
         }
         RecoverableResource resource = resourceOf(database);
         if (count == 1 && resource != null && hidesSpringDatasource(database, resource)) {

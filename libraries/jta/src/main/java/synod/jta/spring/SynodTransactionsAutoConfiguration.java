@@ -59,6 +59,7 @@ public final class SynodTransactionsAutoConfiguration {
     @ConditionalOnMissingBean({TransactionSettings.class, SynodTransactions.class})
     TransactionSettings synodTransactionSettings(
             TransactionProperties properties, Environment environment, BeanFactory beans) {
+        TransactionProperties.checkUnit(environment);
         String application = environment.getProperty("spring.application.name");
         return properties.settings(() -> application != null
                 ? application

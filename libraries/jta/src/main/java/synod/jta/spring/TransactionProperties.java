@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyMatches;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -41,6 +43,9 @@ record TransactionProperties(
 
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("synod.transactions");
 
+    /** The prefix of Spring is {@code spring.transaction}. This typo would leave the application without Synod. */
+    private static final String SINGULAR = "synod.transaction.servers";
+
     /**
      * Spring Boot checks neither variables nor system properties, and nothing at all if the typo is in {@code servers}. Others also set
      * variables, as Kubernetes does for each Service, so an unknown variable stops the start only if it looks like a typo.
@@ -50,6 +55,11 @@ record TransactionProperties(
                 .map(component -> DataObjectPropertyName.toDashedForm(component.getName()))
                 .toList();
         String hint = "The names below " + PREFIX + " are " + known;
+        if (Binder.get(environment)
+                .bind(SINGULAR, Bindable.listOf(String.class))
+                .isBound()) {
+            throw new IllegalStateException("the property " + SINGULAR + " is unknown. " + hint);
+        }
         Set<ConfigurationPropertyName> ignored = new TreeSet<>();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource names) {
@@ -75,6 +85,19 @@ record TransactionProperties(
                     .log(
                             System.Logger.Level.WARNING,
                             "ignoring the environment variables for " + ignored + ". " + hint);
+        }
+    }
+
+    /** A number in {@code spring.transaction.default-timeout} means seconds, so users expect the same here. */
+    static void checkUnit(Environment environment) {
+        String timeout =
+                Binder.get(environment).bind(PREFIX + ".timeout", String.class).orElse("");
+        if (timeout != null && timeout.matches("\\d{1,3}")) {
+            System.getLogger("synod.jta")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            PREFIX + ".timeout=" + timeout + " rolls transactions back after " + timeout
+                                    + " milliseconds. Add a unit, as in " + timeout + "s");
         }
     }
 

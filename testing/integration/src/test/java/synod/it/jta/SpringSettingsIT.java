@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.agroal.api.AgroalDataSource;
+import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import jakarta.jms.ConnectionFactory;
 import jakarta.transaction.Status;
 import jakarta.transaction.UserTransaction;
@@ -17,11 +19,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import javax.tools.ToolProvider;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -53,6 +60,8 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import synod.jta.AgroalTransactions;
+import synod.jta.ResourceKind;
 import synod.jta.SynodTransactions;
 import synod.jta.TransactionSettings;
 import synod.testkit.Ports;
@@ -94,6 +103,30 @@ final class SpringSettingsIT {
                     new LazyConnectionDataSourceProxy(transactions.dataSource("main", Machines.xa(url)));
             proxy.setReadOnlyDataSource(transactions.dataSource("replica", Machines.xa(url)));
             return proxy;
+        }
+    }
+
+    public static class Agroal {
+        @Bean
+        AgroalDataSource dataSource(
+                SynodTransactions transactions,
+                @Value("${spring.datasource.url}") String url,
+                @Value("${agroal.driver:org.postgresql.xa.PGXADataSource}") String driver,
+                @Value("${agroal.joins:true}") boolean joins)
+                throws SQLException {
+            XADataSource source = Machines.xa(url);
+            AgroalDataSourceConfigurationSupplier settings = new AgroalDataSourceConfigurationSupplier();
+            settings.connectionPoolConfiguration()
+                    .maxSize(2)
+                    .connectionFactoryConfiguration()
+                    .connectionProviderClassName(driver)
+                    .jdbcUrl(url);
+            if (joins) {
+                settings.connectionPoolConfiguration()
+                        .transactionIntegration(new AgroalTransactions(
+                                transactions, transactions.register("main", ResourceKind.of(source), source)));
+            }
+            return AgroalDataSource.from(settings);
         }
     }
 
@@ -163,6 +196,18 @@ final class SpringSettingsIT {
         }
     }
 
+    public static class AuditingListener {
+        @Autowired
+        private JdbcTemplate database;
+
+        @JmsListener(destination = "audited")
+        @Transactional(noRollbackFor = IllegalArgumentException.class)
+        public void read(String table) {
+            database.update("INSERT INTO " + table + " VALUES (1)");
+            throw new IllegalArgumentException("the test fails each delivery");
+        }
+    }
+
     private final Machines machines;
     private final String name;
     private final Map<String, Object> properties = new HashMap<>();
@@ -211,6 +256,8 @@ final class SpringSettingsIT {
     @CsvSource({
         "synod.transactions.relm=bank, synod.transactions.relm",
         "synod.transactions.servers= synod.transactions.server=a, synod.transactions.server is unknown",
+        "synod.transactions.servers= synod.transaction.servers=a, synod.transaction.servers is unknown",
+        "synod.transactions.auth=bank:secret, the servers refuse the credentials in auth",
         "synod.transactions.exclude=stok, synod.transactions.exclude has 'stok'",
         "synod.transactions.exclude=dataSource, synod.transactions.exclude has the default data source",
         "synod.transactions.servers=127.0.0.1:99999, synod.transactions.servers is invalid",
@@ -325,15 +372,78 @@ final class SpringSettingsIT {
         assertThatThrownBy(() -> start("", Nested.class)).hasMessageContaining("Nested.attempt");
     }
 
-    @Test
-    void postgresThatCannotPrepareStopsTheStart() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(classes = {Plain.class, Agroal.class})
+    void postgresThatCannotPrepareStopsTheStart(Class<?> pool) throws SQLException {
         // The setting needs a restart of the database, so a function in the search path reports it.
         Machines.execute(
                 machines.postgres,
                 "CREATE SCHEMA " + name,
                 "CREATE FUNCTION " + name + ".current_setting(text) RETURNS text LANGUAGE sql AS 'SELECT 0::text'");
-        properties.put("spring.datasource.hikari.connection-init-sql", "SET search_path = " + name + ", pg_catalog");
-        assertThatThrownBy(() -> start("")).hasMessageContainingAll("'dataSource'", "max_prepared_transactions");
+        properties.put("spring.datasource.url", machines.postgres + "&currentSchema=" + name + ",pg_catalog");
+        assertThatThrownBy(() -> start("", pool)).hasMessageContainingAll("'dataSource'", "max_prepared_transactions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "agroal.joins=false, AgroalTransactions as its transactionIntegration",
+        "agroal.driver=org.postgresql.Driver, XADataSource class of the driver as its connectionProviderClass"
+    })
+    void poolOfAgroalThatCannotTakePartStopsTheStart(String settings, String remedy) {
+        assertThatThrownBy(() -> start(settings, Agroal.class)).hasMessageContainingAll("'dataSource'", remedy);
+    }
+
+    @Test
+    void poolOfAgroalRollsBack() {
+        start("", Agroal.class);
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        database.execute("CREATE TABLE " + name + " (id int)");
+        context.getBean(TransactionTemplate.class).executeWithoutResult(status -> {
+            assertThat(database.update("INSERT INTO " + name + " VALUES (1)")).isOne();
+            status.setRollbackOnly();
+        });
+        assertThat(database.queryForList("SELECT id FROM " + name)).isEmpty();
+    }
+
+    @Test
+    void failedConnectionNamesTheServersAndTheTime() {
+        String servers = "127.0.0.1:" + Ports.free();
+        assertThatThrownBy(() -> start("synod.transactions.session-timeout=10 synod.transactions.servers=" + servers))
+                .hasStackTraceContaining(
+                        "cannot connect to Synod at " + servers + " within the session timeout of 10 ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 1", "60s, 0", "60ms, 0", "60000, 0"})
+    void smallTimeoutWithoutAUnitCausesAWarning(String timeout, int warnings) {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger("synod.jta");
+        log.setFilter(line -> lines.add(line.getMessage()));
+        try {
+            start("synod.transactions.timeout=" + timeout);
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith("synod.transactions.timeout="))
+                .hasSize(warnings)
+                .allMatch(line -> line.contains("60 milliseconds"));
+    }
+
+    @Test
+    void listenerKeepsItsWorkAfterAnExceptionWithoutRollback() throws Exception {
+        start(
+                "spring.activemq.broker-url=" + properties.get("spring.activemq.broker-url")
+                        + "?jms.redeliveryPolicy.maximumRedeliveries=0",
+                AuditingListener.class);
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        database.execute("CREATE TABLE " + name + " (id int)");
+        context.getBean(JmsTemplate.class).convertAndSend("audited", name);
+        Destination failed = broker.getDestination(new ActiveMQQueue("ActiveMQ.DLQ"));
+        Program.await(
+                "the failed message",
+                () -> failed.getDestinationStatistics().getMessages().getCount() == 1);
+        assertThat(database.queryForList("SELECT id FROM " + name)).hasSize(1);
     }
 
     @Test
