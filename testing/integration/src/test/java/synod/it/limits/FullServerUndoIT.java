@@ -60,7 +60,7 @@ final class FullServerUndoIT {
                 zk.multi(numbers(multi)
                         .mapToObj(i -> Op.create(path(i), value(i), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                         .toList());
-            } catch (KeeperException.QuotaExceededException full) {
+            } catch (KeeperException.SystemErrorException full) {
                 return multi;
             }
         }
@@ -94,7 +94,7 @@ final class FullServerUndoIT {
 
             zk.delete("/one", -1);
             assertThatThrownBy(() -> zk.create("/one", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
-                    .isInstanceOf(KeeperException.QuotaExceededException.class);
+                    .isInstanceOf(KeeperException.SystemErrorException.class);
             restore("/one", full);
             assertThat(zk.getData("/one", false, null)).containsExactly(7);
 
