@@ -74,13 +74,14 @@ class RestoreIT {
     }
 
     /** Runs a block of the page "Undo a mistake" with the values of this test. */
-    private Commands.Outcome step(Commands commands, String name, String zxid) throws Exception {
+    private Commands.Outcome step(Commands commands, String name, String moment) throws Exception {
         Matcher block = Pattern.compile("<!-- test: " + name + " -->\n```\n([^`]*)```")
                 .matcher(Files.readString(Path.of("../../docs/operate/undo.md")));
         assertThat(block.find()).as(name).isTrue();
         Commands.Outcome last = null;
         for (String line : block.group(1).lines().toList()) {
-            String typed = line.replace("0x100000019", zxid)
+            String typed = line.replace("0x9", moment)
+                    .replace("--at 0x8 --seen 0xa", moment)
                     .replace("10 minutes", "0 seconds")
                     .replace("/backups", scratch.toString());
             last = commands.run(
@@ -129,9 +130,10 @@ class RestoreIT {
             Matcher deletion = Pattern.compile("(0x\\w+) +delete 7 znodes +/prod +digest:super")
                     .matcher(step(commands, "undo-history", "").out());
             assertThat(deletion.find()).isTrue();
-            assertThat(step(commands, "undo-preview", deletion.group(1)).out()).startsWith("create /prod\n");
+            Commands.Outcome preview = step(commands, "undo-preview", deletion.group(1));
+            assertThat(preview.out()).startsWith("create /prod\n");
             assertThat(zk.exists("/prod", false)).isNull();
-            step(commands, "undo-apply", deletion.group(1));
+            step(commands, "undo-apply", preview.err().replaceFirst("(?s).*use (--at \\S+ --seen \\S+).*", "$1"));
             assertThat(step(commands, "undo-time", "").out()).startsWith("/prod is as at zxid");
             assertWholeAndDelete(zk, cluster);
 
