@@ -315,9 +315,9 @@ class ClientMemoryIT {
         while (count < 2_000 && create(writer, "/n" + count, 100_000) == Code.OK) {
             count++;
         }
-        assertThat(count).isBetween(800, 900);
+        assertThat(count).isBetween(1_650, 1_750);
         for (ServerProcess server : cluster.servers()) {
-            awaitLine(server, "the data has reached its limit of 80 MiB");
+            awaitLine(server, "the data has reached its limit of 166 MiB");
             assertThat(create(session(server), "/more", 1)).isEqualTo(Code.QUOTAEXCEEDED);
             awaitLine(server, "refused a write that adds data");
         }
