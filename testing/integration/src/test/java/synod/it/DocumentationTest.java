@@ -141,7 +141,8 @@ class DocumentationTest {
                 .toList();
         assertThat(rows).isNotEmpty();
         for (MatchResult row : rows) {
-            Pattern measured = Pattern.compile("\\| " + row.group(1) + " \\([^|]+\\| " + row.group(2) + " \\(");
+            // A count has no range.
+            Pattern measured = Pattern.compile("\\| " + row.group(1) + " (\\([^|]+)?\\| " + row.group(2) + " [(|]");
             assertThat(measured.matcher(benchmarks).find()).as(row.group()).isTrue();
         }
     }
