@@ -168,7 +168,7 @@ final class SlowServersTest {
     void aServerWithoutALeaderClosesEachConnectionWhenItsSessionIsInDanger() {
         ensemble.runUntilServing();
         Ensemble.Node follower = ensemble.follower();
-        TestClient hasty = TestClient.connect(ensemble, follower, 4_000);
+        TestClient hasty = TestClient.connect(ensemble, follower, 2_500);
         TestClient patient = TestClient.connect(ensemble, follower, 8_000);
         follower.cut = true;
         long cutAt = ensemble.now();
@@ -177,7 +177,8 @@ final class SlowServersTest {
         assertThat(patient.closed).isFalse();
 
         ensemble.runUntil("it closes the other connection", () -> patient.closed);
-        assertThat(ensemble.now() - cutAt).isBetween(2_000 * MILLISECOND, 3_000 * MILLISECOND);
+        // Five twelfths of the timeout. The last ping before the cut may be a third of it older.
+        assertThat(ensemble.now() - cutAt).isBetween(3_333 * MILLISECOND, 4_000 * MILLISECOND);
     }
 
     @Test

@@ -330,7 +330,12 @@ public final class World {
             count("observer");
         }
         count("reads " + reads);
-        nodes.forEach(SimServer::start);
+        if (workloads.seededSlot() == 0) {
+            nodes.forEach(SimServer::start);
+        } else {
+            // A voter that cannot read its seed must keep the ensemble from forming, until an operator seeds it again.
+            withGoodDisks(() -> nodes.forEach(SimServer::start));
+        }
         workloads.forEach(workload -> workload.onStarted(this));
         clients.forEach(SimClient::start);
         form();

@@ -21,8 +21,8 @@ final class WorkloadPlantedBugTest {
                                         "a watch fires again",
                                         "event without a watch",
                                         "Watches",
-                                        "int ended = consume(watched, watched.data);",
-                                        "int ended = 0;"),
+                                        "consume(watched, WatchedPath.DATA, WatchedPath.DATA_ONCE);",
+                                        ""),
                                 PlantedBug.of(
                                         "a delete is no change of the children",
                                         "reads a change before the event",

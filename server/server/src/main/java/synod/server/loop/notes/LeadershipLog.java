@@ -194,7 +194,7 @@ final class LeadershipLog {
     private String nextStep() {
         List<NodeId> missing = disconnectedVoters.get();
         if (missing.isEmpty()) {
-            return "All voters are connected: look for the cause in their logs";
+            return "The connections to all voters are open, but may carry nothing: check the network and their logs";
         }
         String numbers = String.join(
                 ", ", missing.stream().map(id -> Integer.toString(id.value())).toList());

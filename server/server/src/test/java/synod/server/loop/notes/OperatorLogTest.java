@@ -216,8 +216,8 @@ final class OperatorLogTest {
                 .containsExactly(
                         "INFO elected as leader under ballot " + FIRST,
                         "INFO lost leadership: no quorum of voters responds",
-                        "WARN no leader for 3.0 s: clients cannot write, and are disconnected before their sessions end. All voters are connected:"
-                                + " look for the cause in their logs");
+                        "WARN no leader for 3.0 s: clients cannot write, and are disconnected before their sessions end. The connections to all voters"
+                                + " are open, but may carry nothing: check the network and their logs");
     }
 
     @Test
