@@ -18,6 +18,15 @@ spec:
       app.kubernetes.io/component: server
 ---
 apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+automountServiceAccountToken: false
+---
+apiVersion: v1
 kind: ConfigMap
 metadata:
   name: synod
@@ -30,6 +39,7 @@ data:
     dataDir=/data
     standaloneEnabled=false
     synod.membership=commands
+    synod.kubernetes.statefulSet=synod
     quorumListenOnAllIPs=true
     admin.serverPort=8080
     clientPort=2181
@@ -53,50 +63,27 @@ data:
     . /etc/synod-chart/common.sh
 
     id=$((${POD_NAME##*-} + 1))
-    replicas=$(</etc/synod-chart/replicas)
 
-    # The ensemble uses these lines only when it is formed. Later they only lead to the other servers.
-    line_of() {
-      echo "$1=$(host_of "$1"):$SYNOD_PEER_PORT:3888"
-    }
+    # A server without data must know the real number. With too few lines, it could form an ensemble of its own.
+    code=0
+    replicas=$(synod container replicas "$SYNOD_NAME") || code=$?
+    if ((code == 2)) && [ -d /var/run/secrets/kubernetes.io ]; then
+      echo "chart: this chart needs a newer image" >&2
+      exit 2
+    elif ((code != 0)); then
+      [ -f /data/synod/format ] || exit "$code"
+      replicas=$(</etc/synod-chart/replicas)
+    fi
 
+    # The ensemble uses the server lines only when it is formed. Later they only lead to the other servers.
     configure() {
       echo "$(</etc/synod-chart/zoo.cfg)"
       for ((n = 1; n <= replicas || n <= id; n++)); do
-        echo "server.$(line_of "$n")"
+        echo "server.$n=$(host_of "$n"):$SYNOD_PEER_PORT:3888"
       done
       if [ -f /etc/synod-config/zoo.cfg ]; then
         echo "$(</etc/synod-config/zoo.cfg)"
       fi
-    }
-
-    is_ready() {
-      local status
-      { echo -ne 'GET /health/ready HTTP/1.0\r\n\r\n' >&3 && read -r -t 5 _ status _ <&3; } \
-        2>/dev/null 3<>"/dev/tcp/$POD_IP/$SYNOD_ADMIN_PORT" && [ "$status" = 200 ]
-    }
-
-    # Adds this server to the ensemble if it is new, or was removed earlier. A member gets ready without help.
-    join() {
-      local round members other=0
-      for ((round = 1; ; round++)); do
-        read -r -t 1 <> <(:) || true # Waits a second without another program.
-        if is_ready || ! kill -0 $$ 2>/dev/null; then
-          return
-        fi
-        replicas=$(</etc/synod-chart/replicas)
-        if ((id > replicas)); then
-          ((round % 60 != 5)) || echo "chart: server $id does not join, because the chart has replicas=$replicas"
-        elif ((replicas > 1 && round % (round < 30 ? 3 : 15) == 0)); then
-          # Ask the other servers in turn.
-          other=$((other % replicas + 1))
-          ((other != id)) || other=$((other % replicas + 1))
-          if members=$(member "$other" list 2>/dev/null) &&
-            [[ $members == *leads* && ! $members =~ $'\n'$id\ +voter ]]; then
-            member "$other" add "$(line_of "$id")" --yes --timeout 600 || true
-          fi
-        fi
-      done
     }
 
     echo "$id" >/data/myid
@@ -106,25 +93,43 @@ data:
     fi
     SYNOD_OPTS=-Xmx128m synod token create chart --role admin --data-dir /data --from /etc/synod-admin/token
 
-    join &
     exec synod server /tmp/zoo.cfg
   stop.sh: |
-    # Runs before the server of a deleted pod gets SIGTERM. While another voter is down and the quorum needs this one, it keeps
-    # the server running, for at most the seconds in the first argument.
+    # Runs before the server of a deleted pod gets SIGTERM. It keeps the server running while the ensemble needs it, for at most the
+    # seconds in the first argument.
     . /etc/synod-chart/common.sh
 
     id=$((${POD_NAME##*-} + 1))
     votes=$'\n'"$id +voter +(leads|follows)"
     is_down=$'\n'"[0-9]+ +voter +(not|silent|recovering)"
 
-    # The name of this pod ends with the release, so "helm uninstall" does not wait.
-    while ((SECONDS < $1)) && members=$(member "$id" list) &&
-      [[ $members == *"May fail now: 0."* && $members =~ $votes && $members =~ $is_down ]]; do
-      echo "chart: server $id keeps running, because the quorum needs it"
-      read -r -t 5 <> <(:) || true # Waits without another program.
+    # Succeeds while the leader has yet to remove the voters above the number of replicas.
+    is_shrinking() {
+      local number role
+      while read -r number role _; do
+        [[ $role != voter || -z $replicas ]] || ((number <= replicas)) || return 0
+      done <<<"$members"
+      [[ $members == *"do not stop servers that have left"* ]]
+    }
+
+    while ((SECONDS < $1)); do
+      code=0
+      replicas=$(synod container replicas "$SYNOD_NAME") || code=$?
+      # Without a StatefulSet or without replicas, all servers stop.
+      ((code != 4)) && [[ $replicas != 0 ]] || exit 0
+      members=$(SYNOD_OPTS=-Xmx128m synod member list --admin "127.0.0.1:$SYNOD_ADMIN_PORT" --auth-file /tmp/auth) || exit 0
+      if is_shrinking; then
+        echo "chart: server $id keeps running until the ensemble has $replicas voters"
+      elif [[ $members == *"May fail now: 0."* && $members =~ $votes && $members =~ $is_down ]]; then
+        echo "chart: server $id keeps running, because the quorum needs it"
+      else
+        exit 0
+      fi
+      read -r -t 3 <> <(:) || true # Waits without another program.
     done
   shrink.sh: |
     # Removes the members with numbers above the first argument. Ends when their pods may go. It can be repeated at any point.
+    # The leader does this by itself. The hook of an earlier chart still calls this script in a rollback.
     . /etc/synod-chart/common.sh
 
     remove() {
@@ -157,6 +162,31 @@ data:
     echo "chart: cannot check or reduce the members, so no pod was changed. Repair the ensemble and try again." >&2
     echo "chart: if this upgrade is the repair, keep the value of replicas and add --no-hooks." >&2
     exit 1
+---
+# The servers read only the number of their replicas.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets/scale]
+    resourceNames: [synod]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: synod}
+subjects:
+  - {kind: ServiceAccount, name: synod, namespace: "synod"}
 ---
 # Gives each server its name. A server is not ready without a quorum, so the names must not depend on readiness.
 apiVersion: v1
@@ -207,7 +237,7 @@ spec:
   replicas: 3
   serviceName: synod-servers
   # A new ensemble needs all its servers at the same time. With this policy, an update does not wait for lower pods.
-  # The hook before an upgrade and stop.sh do that.
+  # stop.sh does that.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
@@ -223,10 +253,11 @@ spec:
         app.kubernetes.io/instance: "synod"
         app.kubernetes.io/component: server
       annotations:
-        checksum/config: "d3d5a07b39a3e041"
+        checksum/config: "bb0295908ac38498"
     spec:
       # A stopping server waits until the others do not need it.
       terminationGracePeriodSeconds: 660
+      serviceAccountName: synod
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -245,7 +276,7 @@ spec:
               app.kubernetes.io/name: synod
               app.kubernetes.io/instance: "synod"
               app.kubernetes.io/component: server
-      automountServiceAccountToken: false
+      automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext:
         fsGroup: 1001

@@ -1,6 +1,6 @@
 # docs/install/kubernetes.md explains the chart. values.schema.json checks these values.
 
-# Number of voters: 1, 3, 5, 7 or 9. Change it with "helm upgrade", never with "kubectl scale".
+# Number of voters: 1, 3, 5, 7 or 9. The members follow the replicas of the StatefulSet.
 replicas: 3
 
 # Set these only at the installation: other names mean other pods and other volumes.
@@ -47,7 +47,7 @@ ports:
   secureClient: 2281
   peer: 2888
   admin: 8080
-  # The lock service, for example 2182. 0: none.
+  # The lock service, for example 2282. 0: none.
   locks: 0
 
 # The service for clients.
@@ -56,9 +56,11 @@ service:
   type: ClusterIP
   annotations: {}
 
+# The chart allows this account to read the number of replicas.
 serviceAccount:
+  # false with a name: the account exists already.
   create: false
-  # Empty: the name of the StatefulSet if create is true, and otherwise the default account.
+  # Empty: the chart creates one with the name of the StatefulSet.
   name: ""
   annotations: {}
 

@@ -1,4 +1,5 @@
 # Removes the members with numbers above the first argument. Ends when their pods may go. It can be repeated at any point.
+# The leader does this by itself. The hook of an earlier chart still calls this script in a rollback.
 . /etc/synod-chart/common.sh
 
 remove() {

@@ -32,7 +32,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: server
 {{- end -}}
 
-{{/* Selects the servers, but not the pod of the hook. */}}
+{{/* Selects the servers. */}}
 {{- define "synod.servers" -}}
 {{ include "synod.release" . }}
 app.kubernetes.io/component: server
@@ -40,20 +40,26 @@ app.kubernetes.io/component: server
 
 {{/* The port of the lock service; empty without one. */}}
 {{- define "synod.locksPort" -}}
-{{- with .Values.ports.locks | default (get .Values.config "synod.locks.port") | int }}{{ . }}{{ end -}}
+{{- with .Values.ports.locks | default (get (.Values.config | default dict) "synod.locks.port") | int }}{{ . }}{{ end -}}
 {{- end -}}
 
 {{- define "synod.script" -}}
 {{ regexReplaceAll "(?m)^ +$" (.root.Files.Get (print "files/" .name) | trim | nindent .indent) "" }}
 {{- end -}}
 
+{{/* YAML numbers are floats, and a long one would print as 2e+07. */}}
+{{- define "synod.tag" -}}
+{{- $tag := .Values.image.tag -}}
+{{- if or (kindIs "float64" $tag) (kindIs "int64" $tag) }}{{ toJson $tag }}{{ else }}{{ $tag | default .Chart.AppVersion }}{{ end -}}
+{{- end -}}
+
 {{- define "synod.adminSecret" -}}
 {{ .Values.adminSecret | default (printf "%s-admin" (include "synod.name" .)) }}
 {{- end -}}
 
-{{/* The parts of a pod that the servers and the hook share. */}}
+{{/* The settings of a pod. */}}
 {{- define "synod.pod" -}}
-automountServiceAccountToken: false
+automountServiceAccountToken: true
 enableServiceLinks: false
 securityContext:
   {{- toYaml .Values.podSecurityContext | nindent 2 }}
@@ -80,9 +86,9 @@ volumes:
   - {name: tmp, emptyDir: {}}
 {{- end -}}
 
-{{/* The parts of a container that the servers and the hook share. It ends with the list env. */}}
+{{/* The first settings of a container. It ends with the list env. */}}
 {{- define "synod.container" -}}
-image: "{{ .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ end }}"
+image: "{{ .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ include "synod.tag" . }}{{ end }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -118,12 +124,13 @@ env:
 {{- if ne (len (uniq (values .Values.ports | toStrings))) (len .Values.ports) -}}
 {{- fail "the values of ports must differ" -}}
 {{- end -}}
-{{- if and .Values.ports.locks (hasKey .Values.config "synod.locks.port") -}}
+{{- if and .Values.ports.locks (hasKey (.Values.config | default dict) "synod.locks.port") -}}
 {{- fail "config must not have synod.locks.port together with ports.locks" -}}
 {{- end -}}
 dataDir=/data
 standaloneEnabled=false
 synod.membership=commands
+synod.kubernetes.statefulSet={{ include "synod.name" . }}
 quorumListenOnAllIPs=true
 admin.serverPort={{ .Values.ports.admin }}
 {{- with .Values.ports.locks }}
@@ -145,7 +152,7 @@ ssl.quorum.allowReverseDnsLookup=false
 {{ include "synod.stores" (dict "prefix" "ssl.quorum" "tls" $tls) }}
 {{- end }}
 {{- range $key, $value := .Values.config }}
-{{- if regexMatch "^(server\\..*|data(Log)?Dir|(secureC|c)lientPort(Address)?|standaloneEnabled|dynamicConfigFile|synod\\.(membership|protocol|admin\\.tokens)|admin\\.(enableServer|serverPort|serverAddress|commandURL|forceHttps))$" $key }}
+{{- if regexMatch "^(server\\..*|data(Log)?Dir|(secureC|c)lientPort(Address)?|standaloneEnabled|dynamicConfigFile|synod\\.(membership|kubernetes\\.statefulSet|protocol|admin\\.tokens)|admin\\.(enableServer|serverPort|serverAddress|commandURL|forceHttps))$" $key }}
 {{- fail (printf "config must not have %s: the chart depends on its own value. See replicas, ports and storage" $key) }}
 {{- end }}
 {{- if and $tls.servers $tls.clients (regexMatch "^ssl\\.quorum\\.(hostnameVerification|clientHostnameVerification|clientAuth)$" $key) (not (regexMatch "^(true|need)$" (lower (toString $value)))) }}

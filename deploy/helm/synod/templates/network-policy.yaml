@@ -11,7 +11,7 @@ spec:
       {{- include "synod.servers" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # The servers and the hook.
+    # The servers.
     - from:
         - podSelector:
             matchLabels:

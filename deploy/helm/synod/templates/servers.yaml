@@ -1,11 +1,12 @@
 {{- $name := include "synod.name" . }}
 {{- $usesTls := or .Values.tls.servers .Values.tls.clients }}
-{{- $stopSeconds := max 60 (add 40 (div (get .Values.config "synod.stop.patienceMillis" | int64) 1000)) }}
+{{- $stopSeconds := max 60 (add 40 (div (get (.Values.config | default dict) "synod.stop.patienceMillis" | int64) 1000)) }}
 {{- $waitSeconds := ternary .Values.quorumWaitSeconds 600 (hasKey .Values "quorumWaitSeconds") | int }}
 {{- $affinity := .Values.affinity | default dict }}
 {{- $account := .Values.serviceAccount | default dict }}
 {{- include "synod.checkHeap" . }}
 {{- include "synod.checkAdditions" . }}
+{{- include "synod.checkInstalled" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -16,7 +17,7 @@ spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-servers
   # A new ensemble needs all its servers at the same time. With this policy, an update does not wait for lower pods.
-  # The hook before an upgrade and stop.sh do that.
+  # stop.sh does that.
   podManagementPolicy: Parallel
   {{- if eq (.Values.updateStrategy | default "") "OnDelete" }}
   updateStrategy: {type: OnDelete}
@@ -42,9 +43,7 @@ spec:
     spec:
       # A stopping server waits until the others do not need it.
       terminationGracePeriodSeconds: {{ add $waitSeconds $stopSeconds }}
-      {{- if or $account.create $account.name }}
       serviceAccountName: {{ $account.name | default $name }}
-      {{- end }}
       affinity:
         {{- with $affinity }}
         {{- toYaml . | nindent 8 }}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -51,11 +52,14 @@ final class BuiltRelease {
         return built;
     }
 
-    /** Returns a Debian system with Java and systemd, and without Synod. */
-    Path debian() throws IOException {
-        Path root = FOLDER.resolve("debian");
+    /** Returns a Debian system with Java, systemd and these packages, and without Synod. */
+    Path debian(String name, String... more) throws IOException {
+        assumeTrue(Files.exists(Path.of("/usr/bin/systemd-nspawn")), "needs systemd-container");
+        Path root = FOLDER.resolve(name);
         if (!Files.exists(root)) {
-            List<String> packages = List.of("apt", "passwd", "systemd", "netcat-openbsd", "openjdk-17-jre-headless");
+            List<String> packages = new ArrayList<>(
+                    List.of("apt", "passwd", "systemd", "systemd-sysv", "netcat-openbsd", "openjdk-17-jre-headless"));
+            packages.addAll(List.of(more));
             unpack(DebianRoot.make(packages, contents.time(), CACHE), root);
         }
         return root;

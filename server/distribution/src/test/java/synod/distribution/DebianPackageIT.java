@@ -2,42 +2,31 @@ package synod.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.channel.unix.Socket;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.server.process.ExitCode;
 
-/** The Debian package on a system that mmdebstrap has made. No systemd runs there. Items 94 to 96. */
+/** The Debian package on a system that mmdebstrap has made. Its systemd runs the unit. Items 94 to 96. */
 final class DebianPackageIT extends PodTestCase {
     private static final String INSTALL = "dpkg -i synod_*_all.deb";
     private static final String UNIT = "/usr/lib/systemd/system/synod.service";
 
-    private final List<String> reports = new ArrayList<>();
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(4_096);
+    private static String property(Pod machine, String name) throws Exception {
+        return machine.succeed("systemctl show --value -p " + name + " synod").strip();
+    }
 
-    private boolean hasReceived(Socket socket, String line) throws IOException {
-        for (int length; (length = socket.recv(buffer.clear(), 0, buffer.capacity())) > 0; ) {
-            reports.addAll(StandardCharsets.UTF_8
-                    .decode(buffer.limit(length))
-                    .toString()
-                    .lines()
-                    .toList());
-        }
-        return reports.contains(line);
+    /** Starts the service, which must fail for good. Returns its exit code. */
+    private static int failedStart(Pod machine) throws Exception {
+        machine.succeed("systemctl reset-failed; ! systemctl start synod");
+        assertThat(property(machine, "SubState")).isEqualTo("failed");
+        return Integer.parseInt(property(machine, "ExecMainStatus"));
     }
 
     @Test
-    void unitReportsToItsSocketWithoutAQuorumAndOpensTheDnsPort() throws Exception {
+    void unitIsReadyWithoutAQuorumAndOpensTheDnsPort() throws Exception {
         Pod machine = machine();
         machine.succeed(INSTALL + """
 
@@ -45,30 +34,18 @@ final class DebianPackageIT extends PodTestCase {
                 echo synod.stop.patienceMillis=0 >>/etc/synod/zoo.cfg
                 printf 'synod.locks.%s\\n' port=2281 cell=locks.test dnsPort=53 >>/etc/synod/zoo.cfg
                 echo 1 >/var/lib/synod/myid
+                systemctl start synod
                 """);
-        Epoll.ensureAvailability();
-        Socket socket = Socket.newSocketDomainDgram();
-        try {
-            Path path = machine.volume("/shared").resolve("socket");
-            socket.bind(new DomainSocketAddress(path.toString()));
-            BuiltRelease.run("chmod", "777", path.toString());
-            Process unit = machine.spawn(
-                    "NOTIFY_SOCKET=/shared/socket WATCHDOG_USEC=1000000 exec run-unit.sh", folder.resolve("unit.log"));
-            await("a sign of life", () -> hasReceived(socket, "WATCHDOG=1") && hasReceived(socket, "READY=1"));
-            assertThat(machine.succeed("stat -c %U /var/lib/synod/synod; nc -z localhost 2181 && nc -z localhost 53"))
-                    .startsWith("synod\n");
-            unit.children().forEach(ProcessHandle::destroy);
-            assertThat(unit.waitFor())
-                    .as(Files.readString(folder.resolve("unit.log")))
-                    .isZero();
-            assertThat(hasReceived(socket, "STOPPING=1")).isTrue();
-            assertThat(reports)
-                    .containsOnlyOnce("READY=1")
-                    .containsSubsequence(
-                            "STATUS=loading the data", "READY=1", "STATUS=no leader: waiting for the other servers");
-        } finally {
-            socket.close();
-        }
+        assertThat(machine.succeed("stat -c %U /var/lib/synod/synod; nc -z localhost 2181 && nc -z localhost 53"))
+                .startsWith("synod\n");
+        await("the status", () -> property(machine, "StatusText").equals("no leader: waiting for the other servers"));
+        String sign = property(machine, "WatchdogTimestampMonotonic");
+        await(
+                "a sign of life",
+                () -> !property(machine, "WatchdogTimestampMonotonic").equals(sign));
+
+        machine.succeed("systemctl stop synod");
+        assertThat(property(machine, "Result")).isEqualTo("success");
     }
 
     @Test
@@ -81,16 +58,44 @@ final class DebianPackageIT extends PodTestCase {
                 .collect(Collectors.joining(" "));
         assertThat(machine.succeed("cat " + UNIT)).contains("\nRestartPreventExitStatus=" + hopeless + "\n");
 
-        Pod.Result withoutMemory =
-                machine.exec("echo SYNOD_CACHE= >>/etc/default/synod; SYNOD_OPTS=-XX:MaxMetaspaceSize=2m run-unit.sh");
-        assertThat(withoutMemory.output()).contains("OutOfMemoryError");
-        assertThat(withoutMemory.code()).isEqualTo(ExitCode.UNEXPECTED.code());
-        assertThat(machine.exec("install -d /var/lib/synod/synod/lock; run-unit.sh")
-                        .code())
-                .isEqualTo(6);
-        assertThat(machine.exec("echo tickTime=slow >>/etc/synod/zoo.cfg; run-unit.sh")
-                        .code())
-                .isEqualTo(2);
+        machine.succeed("echo SYNOD_CACHE= >>/etc/default/synod; systemctl start synod; systemctl kill -s KILL synod");
+        await("a restart", () -> property(machine, "NRestarts").equals("1"));
+        machine.succeed("systemctl stop synod");
+
+        machine.succeed("echo SYNOD_OPTS=-XX:MaxMetaspaceSize=8m >>/etc/default/synod; ! systemctl start synod");
+        assertThat(property(machine, "SubState")).isNotEqualTo("failed");
+        awaitProbe(machine, "journalctl -u synod | grep -e OutOfMemoryError");
+        machine.succeed("systemctl stop synod");
+
+        for (String wrong : List.of("-Xmx4gb", "-XX:+UseG2GC", "-javaagent:/missing.jar=9404")) {
+            machine.succeed("echo SYNOD_OPTS=" + wrong + " >>/etc/default/synod");
+            assertThat(failedStart(machine)).as(wrong).isEqualTo(2);
+        }
+        awaitProbe(machine, "journalctl -u synod | grep 'Invalid maximum heap size: -Xmx4gb'");
+
+        machine.succeed("echo SYNOD_OPTS= >>/etc/default/synod; cd /var/lib/synod/synod; rm lock; mkdir lock");
+        assertThat(failedStart(machine)).isEqualTo(6);
+        machine.succeed("echo tickTime=slow >>/etc/synod/zoo.cfg");
+        assertThat(failedStart(machine)).isEqualTo(2);
+    }
+
+    @Test
+    void aStandaloneServerWithoutItsDiskDoesNotServe() throws Exception {
+        Pod machine = machine();
+        machine.succeed(INSTALL + """
+
+                mount --bind /shared /var/lib/synod
+                systemctl start synod
+                synod create /kept value
+                """);
+        assertThat(machine.exec("synod doctor").output()).doesNotContain("folder-of-other-user", "error");
+
+        machine.succeed("systemctl stop synod; umount /var/lib/synod");
+        assertThat(failedStart(machine)).isEqualTo(6);
+        awaitProbe(machine, "journalctl -u synod | grep 'all data is missing in /var/lib/synod'");
+
+        assertThat(machine.succeed("mount --bind /shared /var/lib/synod; systemctl start synod; synod get /kept"))
+                .contains("value");
     }
 
     @Test
@@ -111,7 +116,7 @@ final class DebianPackageIT extends PodTestCase {
         assertThat(machine.succeed("dpkg -i /shared/next.deb")).contains("Restart one server after the other");
         assertThat(
                         machine.succeed(
-                                "systemctl restart synod; SYNOD_CACHE= synod get /kept; systemctl stop synod; cat /tmp/unit.log"))
+                                "systemctl restart synod; SYNOD_CACHE= synod get /kept; systemctl stop synod; journalctl --sync; journalctl -u synod"))
                 .contains("value", "maxClientCnxns=7");
 
         machine.succeed("""

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ final class Pod {
     private String workingFolder = "/";
     private @Nullable Process container;
     private String lastExec = "";
+
+    /** The control group of a machine with systemd; otherwise null. */
+    private @Nullable String group;
 
     /** @param network the id of a process with the network and the host name */
     Pod(Path image, Path folder, long network, String address) {
@@ -67,6 +71,19 @@ final class Pod {
         return this;
     }
 
+    /** Mounts a folder for reading and writing. */
+    Pod mountWritable(Path source, String target) {
+        mounts.addAll(List.of(source.toString(), target, "rw"));
+        return this;
+    }
+
+    /** Returns the command that runs a program of this machine in the network of the pod. */
+    List<String> inNetwork(String... command) {
+        List<String> words = new ArrayList<>(List.of("nsenter", "--target", Long.toString(network), "--net"));
+        words.addAll(List.of(command));
+        return words;
+    }
+
     /** Mounts empty volumes that belong to the user. */
     Pod volumes(String... targets) throws IOException {
         for (String target : targets) {
@@ -83,8 +100,8 @@ final class Pod {
     }
 
     private List<String> inRoot(String... command) {
-        List<String> words =
-                new ArrayList<>(List.of("chroot", "--userspec=" + user, "--groups=", folder + "/run/root"));
+        List<String> words = new ArrayList<>(
+                group == null ? List.of("chroot", "--userspec=" + user, "--groups=", folder + "/run/root") : List.of());
         words.addAll(List.of("/usr/bin/env", "-i", "-C", workingFolder));
         words.addAll(variables);
         words.addAll(List.of(command));
@@ -93,6 +110,30 @@ final class Pod {
 
     /** Starts the container with this first process. */
     void start(String... command) throws IOException {
+        startWith(inRoot(command));
+    }
+
+    /** Starts the container as a machine with systemd. Its commands then run as root. */
+    void boot() throws IOException {
+        group = "synod-test-" + network;
+        startWith(List.of("bash", PodTestCase.RESOURCES + "/machine/boot.sh", folder + "/run/root", group));
+        await().atMost(PodTestCase.PATIENCE)
+                .pollInSameThread()
+                .until(() -> !isRunning()
+                        || (systemd().isPresent()
+                                && exec("systemctl is-system-running").output().matches("(running|degraded)\n")));
+        assertThat(isRunning()).as(log()).isTrue();
+    }
+
+    private Optional<ProcessHandle> systemd() {
+        return Objects.requireNonNull(container)
+                .children()
+                .flatMap(ProcessHandle::children)
+                .filter(process -> process.info().command().orElse("").endsWith("/systemd"))
+                .findFirst();
+    }
+
+    private void startWith(List<String> command) throws IOException {
         Path mounted = folder.resolve("run.mounted");
         Files.deleteIfExists(mounted);
         List<String> words = new ArrayList<>(List.of("nsenter", "--target", Long.toString(network), "--net", "--uts"));
@@ -102,7 +143,7 @@ final class Pod {
                 image.toString(), Files.createDirectories(folder.resolve("run")).toString(), access));
         words.addAll(mounts);
         words.add("--");
-        words.addAll(inRoot(command));
+        words.addAll(command);
         Process started = launch(words, folder.resolve("log"));
         container = started;
         await().atMost(PodTestCase.PATIENCE)
@@ -122,13 +163,12 @@ final class Pod {
 
     /** Starts a script of bash in the running container. */
     Process spawn(String script, Path output) throws IOException {
-        long first = Objects.requireNonNull(container)
-                .children()
-                .findFirst()
-                .map(ProcessHandle::pid)
-                .orElseThrow(() -> new AssertionError("ended: " + this));
-        List<String> words = new ArrayList<>(
-                List.of("nsenter", "--target", Long.toString(first), "--mount", "--net", "--uts", "--pid"));
+        Optional<ProcessHandle> process =
+                group == null ? Objects.requireNonNull(container).children().findFirst() : systemd();
+        long first =
+                process.orElseThrow(() -> new AssertionError("ended: " + this)).pid();
+        List<String> words = new ArrayList<>(List.of("nsenter", "--target", Long.toString(first)));
+        words.addAll(group == null ? List.of("--mount", "--net", "--uts", "--pid") : List.of("--all"));
         words.addAll(inRoot("bash", "-ec", script));
         return launch(words, output);
     }
@@ -161,8 +201,13 @@ final class Pod {
 
     /** Sends SIGTERM to the first process, and expects a clean end. */
     void stop() throws IOException, InterruptedException {
-        Objects.requireNonNull(container).children().forEach(ProcessHandle::destroy);
+        terminate();
         assertThat(awaitEnd().code()).as("%s", this).isZero();
+    }
+
+    /** Sends SIGTERM to the first process. */
+    void terminate() {
+        Objects.requireNonNull(container).children().forEach(ProcessHandle::destroy);
     }
 
     /** Ends all processes of the container. */
@@ -170,6 +215,13 @@ final class Pod {
         if (container != null) {
             container.children().forEach(ProcessHandle::destroyForcibly);
             container.onExit().join();
+        }
+        if (group != null) {
+            try {
+                BuiltRelease.run("bash", PodTestCase.RESOURCES + "/machine/remove-groups.sh", group);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +35,7 @@ abstract class PodTestCase {
     BuiltRelease release;
     private Process bridge;
     private final List<Process> namespaces = new ArrayList<>();
-    private final List<Pod> pods = new ArrayList<>();
+    private final List<Pod> pods = new CopyOnWriteArrayList<>();
     private final Map<String, String> addresses = new TreeMap<>();
 
     @BeforeEach
@@ -89,21 +90,28 @@ abstract class PodTestCase {
         return pod;
     }
 
-    /** Returns a running Debian machine with Java. The release is in its working folder, and {@code /shared} is a volume. */
+    /** Returns a running Debian machine with systemd and Java. The release is in its working folder, and {@code /shared} is a volume. */
     Pod machine() throws Exception {
         return machine("machine");
     }
 
     Pod machine(String host) throws Exception {
-        Pod machine = pod(host, release.debian())
-                .env("PATH=/test:/usr/sbin:/usr/bin")
+        return machine(host, release.debian("debian"));
+    }
+
+    /** Returns a machine that also runs Debian's package of ZooKeeper. */
+    Pod machineWithZooKeeper(String host) throws Exception {
+        return machine(host, release.debian("zookeeper", "zookeeperd"));
+    }
+
+    private Pod machine(String host, Path root) throws Exception {
+        Pod machine = pod(host, root)
+                .env("PATH=/usr/sbin:/usr/bin")
                 .env("HOME=/root")
-                .mount(RESOURCES.resolve("machine"), "/test")
                 .mount(release.files, "/release")
                 .volumes("/shared")
                 .workIn("/release");
-        // The shell collects the processes whose parents have ended.
-        machine.start("sh", "-c", "sleep infinity & wait");
+        machine.boot();
         return machine;
     }
 
@@ -115,7 +123,7 @@ abstract class PodTestCase {
     }
 
     /** Lets a name resolve to the address of a pod. */
-    void name(String name, Pod pod) throws IOException {
+    synchronized void name(String name, Pod pod) throws IOException {
         addresses.put(name, pod.address);
         writeHosts();
     }
@@ -140,9 +148,12 @@ abstract class PodTestCase {
                     .pollInterval(Duration.ofMillis(250))
                     .until(condition);
         } catch (ConditionTimeoutException e) {
-            throw new AssertionError(
-                    what + "\n" + pods.stream().map(Pod::toString).collect(Collectors.joining("\n")), e);
+            throw new AssertionError(what + "\n" + logs(), e);
         }
+    }
+
+    String logs() {
+        return pods.stream().map(Pod::toString).collect(Collectors.joining("\n"));
     }
 
     /** Waits until a probe succeeds. The pod must not end meanwhile. */

@@ -9,6 +9,7 @@ import synod.feature.backup.BackupFeature;
 import synod.feature.console.ConsoleFeature;
 import synod.feature.doctor.DoctorFeature;
 import synod.feature.flow.FlowFeature;
+import synod.feature.kubernetes.KubernetesFeature;
 import synod.feature.locks.LocksFeature;
 import synod.feature.members.MembersFeature;
 import synod.feature.migration.MigrationFeature;
@@ -31,6 +32,7 @@ public record Features(List<Feature> all) {
             new ZooKeeperFeature(),
             new BackupFeature(),
             new MembersFeature(),
+            new KubernetesFeature(),
             new MigrationFeature(),
             new FlowFeature(),
             new MirrorFeature(),

@@ -9,13 +9,16 @@ import java.util.List;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
+import synod.feature.kubernetes.StatefulSet;
 import synod.server.process.ExitCode;
 
 /**
  * Entry point of {@code synod container STEP}, which only the scripts of the image call. The steps that prepare a server print
- * the path of its configuration. Exit codes: 0 success, 1 the ensemble has refused or did not answer, 2 wrong settings.
+ * the path of its configuration. Exit codes: 0 success, 1 the ensemble has refused or did not answer, 2 wrong settings, 4 the StatefulSet is gone.
  */
 public final class Main {
+    private static final int GONE = 4;
+
     private Main() {}
 
     /** Runs one step. */
@@ -46,6 +49,9 @@ public final class Main {
             case "join" -> System.out.println(new OperatorPod(variables, files).prepare());
             case "promote" -> new OperatorPod(variables, files).promote();
             case "leave" -> new OperatorPod(variables, files).leaveIfSurplus();
+            case "replicas" -> {
+                return printReplicas(arguments.get(arguments.size() - 1));
+            }
             case "zkcli" -> {
                 ZkCli cli = new ZkCli(variables, inUtf8(System.out), inUtf8(System.err));
                 return cli.run(
@@ -55,6 +61,16 @@ public final class Main {
             default -> throw new SetupException("synod container is for the scripts of the image. See synod --help");
         }
         return 0;
+    }
+
+    private static int printReplicas(String statefulSet) {
+        try {
+            System.out.println(new StatefulSet(statefulSet).replicas());
+            return 0;
+        } catch (IOException e) {
+            note("cannot read the replicas of " + statefulSet + ": " + e.getMessage());
+            return e instanceof StatefulSet.GoneException ? GONE : 1;
+        }
     }
 
     /** Values are UTF-8, also in a container without a locale. */

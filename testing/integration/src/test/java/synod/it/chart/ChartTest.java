@@ -108,13 +108,8 @@ final class ChartTest {
         JsonNode budget = chart.object("PodDisruptionBudget", "synod").at("/spec");
         assertThat(budget.fieldNames()).toIterable().containsExactly("maxUnavailable", "selector");
         assertThat(budget.at("/maxUnavailable").asInt()).isOne();
-        assertThat(budget.at("/selector/matchLabels"))
-                .isEqualTo(set.at("/template/metadata/labels"))
-                .isNotEqualTo(chart.object("Job", "synod-shrink").at("/spec/template/metadata/labels"));
-        assertThat(chart.object("Job", "synod-shrink")
-                        .at("/metadata/annotations/helm.sh~1hook")
-                        .asText())
-                .isEqualTo("pre-upgrade,pre-rollback");
+        assertThat(budget.at("/selector/matchLabels")).isEqualTo(set.at("/template/metadata/labels"));
+        assertThat(chart.text()).doesNotContain("pre-upgrade", "pre-rollback");
         assertThat(KubernetesChecks.of(JsonText.parse(chart.json()), 20_000).findings())
                 .isEmpty();
         LintResult lint = new Helm(RenderedChart.CHART).lint().strict().call();
@@ -149,6 +144,19 @@ final class ChartTest {
                         "config: {dataDir: /x}", "config must not have dataDir")
                 .forEach((values, sentence) ->
                         assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining(sentence));
+    }
+
+    @Test
+    void usualSpellingsOfValuesWork() throws IOException {
+        RenderedChart chart = RenderedChart.of("{storage: {size: 1.5Gi}, image: {tag: 20260101}, config: null}");
+        assertThat(chart.servers().findValuesAsText("storage")).containsExactly("1.5Gi");
+        assertThat(chart.servers().findValuesAsText("image")).containsExactly("synod:20260101");
+        assertThat(new Helm(RenderedChart.CHART)
+                        .template()
+                        .withName("synod")
+                        .set("image.tag", 1)
+                        .call())
+                .contains("image: \"synod:1\"");
     }
 
     @Test
@@ -243,7 +251,7 @@ final class ChartTest {
         }
     }
 
-    /** Renders the chart with the values of each Helm command and example. {@link ChartIT} runs the commands in pods. */
+    /** Renders the chart with the values of each Helm command and example. KubernetesIT runs the commands in pods. */
     @Test
     void valuesOfThePageAreValid() throws IOException {
         String page = Files.readString(PAGE);

@@ -1,0 +1,4 @@
+@NullMarked
+package synod.feature.kubernetes;
+
+import org.jspecify.annotations.NullMarked;
