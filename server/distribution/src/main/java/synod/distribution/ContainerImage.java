@@ -31,7 +31,10 @@ final class ContainerImage {
 
     /** A container keeps no cache, so a training run would be repeated at every start. */
     private static final List<String> VARIABLES = List.of(
-            "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "SYNOD_CACHE=");
+            "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            "LANG=C.UTF-8",
+            "SYNOD_CACHE=",
+            "SYNOD_CONTAINER=yes");
 
     private final ReleaseContents contents;
     private final DebianLayer base;
@@ -55,12 +58,14 @@ final class ContainerImage {
                         + "]}")
                 .getBytes(StandardCharsets.UTF_8);
         String name = Encodings.json("synod:" + contents.version());
+        // containerd takes this name as it is, and Kubernetes asks it for the complete one.
+        String fullName = Encodings.json("docker.io/library/synod:" + contents.version());
         archive.file("oci-layout", "{\"imageLayoutVersion\":\"1.0.0\"}")
                 .file(
                         "index.json",
                         "{\"schemaVersion\":2,\"manifests\":[{" + addBlob("manifest.v1+json", manifest)
                                 + ",\"annotations\":{\"org.opencontainers.image.ref.name\":" + name
-                                + ",\"io.containerd.image.name\":" + name + "}}]}")
+                                + ",\"io.containerd.image.name\":" + fullName + "}}]}")
                 .file(
                         "manifest.json",
                         "[{\"Config\":\"" + blob(config) + "\",\"RepoTags\":[" + name + "],\"Layers\":"

@@ -33,6 +33,7 @@ import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.data.DataWatch;
+import synod.server.data.ServiceMark;
 import synod.server.data.Upkeep;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.FourLetterData;
@@ -196,6 +197,7 @@ public final class Server implements AutoCloseable {
         SaslLogins logins = logins(configuration.sasl());
         DataFolder folder = MigrationFeature.openFolder(configuration);
         try {
+            ServiceMark.ofProcess().write(DataPaths.of(configuration));
             return new Server(configuration, features, tls, logins, folder, fatalExit, environment);
         } catch (IOException | RuntimeException e) {
             folder.close();

@@ -10,6 +10,7 @@ import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
+import synod.server.data.ServiceMark;
 import synod.server.net.PortProbe;
 import synod.server.process.HostEnvironment;
 import synod.server.security.ClientPortTls;
@@ -22,6 +23,9 @@ final class StartChecks {
     static void run(ServerConfiguration configuration, Features features, HostEnvironment environment)
             throws IOException {
         DataProblem.refuse(DataChecks.firstProblem(configuration, features.all()));
+        if (configuration.ensemble() == null && !DataFolder.isOfZooKeeperAlone(configuration.dataDirectory())) {
+            DataProblem.refuse(ServiceMark.ofProcess().check(DataPaths.of(configuration)));
+        }
         ports(configuration, features, environment);
     }
 

@@ -163,6 +163,9 @@ final class DoctorSite {
             machine.jumpMillis = 0;
         } else if (command.matches("export SYNOD_OPTS=\"\\$SYNOD_OPTS -Xmx\\w+\"")) {
             server.javaOptions.add(command.replaceAll(".* |\"", ""));
+        } else if (command.equals("sudo synod migrate adopt")) {
+            machine.files.computeIfPresent(
+                    "/etc/default/synod", (file, text) -> text.replace("/etc/zookeeper/conf", "/etc/synod"));
         } else if (command.equals("sudo swapoff -a")) {
             machine.files.put("/proc/meminfo", "SwapTotal: 0 kB\nSwapFree: 0 kB\n");
         } else if (command.equals("sudo systemctl set-property synod CPUQuota=")) {

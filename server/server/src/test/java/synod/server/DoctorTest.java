@@ -110,6 +110,12 @@ final class DoctorTest {
                 FindingKind.FOLDER_OF_OTHER_USER,
                 "belongs to zookeeper",
                 site -> disk(site, true, "zookeeper", "ext4", enough));
+        local(FindingKind.BORROWED_FILES, "/etc/zookeeper/conf/jaas.conf", site -> {
+            site.first.machine.files.put("/var/lib/dpkg/info/zookeeper.postrm", "#!/bin/sh");
+            site.first.machine.files.put(
+                    "/etc/default/synod",
+                    "SYNOD_OPTS=\"-Djava.security.auth.login.config=/etc/zookeeper/conf/jaas.conf\"");
+        });
         local(FindingKind.NETWORK_FOLDER, "nfs4", site -> disk(site, true, "synod", "nfs4", enough));
         local(FindingKind.VOLATILE_FOLDER, "overlay", site -> disk(site, true, "synod", "overlay", enough));
         local(FindingKind.VOLATILE_FOLDER, "tmpfs", site -> {

@@ -60,11 +60,24 @@ record ApacheProcess(
 
     /** @throws StoppedException if Synod cannot take the place of this process */
     static ApacheProcess read(ProcessTable processes, long pid) throws IOException {
+        if (!processes.command(pid).contains(MEMBER)) {
+            throw standalone(pid);
+        }
+        return readAny(processes, pid);
+    }
+
+    private static StoppedException standalone(long pid) {
+        return new StoppedException(
+                "process " + pid + " is a standalone server. Run synod migrate adopt, or stop it and start Synod on"
+                        + " its data with synod.import=auto (docs/move/migrate.md)");
+    }
+
+    /** Reads a member or a standalone server, which must have a configuration file. */
+    static ApacheProcess readAny(ProcessTable processes, long pid) throws IOException {
         List<String> command = processes.command(pid);
-        int main = command.indexOf(MEMBER);
+        int main = Math.max(command.indexOf(MEMBER), command.indexOf(STANDALONE));
         if (main < 0 || command.size() != main + 2) {
-            throw new StoppedException("process " + pid + " is a standalone server. Stop it, and start Synod on its"
-                    + " data with synod.import=auto (docs/move/migrate.md)");
+            throw standalone(pid);
         }
         try {
             Path directory = Files.readSymbolicLink(processes.file(pid, "cwd"));

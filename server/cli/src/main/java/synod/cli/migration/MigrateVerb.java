@@ -52,6 +52,7 @@ import synod.server.files.TransferException;
             "  synod migrate takeover      on each machine",
             "  synod migrate switch        on the machine of the leader",
             "  synod migrate finish        on one machine",
+            "  synod migrate adopt         on each machine, with the Debian package",
             "",
             "The way back, until finish:",
             "  synod migrate switch --to zab",
@@ -168,6 +169,33 @@ public final class MigrateVerb {
                 takeover.forward(isDryRun);
             }
         });
+    }
+
+    @Command(
+            name = "adopt",
+            description = "Moves this machine's server into synod.service and Synod's own directories.",
+            mixinStandardHelpOptions = true,
+            abbreviateSynopsis = true,
+            footer = {
+                "",
+                "Run it as root after finish, or while a standalone ZooKeeper runs. It needs the",
+                "Debian package. Afterwards you can remove ZooKeeper."
+            })
+    int adopt(
+            @Mixin ConnectionOptions servers,
+            @Option(names = "--state-dir", paramLabel = "DIR", description = TakeoverFolder.DESCRIPTION) @Nullable
+                    Path stateDirectory,
+            @Option(names = "--dry-run", description = "Only prints the plan.") boolean isDryRun,
+            @Option(
+                            names = "--wait",
+                            paramLabel = Durations.LABEL,
+                            converter = Durations.WholeSeconds.class,
+                            defaultValue = TAKEOVER_SECONDS + "s",
+                            description = "Maximum time for a stop, a copy, a start, or the turn of this machine"
+                                    + " (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
+                    int seconds)
+            throws InterruptedException {
+        return run(() -> new Adoption(TakeoverFolder.of(stateDirectory), servers, seconds, out()).run(isDryRun));
     }
 
     @Command(

@@ -30,6 +30,11 @@ final class ProgramRun {
         }
     }
 
+    /** Runs a command as {@link #output(String, ProcessBuilder, int)} does. */
+    static String output(int seconds, String... command) throws IOException, InterruptedException {
+        return output(String.join(" ", command), new ProcessBuilder(command), seconds);
+    }
+
     /** Runs a program as {@link #output(String, ProcessBuilder, int)} does, and appends its output to a file. */
     static String output(String what, ProcessBuilder program, int seconds, Path log)
             throws IOException, InterruptedException {

@@ -25,6 +25,7 @@ import synod.cli.admin.AdminLogin;
 import synod.cli.client.LocalEnsemble;
 import synod.cli.client.ServerOption;
 import synod.cli.client.UsageException;
+import synod.cli.migration.PackageLayout;
 import synod.cli.output.JsonText;
 import synod.client.text.TypedText;
 import synod.feature.doctor.DoctorCommand;
@@ -107,13 +108,8 @@ public final class DoctorVerb implements Callable<Integer> {
             if (file != null || (!asksServers && objects == null)) {
                 Path found = file == null ? usualFile() : file;
                 subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
-                String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
                 report = DoctorCommand.check(
-                        Features.ALL.parser(),
-                        Features.ALL.all(),
-                        found,
-                        List.of(options.split("\\s+", -1)),
-                        new LocalMachine());
+                        Features.ALL.parser(), Features.ALL.all(), found, javaOptions(found), new LocalMachine());
             }
             if (asksServers) {
                 Map<String, Supplier<AdminClient>> clients = login.clients(adminPorts());
@@ -133,6 +129,20 @@ public final class DoctorVerb implements Callable<Integer> {
                 : DoctorText.of(String.join(" and ", subjects), report, histories);
         spec.commandLine().getOut().println(text);
         return report.exitCode();
+    }
+
+    /** The service of the package has its options in a file. */
+    private static List<String> javaOptions(@Nullable Path config) {
+        String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
+        try {
+            return options.isEmpty()
+                            && config != null
+                            && config.toAbsolutePath().equals(PackageLayout.CONFIG)
+                    ? PackageLayout.javaOptions()
+                    : List.of(options.split("\\s+", -1));
+        } catch (IOException e) {
+            throw new UsageException("cannot read the options of synod.service: " + e);
+        }
     }
 
     private boolean asksServers() {

@@ -50,6 +50,11 @@ public interface CheckedMachine {
     /** Returns a small file, such as those in {@code /proc}; empty if it is missing or cannot be read. */
     String systemFile(String path);
 
+    /** Returns a path without links; the same path if it is missing. */
+    default Path realPath(Path path) {
+        return path;
+    }
+
     /** Describes a folder. */
     FolderState folder(Path path) throws IOException;
 

@@ -35,6 +35,7 @@ public enum FindingKind {
             true,
             "The server does not start, so that it cannot hide this data behind an empty tree."),
     DATA_NOT_WHOLE(CheckArea.FOLDERS, true, "The server does not start, because it could lack acknowledged writes."),
+    BORROWED_FILES(CheckArea.FOLDERS, false, "A removal or a purge of that package deletes them, also the data."),
     PRIVATE_TMP(CheckArea.FOLDERS, true, "The server does not start in synod.service, which has a /tmp of its own."),
     SHARED_SLOW_DISK(
             CheckArea.FOLDERS,

@@ -2,11 +2,13 @@ package synod.feature.doctor;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import synod.feature.doctor.CheckedMachine.FolderState;
+import synod.server.data.ApachePlaces;
 import synod.server.data.DataProblem;
 import synod.server.data.PrivateTmp;
 import synod.server.files.ShellWord;
@@ -43,6 +45,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                                     "Continue with this data. \"synod migrate --help\" has all steps.",
                                     Fix.set("synod.protocol", "zab")));
         }
+        checkBorrowed();
         if (storage.problem() != null) {
             findings.add(finding(FindingKind.DATA_NOT_WHOLE, storage.problem()));
         }
@@ -69,13 +72,41 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
 
     /** Returns true if the unit of the package is installed, and no edit of it has turned {@code PrivateTmp} off. */
     private boolean hasPrivateTmp() {
+        return !unitSetting("PrivateTmp=").matches("|no|false|off|0");
+    }
+
+    /** Returns the last value of a setting of the package's unit; empty if there is none. */
+    private String unitSetting(String start) {
         return UNIT_FILES.stream()
                 .flatMap(file -> machine.systemFile(file).lines())
                 .map(String::strip)
-                .filter(line -> line.startsWith("PrivateTmp="))
+                .filter(line -> line.startsWith(start))
                 .reduce((earlier, later) -> later)
-                .filter(line -> !line.matches(".*=(no|false|off|0)"))
-                .isPresent();
+                .map(line -> line.substring(start.length()))
+                .orElse("");
+    }
+
+    /** Names what a server would lose with Debian's package of ZooKeeper. During a move, that is still intended. */
+    private void checkBorrowed() {
+        if (machine.systemFile(ApachePlaces.PURGE_SCRIPT).isEmpty() || setup.hasZooKeeperPeers()) {
+            return;
+        }
+        List<String> texts = new ArrayList<>(setup.settings().values());
+        texts.add(machine.realPath(setup.storage().data().resolve("myid")).toString());
+        texts.add(machine.realPath(setup.storage().journal()).toString());
+        texts.add(machine.systemFile("/etc/default/synod").replaceAll("(?m)^#.*", ""));
+        texts.add(machine.systemFile("/etc/synod/java-options"));
+        List<String> borrowed = ApachePlaces.pathsIn(String.join("\n", texts)).stream()
+                .filter(path -> ApachePlaces.placeOf(path) != null)
+                .map(Path::toString)
+                .sorted()
+                .toList();
+        if (!borrowed.isEmpty()) {
+            findings.add(FindingKind.BORROWED_FILES.of(
+                    "These belong to the package of ZooKeeper: " + String.join(", ", borrowed) + ".",
+                    "Move them to Synod's own directories.",
+                    Fix.run("sudo synod migrate adopt")));
+        }
     }
 
     /** Returns the state of the folder; null if it is unknown. */
@@ -128,7 +159,8 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
         String user = machine.user();
         boolean exists = folder.existing().equals(path);
         // Volumes of containers belong to root, and a group may write to them.
-        if (exists && !folder.owner().equals(user) && !folder.owner().equals("root")) {
+        boolean isOfService = user.equals("root") && unitSetting("User=").equals(folder.owner());
+        if (exists && !folder.owner().equals(user) && !folder.owner().equals("root") && !isOfService) {
             // Do not propose chown: the server probably runs as the owner, and would lose its folder.
             findings.add((folder.isWritable() ? FindingKind.FOLDER_OF_OTHER_USER : FindingKind.FOLDER_NOT_WRITABLE)
                     .of(

@@ -58,6 +58,15 @@ public final class LocalMachine implements CheckedMachine {
     }
 
     @Override
+    public Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException missing) {
+            return path;
+        }
+    }
+
+    @Override
     public FolderState folder(Path path) throws IOException {
         Path existing = path.toAbsolutePath();
         for (Path parent = existing.getParent();
