@@ -225,6 +225,10 @@ public final class Hunt {
         return foundBy("HistoryWorkload", seed, WorkloadKind.HISTORY);
     }
 
+    public static @Nullable String undo(long seed) {
+        return foundBy("SavedMoment", seed, WorkloadKind.HISTORY);
+    }
+
     public static @Nullable String majority(long seed) {
         return foundBy("MajorityChecker", seed, WorkloadKind.MEMBERS);
     }

@@ -93,19 +93,20 @@ final class OperationsPlantedBugTest {
                                 "new TreeMap<>()"))),
                 new BugList(
                         "history",
-                        List.of(
-                                PlantedBug.of(
-                                        "the history has the new value instead of the old one",
-                                        "the history of",
-                                        "Tree",
-                                        "TreeRows.Op.SET, path, before, after",
-                                        "TreeRows.Op.SET, path, after, after"),
-                                PlantedBug.of(
-                                        "a restore keeps the kind of a znode that was created again",
-                                        "the history of",
-                                        "Undo",
-                                        "saved.lifetime() != row.lifetime()",
-                                        "false"))));
+                        List.of(PlantedBug.of(
+                                "the history has the new value instead of the old one",
+                                "the history of",
+                                "Tree",
+                                "TreeRows.Op.SET, path, before, after",
+                                "TreeRows.Op.SET, path, after, after"))),
+                new BugList(
+                        "undo",
+                        List.of(PlantedBug.of(
+                                "a restore keeps the kind of a znode that was created again",
+                                "the history of",
+                                "Undo",
+                                "saved.lifetime() != row.lifetime()",
+                                "false"))));
     }
 
     static Stream<Arguments> bugs() {

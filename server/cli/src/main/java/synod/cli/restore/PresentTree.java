@@ -119,7 +119,7 @@ final class PresentTree {
 
     private @Nullable Bytes other(@Nullable Bytes saved, int length) {
         if (length == 0) {
-            return Bytes.EMPTY.equals(saved) ? null : Bytes.EMPTY;
+            return saved != null && saved.length() == 0 ? null : Bytes.EMPTY;
         }
         int first = saved != null && saved.length() > 0 && saved.at(0) == 0 ? 1 : 0;
         if (fillers[first].length < length) {

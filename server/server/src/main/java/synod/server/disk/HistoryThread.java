@@ -162,8 +162,9 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         Reach before = files.reach();
         try {
             step.run();
-        } catch (DiskFailureException e) {
-            warn("cannot write the history of znodes: " + e.getMessage() + ". It begins again");
+        } catch (RuntimeException e) {
+            // Whatever the cause is, the thread must continue: each snapshot waits for it.
+            warn("cannot write the history of znodes: " + e + ". It begins again");
             try {
                 files.restart(new Reach(Math.max(zxid, before.zxid()), wallMillis.getAsLong(), Reach.Limit.DISK));
             } catch (DiskFailureException again) {

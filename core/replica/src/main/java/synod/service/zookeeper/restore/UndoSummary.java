@@ -48,7 +48,8 @@ public final class UndoSummary {
 
     UndoSummary(int limit) {
         lines = new FirstItems<>(limit, Comparator.comparing(Line::action), Line::path);
-        kept = new FirstItems<>(Math.min(limit, MAX_KEPT), (one, other) -> 0, Kept::path);
+        kept = new FirstItems<>(
+                Math.min(limit, MAX_KEPT), Comparator.comparing(Kept::path, PathKeys.PARENTS_FIRST), Kept::path);
     }
 
     void add(Action action, String path) {
