@@ -2,10 +2,13 @@ package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
@@ -15,6 +18,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +43,8 @@ import synod.testkit.Shape;
 @ExtendWith(ClusterLogs.class)
 class FullEnsembleIT {
     private static final long HEAP_BYTES = 256 << 20;
+
+    private static final String SNAPSHOT_LINE = "saved a snapshot";
 
     private final int adminPort = Ports.free();
     private final List<String> lockAddresses = new ArrayList<>();
@@ -85,6 +91,35 @@ class FullEnsembleIT {
             cluster.awaitServing();
             assertLocks(cluster);
             assertHasFullData(emptied, count);
+        }
+    }
+
+    /** The heap has no room for the old and the new state together. */
+    @Test
+    void aFullFollowerReplacesItsStateByTheSnapshotOfAPeer() throws Exception {
+        List<String> settings = List.of(
+                "maxSessionTimeout=600000", "synod.exactErrorCodes=true", "synod.history.keepHours=0", "snapCount=200");
+        try (Cluster cluster = Cluster.start(new Shape(Product.SYNOD, 3), 2_000, settings, Filling.JAVA_OPTIONS)) {
+            ServerProcess leader = cluster.awaitLeader();
+            ZooKeeper zk = Clients.connect(leader.address());
+            int count = Filling.fill(zk, HEAP_BYTES);
+            ServerProcess late = cluster.awaitFollower();
+            assertHasFullData(late, count);
+            late.kill();
+            long snapshots = leader.countInLog(SNAPSHOT_LINE);
+            await("the journal no longer reaches back")
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> {
+                        for (int i = 0; i < 100; i++) {
+                            zk.multi(Collections.nCopies(50, Op.setData("/n0", new byte[Filling.VALUE_BYTES], -1)));
+                        }
+                        return leader.countInLog(SNAPSHOT_LINE) > snapshots + 4;
+                    });
+            zk.close();
+            late.start();
+            cluster.awaitServing();
+            assertThat(late.countInLog("reloading all data")).isPositive();
+            assertHasFullData(late, count);
         }
     }
 
