@@ -250,6 +250,13 @@ public final class ChosenPages {
         keptUntil.put(peer, now + KEPT_AFTER_SNAPSHOT_NANOS);
     }
 
+    /** Frees the files of a peer that has caught up. It may have done so without a request to this server. */
+    public void onProgress(NodeId peer, long chosenUpTo) {
+        if (chosenUpTo >= Math.max(core.memory().firstSlot() - 1, core.memory().lastSnapshot())) {
+            release(peer);
+        }
+    }
+
     /** Forgets the pages that were on a link. */
     public void onLink(NodeId peer) {
         streams.remove(peer);

@@ -129,6 +129,9 @@ public interface OrderedLog {
     /** A peer reads a snapshot, and then needs the slots after it. */
     void onSnapshotRead(long now, NodeId peer);
 
+    /** A peer has reported the slot up to which it knows all chosen values. */
+    void onProgress(NodeId peer, long chosenUpTo);
+
     /** The disk has read chosen values from the journal, for a peer or for this server. */
     void onJournalRead(long now, NodeId reader, long firstSlot, List<Entry> entries);
 

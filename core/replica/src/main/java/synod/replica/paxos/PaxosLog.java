@@ -151,6 +151,11 @@ public final class PaxosLog implements OrderedLog {
         pages.onSnapshotRead(now, peer);
     }
 
+    @Override
+    public void onProgress(NodeId peer, long chosenUpTo) {
+        pages.onProgress(peer, chosenUpTo);
+    }
+
     private boolean waitsForDisk() {
         return isHeld || journal.isBehind();
     }

@@ -77,7 +77,11 @@ final class PeerRouter {
             case CHANGE_MEMBERS -> members.onQuestion(now, from, (PeerMessage.ChangeMembers) message);
             case MEMBERS_ANSWER -> members.onAnswer(now, (PeerMessage.MembersAnswer) message);
             case LISTED_SERVERS -> members.onListed(from, (PeerMessage.ListedServers) message);
-            case PROGRESS -> members.onProgress(now, from, (PeerMessage.Progress) message);
+            case PROGRESS -> {
+                PeerMessage.Progress progress = (PeerMessage.Progress) message;
+                log.onProgress(from, progress.appliedSlot());
+                members.onProgress(now, from, progress);
+            }
             case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
             case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
