@@ -35,7 +35,7 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - run: apt-get -q update && apt-get -q -y --no-install-recommends install ca-certificates curl git maven openssl perl procps unzip
+      - run: apt-get -q update && apt-get -q -y --no-install-recommends install ca-certificates bzip2 curl git maven openssl perl procps unzip
       - uses: actions/checkout@v5
         with:
           # The tests of upgrades compile the released commits.
@@ -46,6 +46,10 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      - if: matrix.part == 'kubernetes'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
       - run: .ci/soak "$PART"
         env:
           PART: ${{ matrix.part }}
