@@ -85,7 +85,7 @@ final class HealthTest extends ServersTestCase {
     void healthAndMetricsAnswerWhileTheEventLoopIsBlocked() throws Exception {
         AtomicBoolean blocks = new AtomicBoolean();
         Server server = start("dataDir=" + folder + "\n" + SUPER, new HostEnvironment(disk -> disk, () -> {
-            if (blocks.get()) {
+            if (blocks.get() && Thread.currentThread().getName().equals("synod-loop")) {
                 block();
             }
             return System.currentTimeMillis();
