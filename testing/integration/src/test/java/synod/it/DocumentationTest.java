@@ -142,6 +142,7 @@ class DocumentationTest {
         assertThat(rows).isNotEmpty();
         for (MatchResult row : rows) {
             // A count has no range.
+            // A figure has its range in brackets, unless it is a count.
             Pattern measured = Pattern.compile("\\| " + row.group(1) + " (\\([^|]+)?\\| " + row.group(2) + " [(|]");
             assertThat(measured.matcher(benchmarks).find()).as(row.group()).isTrue();
         }
