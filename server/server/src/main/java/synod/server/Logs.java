@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import org.slf4j.LoggerFactory;
+import synod.server.process.TimedStep;
 
 /**
  * Log of the server: standard output, or the outputs in the operator's own Logback configuration. A queue separates each output from the
@@ -106,13 +107,6 @@ public final class Logs {
 
     /** Writes the waiting lines, for at most two seconds. Logback itself can block here, when it prints its status. */
     static void flush() {
-        Thread stop = new Thread(((LoggerContext) LoggerFactory.getILoggerFactory())::stop, "synod-log-end");
-        stop.setDaemon(true);
-        stop.start();
-        try {
-            stop.join(2L * FLUSH_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        TimedStep.run("synod-log-end", ((LoggerContext) LoggerFactory.getILoggerFactory())::stop, 2L * FLUSH_MILLIS);
     }
 }

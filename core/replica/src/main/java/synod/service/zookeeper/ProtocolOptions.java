@@ -1,6 +1,9 @@
 package synod.service.zookeeper;
 
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Set;
+import java.util.TreeSet;
 import synod.wire.zookeeper.KeeperFlag;
 
 /**
@@ -16,10 +19,10 @@ public record ProtocolOptions(
         boolean hasExactCodes, String zone, Set<KeeperFlag> disabledFlags, int maxRequestBytes, int maxBatchBytes) {
     /** The options of a replica that is not part of a server. It takes requests of any length. */
     public static final ProtocolOptions DEFAULTS =
-            new ProtocolOptions(false, "", Set.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+            new ProtocolOptions(false, "", EnumSet.noneOf(KeeperFlag.class), Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     public ProtocolOptions {
-        disabledFlags = Set.copyOf(disabledFlags);
+        disabledFlags = Collections.unmodifiableSet(new TreeSet<>(disabledFlags));
     }
 
     /** Returns the same options with the exact error codes for all clients. */

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.cli.migration.AdoptionPlan.Move;
+import synod.cli.service.PackageLayout;
 import synod.feature.migration.StoppedException;
 import synod.server.data.ApachePlaces;
 import synod.server.data.PrivateTmp;

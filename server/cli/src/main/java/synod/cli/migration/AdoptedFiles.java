@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import synod.cli.service.PackageLayout;
 import synod.feature.migration.StoppedException;
 import synod.server.config.PropertiesText;
 import synod.server.data.ApachePlaces;

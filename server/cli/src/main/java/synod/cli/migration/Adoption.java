@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.service.PackageLayout;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
 import synod.feature.migration.StoppedException;

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.cli.service.JavaWords;
 import synod.client.text.TypedText;
 import synod.feature.migration.StoppedException;
 
@@ -119,10 +120,10 @@ record ApacheProcess(
     private static JavaOptions options(List<String> arguments, Map<String, String> environment, Path directory)
             throws IOException {
         List<String> words = new ArrayList<>();
-        words.addAll(JavaOptions.split(environment.getOrDefault("JAVA_TOOL_OPTIONS", ""), false));
-        words.addAll(JavaOptions.split(environment.getOrDefault("JDK_JAVA_OPTIONS", ""), false));
+        words.addAll(JavaWords.split(environment.getOrDefault("JAVA_TOOL_OPTIONS", ""), false));
+        words.addAll(JavaWords.split(environment.getOrDefault("JDK_JAVA_OPTIONS", ""), false));
         words.addAll(arguments);
-        words.addAll(JavaOptions.split(environment.getOrDefault("_JAVA_OPTIONS", ""), false));
+        words.addAll(JavaWords.split(environment.getOrDefault("_JAVA_OPTIONS", ""), false));
         return JavaOptions.of(expand(expand(words, "@", directory), OPTIONS_FILE, directory));
     }
 
@@ -132,7 +133,7 @@ record ApacheProcess(
         for (String word : words) {
             if (word.startsWith(prefix)) {
                 String text = TypedText.read(directory.resolve(word.substring(prefix.length())));
-                expanded.addAll(JavaOptions.split(text, prefix.equals("@")));
+                expanded.addAll(JavaWords.split(text, prefix.equals("@")));
             } else {
                 expanded.add(word);
             }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.service.JavaWords;
 
 /** Tests the search for a server and its options, in a mock of {@code /proc}. */
 class ApacheProcessTest {
@@ -60,7 +61,7 @@ class ApacheProcessTest {
                         List.of("-Xmx2g"),
                         List.of("-Dtool=1", "-Dlater=2", "-Dfile=a \"b\""),
                         List.of("-javaagent:x.jar", "-Dlog4j.configuration")));
-        assertThat(JavaOptions.split(apache.options().argumentFile(), true))
+        assertThat(JavaWords.split(apache.options().argumentFile(), true))
                 .isEqualTo(apache.options().properties());
     }
 

@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.cli.service;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,12 +15,12 @@ import synod.client.text.TypedText;
 public final class PackageLayout {
     public static final Path CONFIG = Path.of("/etc/synod/zoo.cfg");
 
-    static final String USER = "synod";
-    static final String UNIT = "synod.service";
-    static final Path SETTINGS = Path.of("/etc/synod");
-    static final Path DATA = Path.of("/var/lib/synod");
-    static final Path ENVIRONMENT = Path.of("/etc/default/synod");
-    static final Path UNITS = Path.of("/etc/systemd/system");
+    public static final String USER = "synod";
+    public static final String UNIT = "synod.service";
+    public static final Path SETTINGS = Path.of("/etc/synod");
+    public static final Path DATA = Path.of("/var/lib/synod");
+    public static final Path ENVIRONMENT = Path.of("/etc/default/synod");
+    public static final Path UNITS = Path.of("/etc/systemd/system");
 
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^(?:export )?(\\w+)=(.*)$");
 
@@ -32,11 +32,11 @@ public final class PackageLayout {
     }
 
     /** Returns the words of {@code SYNOD_OPTS}, with the content of the argument files in the place of their names. */
-    static List<String> javaOptions(Map<String, String> variables) throws IOException {
+    public static List<String> javaOptions(Map<String, String> variables) throws IOException {
         List<String> words = new ArrayList<>();
-        for (String word : JavaOptions.split(variables.getOrDefault("SYNOD_OPTS", ""), false)) {
+        for (String word : JavaWords.split(variables.getOrDefault("SYNOD_OPTS", ""), false)) {
             if (word.startsWith("@") && Files.isReadable(Path.of(word.substring(1)))) {
-                words.addAll(JavaOptions.split(TypedText.read(Path.of(word.substring(1))), true));
+                words.addAll(JavaWords.split(TypedText.read(Path.of(word.substring(1))), true));
             } else {
                 words.add(word);
             }
@@ -45,10 +45,10 @@ public final class PackageLayout {
     }
 
     /** Returns the variables that a file of systemd or a script of a takeover sets. */
-    static Map<String, String> variables(Path file) throws IOException {
+    public static Map<String, String> variables(Path file) throws IOException {
         Map<String, String> variables = new TreeMap<>();
         for (Matcher line = ASSIGNMENT.matcher(TypedText.read(file)); line.find(); ) {
-            variables.put(line.group(1), String.join(" ", JavaOptions.split(line.group(2), false)));
+            variables.put(line.group(1), String.join(" ", JavaWords.split(line.group(2), false)));
         }
         return variables;
     }
