@@ -114,6 +114,23 @@ public record PaxosSettings(
         return withSizes(bytes / 8 * 3, bytes, Math.max(MIN_UNSAVED_BYTES, UNSAVED_PER_BYTE * bytes));
     }
 
+    /** Returns the same settings, in which a silent leader gets no more time than an election. */
+    public PaxosSettings withShortestSilence() {
+        return new PaxosSettings(
+                heartbeatNanos,
+                electionTimeoutNanos,
+                electionTimeoutNanos,
+                leaseNanos,
+                driftPerMille,
+                retransmitNanos,
+                windowSlots,
+                windowBytes,
+                messageBytes,
+                retainedBytes,
+                hintSlots,
+                unsavedBytes);
+    }
+
     /** Returns the same settings with other sizes. */
     public PaxosSettings withSizes(long window, long retained, long unsaved) {
         return new PaxosSettings(

@@ -63,7 +63,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     private final Membership configuration;
     private final NodeNumbers diskIds;
-    private final PaxosSettings settings = PaxosSettings.defaults();
+    /** Scenarios count on an election within a second, and their network has no long delays. */
+    private final PaxosSettings settings = PaxosSettings.defaults().withShortestSilence();
+
     private final List<Server> servers = new ArrayList<>();
     private final TreeMap<Long, Value> log = new TreeMap<>();
     private final List<Boolean> isFounded = new ArrayList<>();
