@@ -67,6 +67,9 @@ public final class ConnectionBudget {
     private final Map<Port, PortQuota> quotas = new EnumMap<>(Port.class);
     private final PortQuota.Room shared;
 
+    /** The quarters of the shared room that one port may use. */
+    private final int quarters;
+
     /**
      * @param maxFiles the number of file descriptors that the process may open
      * @param ports the ports that the server opens
@@ -90,7 +93,7 @@ public final class ConnectionBudget {
             }
         }
         shared = new PortQuota.Room(files, bytes);
-        int quarters = ports.contains(Port.CLIENT) && ports.contains(Port.LOCKS) ? 3 : 4;
+        quarters = ports.contains(Port.CLIENT) && ports.contains(Port.LOCKS) ? 3 : 4;
         for (Port port : ports) {
             if (port.fixedConnections == 0) {
                 PortQuota.Room own = new PortQuota.Room(files * quarters / 4, bytes * quarters / 4);
@@ -107,6 +110,11 @@ public final class ConnectionBudget {
     /** Lets these two ports use only as much heap as the pool can lend now. Open connections stay. For any thread. */
     public void limitShared(long bytes) {
         shared.limit(bytes);
+        quotas.forEach((port, quota) -> {
+            if (port.fixedConnections == 0) {
+                quota.limit(bytes / 4 * quarters);
+            }
+        });
     }
 
     /** Returns the quota of a port that has the process for itself, with the default memory. */

@@ -77,6 +77,12 @@ public final class PortQuota {
         return (int) Math.min(own.maxFiles, own.maxBytes / port.bytes(haveTls));
     }
 
+    void limit(long bytes) {
+        synchronized (shared) {
+            own.limit(bytes);
+        }
+    }
+
     /** Returns true if a further connection fits. */
     public boolean hasRoom(boolean hasTls) {
         synchronized (shared) {
@@ -89,7 +95,7 @@ public final class PortQuota {
     }
 
     private boolean hasBytes(int more) {
-        return own.bytes + more <= own.maxBytes && shared.bytes + more <= shared.limitBytes;
+        return own.bytes + more <= own.limitBytes && shared.bytes + more <= shared.limitBytes;
     }
 
     /**

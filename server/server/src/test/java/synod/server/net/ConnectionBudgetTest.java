@@ -56,4 +56,14 @@ final class ConnectionBudgetTest {
         assertThat(budget.quota(Port.CLIENT).refusals(PortQuota.Limit.CONNECTIONS))
                 .isEqualTo(2);
     }
+
+    @Test
+    void eachPortLeavesAQuarterOfWhatAFullPoolLends() {
+        ConnectionBudget budget =
+                new ConnectionBudget(1 << 20, MemoryBudget.DEFAULT, Set.of(Port.CLIENT, Port.LOCKS), false);
+        budget.limitShared(400L * Port.LOCKS.bytes(false));
+
+        assertThat(fill(budget.quota(Port.LOCKS), false)).isEqualTo(300);
+        assertThat(fill(budget.quota(Port.CLIENT), false)).isEqualTo(1_200);
+    }
 }
