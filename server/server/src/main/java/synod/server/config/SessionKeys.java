@@ -2,6 +2,8 @@ package synod.server.config;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import synod.kernel.MemoryBudget;
+import synod.kernel.MemoryShare;
 import synod.service.zookeeper.SessionRules;
 
 /** The configuration keys of sessions and of the other durations of a server. */
@@ -57,13 +59,15 @@ final class SessionKeys {
                     "a server without a leader for two seconds, or for one tick if that is longer, serves read-only"
                             + " clients")
             .bare();
+    private static final int CHANGE_BYTES = 100;
     private static final Key<Integer> KEPT_CHANGES = Key.number(
-            "synod.keptChanges",
-            SessionRules.DEFAULT_KEPT_CHANGES,
-            0,
-            1 << 24,
-            "number of recent changes that the server keeps in memory, about 100 bytes each. Persistent watches"
-                    + " get them after a reconnect. 0: none");
+                    "synod.keptChanges",
+                    SessionRules.DEFAULT_KEPT_CHANGES,
+                    0,
+                    1 << 24,
+                    "number of recent changes that the server keeps in memory, about 100 bytes each. Persistent watches"
+                            + " get them after a reconnect. 0: none")
+            .defaultIs("65536; fewer with a heap below 625 MiB");
 
     static final List<Key<?>> KEYS = List.of(
             TICK,
@@ -108,11 +112,13 @@ final class SessionKeys {
      *
      * @param isAlone true if this server has no peers; local sessions and read-only mode then have no effect
      */
-    SessionRules sessions(boolean isAlone, int tickMillis) {
+    SessionRules sessions(boolean isAlone, int tickMillis, MemoryBudget memory) {
         boolean isLocal = values.get(LOCAL);
         boolean upgrades = values.get(UPGRADING);
         boolean isReadOnly = values.get(READ_ONLY);
-        int kept = values.get(KEPT_CHANGES);
+        // A list that grows exists twice for a moment.
+        long affordable = memory.bytes(MemoryShare.CACHES) / 2 / CHANGE_BYTES;
+        int kept = values.get(KEPT_CHANGES, (int) Math.min(SessionRules.DEFAULT_KEPT_CHANGES, affordable));
         if (upgrades && !isLocal) {
             values.warn("localSessionsUpgradingEnabled has no effect without localSessionsEnabled");
         }

@@ -148,7 +148,7 @@ public final class ZooConfig {
                 reads,
                 new ZnodeKeys(values).protocolOptions(gateway),
                 new ZnodeKeys(values).rules(sasl),
-                new SessionKeys(values).sessions(isAlone, timing.tickMillis()),
+                new SessionKeys(values).sessions(isAlone, timing.tickMillis(), memory),
                 new ZnodeKeys(values).expiry(),
                 values.get(ClientPortKeys.TRANSPORT),
                 values.get(ClientPortKeys.IO_THREADS),

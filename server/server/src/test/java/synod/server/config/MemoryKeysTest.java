@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,16 @@ final class MemoryKeysTest {
                 .singleElement()
                 .asString()
                 .contains("heap of 1024 MiB does not fit into the 512 MiB", "follow a heap of 307 MiB", "-Xmx307m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64, '', 6710", "640, '', 65536", "64, synod.keptChanges=65536, 65536"})
+    void theRecentChangesFitIntoTheirShareUnlessAKeySetsThem(int mebibytes, String line, int changes) {
+        String file = "dataDir=/d\nclientPort=2181\nsynod.memory.budgetMiB=" + mebibytes + "\n" + line;
+
+        ServerConfiguration read = new ZooConfig(List.of()).parse(file, "zoo.cfg", new TreeMap<>(), folder -> null);
+
+        assertThat(read.sessions().keptChanges()).isEqualTo(changes);
     }
 
     @Test
