@@ -125,7 +125,6 @@ final class RequestRouter {
         if (backpressure.follows(connection, frame, isLate)) {
             return;
         }
-        Bytes body = RequestHeader.body(frame);
         ClientRequest request = reader.read(connection, header, frame, isLate);
         if (mayPassReads(request) && backpressure.blocks(connection, frame, isLate)) {
             return;
@@ -138,7 +137,7 @@ final class RequestRouter {
         }
         switch (request.kind()) {
             case WRITE -> {
-                if (!write(connection, frame, header, body, (ClientRequest.Write) request)) {
+                if (!write(connection, frame, header, RequestHeader.body(frame), (ClientRequest.Write) request)) {
                     return;
                 }
             }
@@ -168,7 +167,8 @@ final class RequestRouter {
                     WHO_AM_I -> defer(connection, header.xid(), request);
             case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
             case SERVICE_CALL -> call(connection, header.xid(), (ClientRequest.ServiceCall) request);
-            case RECONFIG -> reconfigure(connection, header, body, (ClientRequest.Reconfig) request);
+            case RECONFIG ->
+                reconfigure(connection, header, RequestHeader.body(frame), (ClientRequest.Reconfig) request);
         }
         backpressure.limit(connection);
     }
