@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -251,8 +252,8 @@ public final class AdminClient {
 
     private URI uri(String command) {
         try {
-            return URI.create(scheme + address + "/commands/" + command);
-        } catch (IllegalArgumentException e) {
+            return new URI(scheme + address + "/commands/" + command).parseServerAuthority();
+        } catch (URISyntaxException e) {
             throw new AdminException(AdminException.USAGE, "--admin must be HOST:PORT, not " + address);
         }
     }

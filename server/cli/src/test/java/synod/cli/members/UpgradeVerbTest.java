@@ -114,4 +114,12 @@ class UpgradeVerbTest {
         assertThat(run("status")).isEqualTo(3);
         assertThat(err.toString()).contains("--admin HOST:PORT");
     }
+
+    @Test
+    void aListWhereOneAddressBelongsIsAWrongCall() {
+        CommandLine verb = new CommandLine(new UpgradeVerb()).setErr(new PrintWriter(err, true));
+
+        assertThat(verb.execute("status", "--admin", "127.0.0.1:1,127.0.0.1:2")).isEqualTo(2);
+        assertThat(err.toString()).contains("--admin must be HOST:PORT");
+    }
 }
