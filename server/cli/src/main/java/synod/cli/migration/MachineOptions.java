@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -66,11 +67,22 @@ final class MachineOptions {
         return ApacheProcess.isServer(processes.command(pid)) ? List.of(pid) : List.of();
     }
 
-    JavaOptions javaOptions(ApacheProcess apache) {
-        if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
+    /** Returns the value of {@code --heap}. */
+    OptionalLong heapMiB() {
+        if (heap == null) {
+            return OptionalLong.empty();
+        }
+        if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
             throw new UsageException("--heap must be a size such as 512m or 4g, not " + heap);
         }
-        return heap == null ? apache.options() : apache.options().withHeap(heap);
+        long number = Long.parseLong(heap.substring(0, heap.length() - 1));
+        return OptionalLong.of(heap.matches(".*[gG]") ? number << 10 : number);
+    }
+
+    JavaOptions javaOptions(ApacheProcess apache) {
+        return heapMiB().isEmpty() || heap == null
+                ? apache.options()
+                : apache.options().withHeap(heap);
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,7 +126,7 @@ public final class MigrateVerb {
             if (files == null) {
                 new Takeover(machine, servers, new ReplacementStep.Limits(TAKEOVER_SECONDS, 0, 0), out()).forward(true);
             } else {
-                replacement(servers).check(files, false);
+                replacement(servers).check(files, false, machine.heapMiB());
             }
         });
     }
@@ -248,7 +249,7 @@ public final class MigrateVerb {
                         "name the zoo.cfg of a server with --config: running servers do not show all their settings");
             }
             RollingReplacement replacement = replacement(servers);
-            replacement.check(files == null ? List.of() : files, isBack);
+            replacement.check(files == null ? List.of() : files, isBack, OptionalLong.empty());
             replacement.run(isBack, command, step.limits(seconds));
         });
     }

@@ -24,8 +24,6 @@ import synod.server.state.EnsembleUse;
 
 /** The checks before a takeover stops a server. They print their findings, change nothing, and throw at a problem. */
 final class TakeoverCheck {
-    private static final long MIB = 1 << 20;
-
     /** The size of a znode without its path and data. */
     private static final long ZNODE_BYTES = 100;
 
@@ -175,7 +173,7 @@ final class TakeoverCheck {
         List<String> above = use.above(Preparation.limits(facts));
         // The switch needs two trees, and room for the garbage collector.
         if (!above.isEmpty() || facts.number("heap_bytes") < 3 * tree) {
-            long heap = Math.max(use.advisedHeapMiB(frameBytes), 3 * tree * 5 / 4 / MIB + 1);
+            long heap = Math.max(use.advisedHeapMiB(frameBytes), RollingReplacement.switchHeapMiB(tree));
             throw new StoppedException((above.isEmpty()
                             ? "the switch needs room for two copies of about " + HumanText.size(tree) + " of data"
                             : "Synod would refuse " + String.join(" and ", above) + " of this ensemble")

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
@@ -46,12 +47,17 @@ public final class RollingReplacement {
         this.out = out;
     }
 
-    /** Prints the servers, the findings and the steps. Fails if the ensemble cannot be moved. */
-    public void check(List<Path> files, boolean isBack) throws IOException, InterruptedException {
+    /**
+     * Prints the servers, the findings and the steps. Fails if the ensemble cannot be moved.
+     *
+     * @param heapMiB the heap that the operator plans for Synod
+     */
+    public void check(List<Path> files, boolean isBack, OptionalLong heapMiB) throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
             MigrationPlan plan = show(ensemble, files);
             if (!isBack) {
                 checkUse(ensemble.servers(), maxFrameBytes);
+                heapMiB.ifPresent(planned -> checkHeap(LiveServer.useOf(ensemble.servers()), planned));
                 out.println("Warning: this check does not see the Java options of the servers. Run synod migrate check"
                         + " without --config on each machine");
                 out.println("Take a backup now: Synod takes none while it uses ZAB.");
@@ -67,11 +73,24 @@ public final class RollingReplacement {
     public void checkUse(List<LiveServer> servers, int frameBytes) {
         EnsembleUse use = LiveServer.useOf(servers);
         out.println(use.summary(frameBytes));
+        out.println("The move itself can need more, because a server holds two copies of the data at times.");
         servers.stream()
                 .filter(server -> !server.figures().containsKey("watch_count"))
                 .forEach(server -> out.println("Warning: " + server.address() + " does not answer mntr, so its watches"
                         + " and the length of the data are not counted. Add mntr to 4lw.commands.whitelist"));
         stopAt(use.fileProblems());
+    }
+
+    private void checkHeap(EnsembleUse use, long plannedMiB) {
+        long needed = Math.max(use.advisedHeapMiB(maxFrameBytes), switchHeapMiB(use.dataBytes()));
+        if (plannedMiB < needed) {
+            stopAt(List.of("the move needs --heap " + needed + "m or more, not " + plannedMiB + "m"));
+        }
+    }
+
+    /** Returns the heap for the switch, which needs two trees and room for the garbage collector, and for some growth. */
+    public static long switchHeapMiB(long treeBytes) {
+        return ((3 * treeBytes * 5 / 4) >> 20) + 1;
     }
 
     private void stopAt(List<String> problems) {

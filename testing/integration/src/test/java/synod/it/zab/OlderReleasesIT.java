@@ -77,6 +77,19 @@ class OlderReleasesIT {
         moveThereAndBack("3.8");
     }
 
+    @Test
+    void checkWithAFileJudgesThePlannedHeap() throws Exception {
+        start("3.8");
+        String config = "--config=" + MigrationSteps.fileOf(servers.get(0));
+
+        Commands.Outcome small =
+                new Commands(folder, cluster.connectString()).run("", "migrate", "check", config, "--heap=64m");
+
+        assertThat(small.code()).isOne();
+        assertThat(small.out()).contains("Problem: the move needs --heap 81m or more, not 64m");
+        assertThat(migrate("check", config, "--heap=1g")).contains("Plan: replace");
+    }
+
     private void moveThereAndBack(String release) throws Exception {
         start(release);
         assertThat(migrate("check", "--config=" + MigrationSteps.fileOf(servers.get(0))))
