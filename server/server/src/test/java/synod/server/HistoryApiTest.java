@@ -344,6 +344,24 @@ final class HistoryApiTest extends ApiTestCase {
         }
     }
 
+    @Test
+    void serverWithoutALeaderSaysThatItCanBeBehind() throws IOException {
+        List<Server> three = ensemble(sharedTokens());
+        Server last = three.get(0);
+        ok(last, operator, "POST tree/a", "one");
+        String restore = " restore/a?at=" + ok(last, viewer, "GET tree/a").field("czxid");
+        assertThat(ok(last, viewer, "GET history/a").field("isBehind")).isEqualTo("false");
+        assertThat(ok(last, operator, "POST" + restore).field("total")).isEqualTo("0");
+
+        close(three.get(1));
+        close(three.get(2));
+        await(() -> !last.isServing());
+
+        assertRefused(ask(last, operator, "POST" + restore), 503, "unavailable");
+        assertThat(ok(last, viewer, "GET" + restore).field("isBehind")).isEqualTo("true");
+        assertThat(ok(last, viewer, "GET history/a").field("isBehind")).isEqualTo("true");
+    }
+
     private void awaitChange(Server server) {
         await(() -> ok(server, viewer, "GET history/a").all("op").contains("create"));
     }

@@ -2,6 +2,7 @@ package synod.cli.restore;
 
 import java.io.IOException;
 import java.time.ZoneId;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminClient;
@@ -30,6 +32,11 @@ final class HistoryServers {
             Set.of("too_early", "too_late", "too_large", "busy", "unavailable");
     private static final int PROGRESS_MILLIS = 500;
 
+    /** The newest changes matter more than the oldest ones. */
+    private static final Comparator<Answer> BEST_FIRST = Comparator.comparing(Answer::isRefused)
+            .thenComparing(Answer::isBehind)
+            .thenComparingLong(Answer::sinceMillis);
+
     private final VerbContext context;
     private final AdminClient client;
     private final String route;
@@ -43,6 +50,10 @@ final class HistoryServers {
     record Answer(@Nullable String member, JsonPart fields) {
         boolean isRefused() {
             return fields.has("code");
+        }
+
+        boolean isBehind() {
+            return fields.flag("isBehind");
         }
 
         long sinceMillis() {
@@ -116,9 +127,32 @@ final class HistoryServers {
     /** Applies a restore, and shows its progress on a terminal. */
     Answer apply(@Nullable String member, Map<String, String> arguments) throws InterruptedException {
         Progress progress = new Progress(context, "changes");
-        if (!progress.isShown()) {
-            return send("POST", member, arguments);
+        // The server does the work, so Ctrl-C ends only the wait. It ends a single command, and interrupts one of the
+        // shell.
+        AtomicBoolean isWaiting = new AtomicBoolean(true);
+        Runnable onCtrlC = () -> {
+            if (isWaiting.getAndSet(false)) {
+                progress.end();
+                context.err()
+                        .line(
+                                "synod: this does not stop a restore that the server has begun. Repeat the command to wait"
+                                        + " for its end. To take it back, undo its line in synod history");
+                context.err().flush();
+            }
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(onCtrlC, "synod-restore-note"));
+        try {
+            return progress.isShown() ? applyWith(progress, member, arguments) : send("POST", member, arguments);
+        } catch (InterruptedException e) {
+            onCtrlC.run();
+            throw e;
+        } finally {
+            isWaiting.set(false);
         }
+    }
+
+    private Answer applyWith(Progress progress, @Nullable String member, Map<String, String> arguments)
+            throws InterruptedException {
         FutureTask<Answer> answer = new FutureTask<>(() -> send("POST", member, arguments));
         Thread thread = new Thread(answer, "restore");
         thread.setDaemon(true);
@@ -148,7 +182,7 @@ final class HistoryServers {
         }
     }
 
-    /** Asks one server after the other until an answer is enough. Otherwise returns the one that reaches furthest. */
+    /** Asks one server after the other until an answer is enough. Otherwise returns the best one. */
     Answer best(Map<String, String> arguments, Predicate<JsonPart> isEnough) throws InterruptedException {
         Answer best = send("GET", null, arguments);
         if (isFinal(best, isEnough)) {
@@ -160,14 +194,22 @@ final class HistoryServers {
                 context.err().line("synod: no history from server " + member + ": " + other.fields.shown("error"));
             } else if (isFinal(other, isEnough)) {
                 return other;
-            } else if (other.sinceMillis() < best.sinceMillis()) {
+            } else if (BEST_FIRST.compare(other, best) < 0) {
                 best = other;
             }
+        }
+        if (best.isBehind()) {
+            context.err()
+                    .line("synod: warning: " + (best.member == null ? "this server" : "server " + best.member)
+                            + " does not serve clients now, so its history can lack the newest changes");
         }
         return best;
     }
 
     private static boolean isFinal(Answer answer, Predicate<JsonPart> isEnough) {
+        if (answer.isBehind()) {
+            return false;
+        }
         return answer.isRefused()
                 ? !CODES_OF_ONE_SERVER.contains(answer.fields.shown("code"))
                 : isEnough.test(answer.fields);

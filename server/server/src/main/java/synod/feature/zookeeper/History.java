@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,19 +33,24 @@ import synod.service.zookeeper.tree.Tree;
 import synod.tree.ErrorCode;
 
 /** Runs the requests for the history of znodes on a side thread, which asks the event loop for the present state. */
-record History(HistoryFiles files, SlicedWork work, Executor loop, NodeId self) {
+record History(HistoryFiles files, SlicedWork work, Executor loop, NodeId self, BooleanSupplier isServing) {
     private static final int LOOP_SECONDS = 60;
 
-    /** Runs a request for the znode in the URL. Each answer names the other members, which have histories of their own. */
+    /**
+     * Runs a request for the znode in the URL. Each answer names the other members, which have histories of their own. It also says if
+     * this server can lack their newest changes.
+     */
     void run(ApiCall original, SideThread thread, Function<Access, AdminAnswer> request) {
         Node node = work.node();
         List<Integer> others = node.membership().all().stream()
                 .filter(id -> !id.equals(self))
                 .map(NodeId::value)
                 .toList();
+        boolean isBehind = !isServing.getAsBoolean();
         ApiCall call = new ApiCall(original.request(), original.caller(), answer -> {
             Map<String, @Nullable Object> fields = new LinkedHashMap<>(answer.fields());
             fields.put("others", others);
+            fields.put("isBehind", isBehind);
             original.then().accept(new AdminAnswer(answer.status(), fields, answer.error()));
         });
         ApiCall.attempt(call.then(), () -> {

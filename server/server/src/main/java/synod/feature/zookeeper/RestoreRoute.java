@@ -124,6 +124,10 @@ final class RestoreRoute {
         int limit = arguments.number("limit", 100, 0, MAX_LISTED);
         Moment moment = Moment.of(arguments);
         long seen = arguments.has("seen") ? zxid(arguments, "seen") : Undo.Target.UNSEEN;
+        if (call.request().method().equals("POST") && !history.isServing().getAsBoolean()) {
+            // An old tree can equal the wanted state, and the restore would then succeed without a write.
+            throw ApiException.unavailable("nothing was written: this server does not serve clients now");
+        }
         history.run(call, thread, access -> {
             HistoryView view = access.view(tree -> {});
             JsonObject answer = new JsonObject();

@@ -87,7 +87,7 @@ public final class ZooKeeperFeature implements Feature {
             List<Route> all = new ArrayList<>(new AdminCommands(context).all(listings));
             ApiCalls api = port.api();
             History history = new History(
-                    files, api.work(), context.loop(), context.node().self());
+                    files, api.work(), context.loop(), context.node().self(), context.node()::isServing);
             all.addAll(List.of(tree(api), history(api, history), restore(api, history), sessions(api)));
             return all;
         }

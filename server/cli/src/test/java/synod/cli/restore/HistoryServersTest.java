@@ -1,0 +1,109 @@
+package synod.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import picocli.CommandLine;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.SingleCommand;
+
+/** Asks an admin port with prepared answers. */
+@Timeout(60)
+final class HistoryServersTest {
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final CompletableFuture<Boolean> posted = new CompletableFuture<>();
+    private final HttpServer port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final String address = "127.0.0.1:" + port.getAddress().getPort();
+    private final SingleCommand context = new SingleCommand(
+            CommandLine.populateCommand(new ConnectionOptions(), "--server", address, "--auth", "digest:ann:secret"),
+            InputStream.nullInputStream(),
+            printed,
+            printed,
+            false);
+
+    HistoryServersTest() throws IOException {}
+
+    @AfterEach
+    void stop() {
+        context.close();
+        port.stop(0);
+    }
+
+    /** Starts the port with the fields of its own server and of member 2. A {@code POST} gets no answer. */
+    private HistoryServers servers(String own, String other) throws IOException {
+        port.createContext("/api/v1/", exchange -> {
+            if (exchange.getRequestMethod().equals("POST")) {
+                posted.complete(true);
+                return;
+            }
+            String fields = exchange.getRequestURI().toString().contains("member=2") ? other : own;
+            byte[] body = ("{\"error\":null,\"others\":[2]," + fields + "}").getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().add("content-type", "application/json");
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        port.start();
+        return new HistoryServers(context, address, "restore", "/a");
+    }
+
+    private static String reach(long sinceMillis, boolean isBehind) {
+        return "\"sinceMillis\":" + sinceMillis + ",\"isBehind\":" + isBehind;
+    }
+
+    private String messages() {
+        context.err().flush();
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void longerHistoryOfAMemberThatIsBehindDoesNotHideTheNewestChanges() throws Exception {
+        HistoryServers servers = servers(reach(20, false), reach(10, true));
+
+        assertThat(servers.best(Map.of(), fields -> false).member()).isNull();
+        assertThat(messages()).isEmpty();
+    }
+
+    @Test
+    void answerOfAServerThatIsBehindIsNotEnough() throws Exception {
+        HistoryServers servers = servers(reach(10, true), reach(20, false));
+
+        assertThat(servers.best(Map.of(), fields -> true).member()).isEqualTo("2");
+        assertThat(messages()).isEmpty();
+    }
+
+    @Test
+    void warnsIfOnlyAServerThatIsBehindReachesTheMoment() throws Exception {
+        HistoryServers servers = servers("\"code\":\"too_early\"," + reach(20, false), reach(10, true));
+
+        assertThat(servers.best(Map.of(), fields -> true).member()).isEqualTo("2");
+        assertThat(messages()).contains("warning: server 2 does not serve clients now");
+    }
+
+    @Test
+    void interruptedCommandSaysThatTheRestoreContinues() throws Exception {
+        HistoryServers servers = servers("", "");
+        FutureTask<HistoryServers.Answer> answer = new FutureTask<>(() -> servers.apply(null, Map.of()));
+        Thread thread = new Thread(answer, "command");
+        thread.start();
+        posted.get();
+
+        thread.interrupt();
+
+        assertThatThrownBy(answer::get).hasCauseInstanceOf(InterruptedException.class);
+        assertThat(messages()).containsOnlyOnce("this does not stop a restore that the server has begun");
+    }
+}
