@@ -65,9 +65,11 @@ public final class ProposalFlow {
 
     private void onProgress(Peer peer, long learnt, long chosenUpTo) {
         if (!peer.isHeld) {
+            // Only slots that were chosen without the peer count. So the peers that form the quorum are never held.
             peer.isHeld = learnt < peer.settledUpTo
+                    && peer.settledUpTo < chosenUpTo
                     && index.bytes(learnt + 1, chosenUpTo) > 2 * windowBytes
-                    && index.bytes(peer.settledUpTo + 1, peer.proposedUpTo) > windowBytes;
+                    && index.bytes(peer.settledUpTo + 1, chosenUpTo) > windowBytes;
         } else if (learnt >= peer.settledUpTo) {
             // The proposals that the peer has taken have left its memory.
             peer.isHeld = false;
