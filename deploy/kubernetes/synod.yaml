@@ -258,6 +258,8 @@ spec:
       # A stopping server waits until the others do not need it.
       terminationGracePeriodSeconds: 660
       serviceAccountName: synod
+      # Kubernetes fills in this older name by itself. A rollback to a chart without an account removes it only if it stands here.
+      serviceAccount: synod
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
