@@ -24,6 +24,11 @@ public final class ByteWriter {
         array = new byte[capacity];
     }
 
+    /** @param array is overwritten from its start; at least 1 byte long */
+    public ByteWriter(byte[] array) {
+        this.array = array;
+    }
+
     /** Returns the array with the written bytes. The writer replaces the array when it grows. */
     public byte[] array() {
         return array;

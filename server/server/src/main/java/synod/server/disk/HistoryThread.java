@@ -1,6 +1,7 @@
 package synod.server.disk;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -8,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,10 @@ final class HistoryThread implements HistorySink, AutoCloseable {
 
     private static final int WAIT_MILLIS = 10;
     private static final int BLOCK_OVERHEAD_BYTES = 256;
+
+    /** After its work the thread lets further blocks gather. To wake it for each one would cost the event loop a system call. */
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
     private static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int ANSWER_SECONDS = 30;
@@ -43,6 +49,11 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private final int queueBytes;
     private final Semaphore room;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+
+    /** The arrays of written blocks. They are still in the processor's cache, and new ones would have to be cleared. */
+    private final ConcurrentLinkedDeque<byte[]> spareArrays = new ConcurrentLinkedDeque<>();
+
+    private volatile int arrayLength;
     private final Thread thread = new Thread(this::run, "synod-history-log");
     private final AtomicLong gaps = new AtomicLong();
 
@@ -77,14 +88,28 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     }
 
     @Override
+    public byte[] arrayOf(int length) {
+        arrayLength = length;
+        byte[] spare = spareArrays.pollLast();
+        return spare != null && spare.length == length ? spare : new byte[length];
+    }
+
+    @Override
     public boolean append(HistoryBlock block) {
-        int size = Math.min(queueBytes, block.changes().array().length + BLOCK_OVERHEAD_BYTES);
+        byte[] array = block.changes().array();
+        int size = Math.min(queueBytes, array.length + BLOCK_OVERHEAD_BYTES);
+        if (room.availablePermits() - size < queueBytes / 4 * 3) {
+            LockSupport.unpark(thread);
+        }
         if (!room.tryAcquire(size) && !awaitRoom(size)) {
             return false;
         }
         lastRestart = new AtomicReference<>();
         queue.add(() -> {
             write(block.lastZxid(), () -> files.append(block, wallMillis.getAsLong()));
+            if (array.length == arrayLength && (spareArrays.size() + 1L) * array.length <= queueBytes / 4) {
+                spareArrays.addLast(array);
+            }
             room.release(size);
         });
         return true;
@@ -191,7 +216,9 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         while (!isClosing) {
             try {
                 Runnable task = queue.poll(PRUNE_NANOS, TimeUnit.NANOSECONDS);
-                if (task != null) {
+                if (task == null) {
+                    spareArrays.clear();
+                } else {
                     task.run();
                 }
             } catch (InterruptedException e) {
@@ -205,6 +232,9 @@ final class HistoryThread implements HistorySink, AutoCloseable {
             }
             reach = files.reach();
             bytes = files.bytes();
+            if (queue.isEmpty()) {
+                LockSupport.parkNanos(this, GATHER_NANOS);
+            }
         }
     }
 

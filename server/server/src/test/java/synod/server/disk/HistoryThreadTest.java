@@ -3,6 +3,7 @@ package synod.server.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -17,14 +18,15 @@ import synod.service.zookeeper.history.Reach;
 
 /** Tests of the queue and the compression of the history. */
 final class HistoryThreadTest {
+    private final MemoryDisk disk = new MemoryDisk();
+    private final HistoryLog log = new HistoryLog(new HistoryLog.Folder(disk, disk::open, Compressor.NONE), 1, 1 << 20);
+
     private static HistoryBlock block(long zxid) {
         return new HistoryBlock(Bytes.wrap(new byte[1_000]), 0, 0, zxid, OptionalLong.empty());
     }
 
     @Test
     void diskThatHangsCostsTheHistoryAndNeitherTheLoopNorTheHeap() {
-        MemoryDisk disk = new MemoryDisk();
-        HistoryLog log = new HistoryLog(new HistoryLog.Folder(disk, disk::open, Compressor.NONE), 1, 1 << 20);
         try (HistoryThread thread = new HistoryThread(log, 4_000, () -> 1 << 20, () -> 0)) {
             thread.start();
             thread.resume(0, 0, 0);
@@ -47,6 +49,29 @@ final class HistoryThreadTest {
                     .isEqualTo(new Reach(10_000, 0, Reach.Limit.OVERLOAD));
             assertThat(thread.gaps()).isOne();
             assertThat(thread.append(block(10_001))).isTrue();
+        }
+    }
+
+    @Test
+    void arrayIsUsedAgainOnlyAfterItsBlockIsWritten() {
+        try (HistoryThread thread = new HistoryThread(log, 40_000, () -> 1 << 20, () -> 0)) {
+            thread.start();
+            thread.resume(0, 0, 0);
+            CompletableFuture<Boolean> hang = new CompletableFuture<>();
+            CompletableFuture<Boolean> blocked = thread.submit(files -> hang.join());
+            byte[] array = thread.arrayOf(1_000);
+
+            thread.append(new HistoryBlock(Bytes.wrap(array), 0, 0, 1, OptionalLong.empty()));
+            byte[] meanwhile = thread.arrayOf(1_000);
+            // An idle thread would drop its spare arrays, so the next task asks for them.
+            CompletableFuture<List<byte[]>> later =
+                    thread.submit(files -> List.of(thread.arrayOf(1_000), thread.arrayOf(1_000)));
+            hang.complete(true);
+
+            assertThat(HistoryThread.await(blocked)).isTrue();
+            assertThat(meanwhile).isNotSameAs(array);
+            assertThat(HistoryThread.await(later).get(0)).isSameAs(array);
+            assertThat(HistoryThread.await(later).get(1)).isNotSameAs(array);
         }
     }
 

@@ -7,7 +7,6 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeRows;
-import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Acl;
 import synod.tree.Identity;
 
@@ -40,9 +39,11 @@ public final class HistoryRecorder implements TreeRows.Observer {
     private ZnodeChange.Cause cause = ZnodeChange.Cause.MIRROR;
     private long session;
     private List<Identity> identities = List.of();
-    private boolean isWritten;
 
-    /** The last lists in the open block. */
+    // The last change in the open block.
+    private long writtenZxid;
+    private ZnodeChange.Cause writtenCause = cause;
+    private long writtenSession;
     private @Nullable List<Identity> writtenIdentities;
 
     private @Nullable List<Acl> writtenAcl;
@@ -57,7 +58,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
     }
 
     private ByteWriter newBlock() {
-        return new ByteWriter(blockBytes + blockBytes / 8);
+        return new ByteWriter(sink.arrayOf(blockBytes + blockBytes / 8));
     }
 
     /** Begins to record, at a state that a snapshot has, or at the empty one. */
@@ -76,7 +77,6 @@ public final class HistoryRecorder implements TreeRows.Observer {
         cause = nextCause;
         session = nextSession;
         millis = timeMillis == 0 ? millis : timeMillis;
-        isWritten = false;
     }
 
     /** Sets the identities for the changes of a request. */
@@ -85,9 +85,6 @@ public final class HistoryRecorder implements TreeRows.Observer {
     }
 
     @Override
-    // The tree and the decoder share their lists, and an equal copy only costs room. The order of Op is part of the
-    // format.
-    @SuppressWarnings({"ReferenceEquality", "EnumOrdinal"})
     public void onChange(TreeRows.Op op, Bytes path, byte[] record, List<Acl> acl, int newLength) {
         long zxid = tree.lastZxid();
         if (zxid < lastZxid) {
@@ -102,38 +99,45 @@ public final class HistoryRecorder implements TreeRows.Observer {
         if (zxid <= floorZxid) {
             return;
         }
-        firstMillis = out.length() == 0 ? millis : firstMillis;
-        lastMillis = millis;
+        writeOrigin(op, acl);
+        ChangeFormat.writeZnode(op, path, record, newLength, out);
+        if (out.length() >= blockBytes) {
+            flush();
+        }
+    }
+
+    // The tree and the decoder share their lists, and an equal copy only costs room. The order of Op is part of the
+    // format.
+    @SuppressWarnings({"ReferenceEquality", "EnumOrdinal"})
+    private void writeOrigin(TreeRows.Op op, List<Acl> acl) {
+        boolean isFirst = out.length() == 0;
         List<Identity> callers = cause == ZnodeChange.Cause.REQUEST ? identities : List.of();
-        boolean hasTransaction = !isWritten || part == 0;
+        boolean hasSession = isFirst || cause != writtenCause || session != writtenSession;
+        boolean hasIdentities = isFirst || callers != writtenIdentities;
+        boolean hasAcl = isFirst || acl != writtenAcl;
         out.writeByte(op.ordinal()
-                | (hasTransaction ? ChangeFormat.HAS_TRANSACTION : 0)
-                | (callers != writtenIdentities ? ChangeFormat.HAS_IDENTITIES : 0)
-                | (acl != writtenAcl ? ChangeFormat.HAS_ACL : 0));
-        if (hasTransaction) {
-            out.writeLong(zxid);
-            out.writeLong(millis);
+                | (hasSession ? ChangeFormat.HAS_SESSION : 0)
+                | (hasIdentities ? ChangeFormat.HAS_IDENTITIES : 0)
+                | (hasAcl ? ChangeFormat.HAS_ACL : 0));
+        ChangeFormat.writeNumber(isFirst ? lastZxid : lastZxid - writtenZxid, out);
+        ChangeFormat.writeNumber(isFirst ? millis : millis - lastMillis, out);
+        ChangeFormat.writeNumber(part, out);
+        writtenZxid = lastZxid;
+        firstMillis = isFirst ? millis : firstMillis;
+        lastMillis = millis;
+        if (hasSession) {
             out.writeConstant(cause);
             out.writeLong(session);
-            isWritten = true;
+            writtenCause = cause;
+            writtenSession = session;
         }
-        if (callers != writtenIdentities) {
+        if (hasIdentities) {
             ChangeFormat.writeIdentities(callers, out);
             writtenIdentities = callers;
         }
-        if (acl != writtenAcl) {
+        if (hasAcl) {
             ChangeFormat.writeAcl(acl, out);
             writtenAcl = acl;
-        }
-        out.writeInt(part);
-        out.writeSized(path);
-        out.writeLong(ZnodeRecord.owner(record));
-        out.writeInt(ZnodeRecord.version(record));
-        out.writeInt(ZnodeRecord.creates(record));
-        out.writeInt(newLength);
-        ChangeFormat.writeData(op == TreeRows.Op.CREATE ? null : ZnodeRecord.data(record), out);
-        if (out.length() >= blockBytes) {
-            flush();
         }
     }
 
@@ -162,7 +166,6 @@ public final class HistoryRecorder implements TreeRows.Observer {
 
     private void clear() {
         out.reset();
-        isWritten = false;
         writtenIdentities = null;
         writtenAcl = null;
     }

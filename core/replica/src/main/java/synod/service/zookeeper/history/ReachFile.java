@@ -18,7 +18,7 @@ final class ReachFile {
     static final String NAME = "reach";
 
     private static final String UNFINISHED = "reach-new";
-    private static final byte FORMAT = 1;
+    private static final byte FORMAT = 2;
     private static final int CHECKED_BYTES = 26;
 
     private ReachFile() {}

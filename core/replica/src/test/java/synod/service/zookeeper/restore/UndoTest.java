@@ -107,7 +107,7 @@ final class UndoTest implements Restorer, LiveTree {
         List<Long> large = workIn(50_000);
 
         // The scan ends in the block before the moment, whose length differs.
-        assertThat(large.get(0)).isBetween(60_000L, small.get(0) + 1_200).isLessThan(100_000);
+        assertThat(large.get(0)).isBetween(25_000L, small.get(0) + 1_200).isLessThan(40_000);
         assertThat(large.subList(1, 4)).isEqualTo(small.subList(1, 4));
         assertThat(large.get(1)).isLessThan(10);
     }
