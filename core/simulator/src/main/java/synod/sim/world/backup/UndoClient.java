@@ -9,10 +9,10 @@ import synod.kernel.Bytes;
 import synod.replica.paxos.PaxosReplica;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.history.HistoryView;
-import synod.service.zookeeper.restore.Restorer;
 import synod.service.zookeeper.restore.Undo;
 import synod.service.zookeeper.restore.UndoException;
 import synod.sim.host.SimServer;
+import synod.sim.world.AnonymousRestorer;
 import synod.sim.world.Check;
 import synod.sim.world.SimClient;
 import synod.sim.world.SimRequests;
@@ -26,7 +26,7 @@ import synod.wire.zookeeper.ClientRequest;
  * A client that changes a subtree in every way, and restores parts of it through the log. Faults interrupt a restore, and the client
  * repeats it at its next server. A restore is complete when its plan is empty, and the subtree must then be that of the model.
  */
-final class UndoClient implements Restorer {
+final class UndoClient {
     static final String ROOT = "/rewind";
 
     private static final List<String> PLACES = List.of("", "/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/z");
@@ -60,16 +60,6 @@ final class UndoClient implements Restorer {
         this.client = client;
         this.random = random;
         this.histories = histories;
-    }
-
-    @Override
-    public boolean may(int permission, List<Acl> acl) {
-        return acl.stream().anyMatch(entry -> (entry.perms() & permission) != 0);
-    }
-
-    @Override
-    public Acl grant() {
-        return Acl.OPEN.get(0);
     }
 
     /** Takes a turn of the client. */
@@ -147,7 +137,7 @@ final class UndoClient implements Restorer {
         }
         wanted = ++attempts < MAX_ATTEMPTS ? moment : null;
         ZooKeeperState state = replica.front().state();
-        Undo undo = HistoryWorkload.undo(moment, this, view, state.tree(), random);
+        Undo undo = HistoryWorkload.undo(moment, new AnonymousRestorer(), view, state.tree(), random);
         try {
             undo.plan(0);
             List<Request> first = undo.writes().next();

@@ -11,10 +11,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.restore.RestorePlan;
-import synod.service.zookeeper.restore.Restorer;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.service.zookeeper.tree.SequenceMark;
 import synod.sim.host.ViolationException;
+import synod.sim.world.AnonymousRestorer;
 import synod.sim.world.Check;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimClient;
@@ -34,7 +34,7 @@ import synod.wire.zookeeper.ReplyDecoder;
  * subtree must be the saved one afterwards, except around ephemeral znodes. A round ends with its connection. It has a root of its own,
  * so that its late writes disturb no other round.
  */
-final class RestoreRound implements Restorer {
+final class RestoreRound {
     private static final List<String> PLACES = List.of("/a", "/b", "/a/x", "/a/y", "/b/x");
     private static final int CHANGES = 8;
 
@@ -52,16 +52,6 @@ final class RestoreRound implements Restorer {
         this.client = client;
         this.random = client.script().random();
         this.root = root;
-    }
-
-    @Override
-    public boolean may(int permission, List<Acl> acl) {
-        return acl.stream().anyMatch(entry -> (entry.perms() & permission) != 0);
-    }
-
-    @Override
-    public Acl grant() {
-        return Acl.OPEN.get(0);
     }
 
     void start() {
@@ -129,7 +119,7 @@ final class RestoreRound implements Restorer {
     }
 
     private void restore(Map<String, SavedZnode> saved, Map<String, SavedZnode> present) {
-        RestorePlan plan = new RestorePlan(saved, present, true, this);
+        RestorePlan plan = new RestorePlan(saved, present, true, new AnonymousRestorer());
         if (plan.forbidden() != null) {
             world.count("restore forbidden");
             return;
