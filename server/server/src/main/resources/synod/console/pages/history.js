@@ -17,6 +17,9 @@ const CAUSES = {
     mirror: 'a mirror', members: 'a change of the members', lock: 'the lock service',
 };
 
+const Behind = () => h(Notice, {level: 'warning'},
+    'This server does not serve clients now, so its history can lack the newest changes. Open the console of another server.');
+
 const aclBytes = state => new TextEncoder().encode(state.acl.join('\n'));
 
 /** Reads the znode first, so that the person sees what the old value replaces. */
@@ -108,6 +111,7 @@ function RestoreDialog({path, zxid, onDone, onClose}) {
         h(Field, {label: 'Minutes ago, or the zxid of the first change to undo', value: moment, onChange: change}),
         plan && h('p', {role: 'status'}, `${plural(plan.total, 'change')} to reach the state at zxid ${plan.zxid}.`,
             plan.counts.delete > 0 && ` This deletes ${plural(plan.counts.delete, 'newer znode')}.`),
+        plan?.isBehind && h(Behind),
         plan?.splits && h(Notice, {level: 'warning'}, `This time is inside an action of one client. To undo all of it, enter ${plan.splits.zxid}.`),
         plan?.deletesRoot && h(Notice, {level: 'warning'}, `${path} did not exist then, so the restore deletes it.`),
         plan?.total > 0 && h('pre.value', {tabIndex: 0, role: 'group', 'aria-label': 'Changes'},
@@ -160,7 +164,8 @@ export function HistoryPage({query: {path, subtree, each, op, by, minutes, befor
             isValid && path !== '/' && h('button', {type: 'button', onClick: () => setRestored({path})}, 'Restore the subtree')),
         !isValid && h(Notice, 'Enter a path that starts with a slash. It may belong to a deleted znode.'),
         isValid && h(Card, {title: answer.data ? plural(answer.data.changes.length, 'change') : 'Changes', tools: h(Reload, {answer})},
-            h(Loaded, {answer}, ({changes, sinceMillis, limitedBy, isGap, reason, next}) => [
+            h(Loaded, {answer}, ({changes, sinceMillis, limitedBy, isGap, isBehind, reason, next}) => [
+                isBehind && h(Behind),
                 changes.length
                     ? h('ol.changes', changes.map((change, i) => h(Change, {key: `${change.zxid} ${change.path} ${i}`, change, onPutBack: setChosen, onUndo: setRestored})))
                     : h(Empty, 'The history has no such change of this path that you may read.'),

@@ -65,6 +65,8 @@ final class ConsoleEnsembleIT {
             photograph(tab, "now-without-leader");
             tab.go("data?path=/zookeeper");
             assertThat(tab.text()).contains("has no leader", "Details");
+            tab.go("history?path=/zookeeper");
+            tab.awaitText("its history can lack the newest changes");
 
             // The server sees the others return while the page has no contact with it.
             tab.go("events");
