@@ -10,6 +10,6 @@ public final class DiskReplacedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     DiskReplacedException(NodeId voter) {
-        super("server " + voter.value() + " has used another data folder since this one");
+        super("server " + voter.value() + " has used another data directory since this one");
     }
 }

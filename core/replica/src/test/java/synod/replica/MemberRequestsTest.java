@@ -611,7 +611,7 @@ final class MemberRequestsTest {
 
         assertThatThrownBy(() -> ensemble.run(5_000))
                 .isInstanceOf(UnusableStateException.class)
-                .hasMessageContaining("server 3 has used another data folder");
+                .hasMessageContaining("server 3 has used another data directory");
         voter.crash();
         assertThat(root(leader()).create("/still-works", "", 0).error()).isZero();
     }

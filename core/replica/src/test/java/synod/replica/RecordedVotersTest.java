@@ -120,7 +120,7 @@ class RecordedVotersTest {
         for (Disk disk : List.of(alone.node(3).disk, new MemoryDisk())) {
             assertThatThrownBy(() -> Detachment.open(disk, JournalSettings.tiny(), SELF))
                     .isInstanceOf(UnusableStateException.class)
-                    .hasMessageContaining("not the data folder of a voter");
+                    .hasMessageContaining("not the data directory of a voter");
         }
     }
 }

@@ -114,7 +114,7 @@ final class JournalOpener {
         if (known != null && known.identity() != header.identity()) {
             throw new UnusableFormatException(name + " belongs to another journal (" + header.identity() + ") than "
                     + known.file() + " (" + known.identity()
-                    + "). Restore the folder, or delete its content so that this server"
+                    + "). Restore the directory, or delete its content so that this server"
                     + " copies the state from its peers.");
         }
         return known == null ? new Known(header.identity(), name) : known;

@@ -22,7 +22,7 @@ public final class UnusableFormatException extends RuntimeException {
             throw new UnusableFormatException(file + " was written in format version " + version
                     + " by a newer version of Synod. This version"
                     + " reads formats up to " + known
-                    + ". Start the newer version again, or delete the content of the folder so that the"
+                    + ". Start the newer version again, or delete the content of the directory so that the"
                     + " server copies the state from its peers.");
         }
     }

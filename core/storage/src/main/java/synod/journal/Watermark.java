@@ -74,7 +74,7 @@ final class Watermark {
             if (one.identity() != two.identity()) {
                 throw new UnusableFormatException(NAME + " contains data of two different journals (" + one.identity()
                         + " and "
-                        + two.identity() + "). Restore the folder, or delete its content so that this server"
+                        + two.identity() + "). Restore the directory, or delete its content so that this server"
                         + " copies the state from its peers.");
             }
             Claim both = new Claim(

@@ -19,9 +19,9 @@ import synod.server.files.FolderOwner;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Turns a stopped voter into a single server with the data on its disk. Writes",
-            "that only the other servers have are lost. Without --accept-loss the command",
-            "changes nothing. It describes the possible loss and prints the CODE.",
+            "Turns a stopped voter into a standalone server with the data on its disk.",
+            "Writes that only the other servers have are lost. Without --accept-loss the",
+            "command changes nothing. It describes the possible loss and prints the CODE.",
             "",
             "Then remove the server. lines from its zoo.cfg and start it. To build a new",
             "ensemble, make a backup and seed every voter with it: see",

@@ -46,8 +46,8 @@ import synod.server.http.TokenFile;
             "Server N uses port P+N-1 for clients, P+100+N-1 for locks, P+200+N-1 for the",
             "web console and other HTTP requests, and P+1000+N-1 for the other servers.",
             "Only programs on this machine can connect, unless you set --listen.",
-            "While it runs, your other commands need no login for its HTTP ports.",
-            "If you start the command again with the same folder, it keeps the data.",
+            "While it runs, your other commands need no login for its admin ports.",
+            "If you start the command again with the same directory, it keeps the data.",
             "To start a killed server again: synod server DIR/N/zoo.cfg",
             "",
             "Examples:",
@@ -72,7 +72,7 @@ final class EnsembleVerb implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Folder for configuration and data (${DEFAULT-VALUE}).",
+            description = "Directory for configuration and data (${DEFAULT-VALUE}).",
             defaultValue = "synod-ensemble")
     private Path folder = Path.of("synod-ensemble");
 
@@ -94,7 +94,7 @@ final class EnsembleVerb implements Callable<Integer> {
             names = "--listen",
             paramLabel = "ADDRESS",
             description =
-                    "Address of all ports (${DEFAULT-VALUE}). 0.0.0.0 opens the client, lock and HTTP ports on all"
+                    "Address of all ports (${DEFAULT-VALUE}). 0.0.0.0 opens the client, lock and admin ports on all"
                             + " addresses. The client and lock ports need no login.",
             defaultValue = LOOPBACK)
     private InetAddress listen = InetAddress.getLoopbackAddress();
@@ -221,7 +221,7 @@ final class EnsembleVerb implements Callable<Integer> {
             summary.add("  other machines   can use the same ports at every address of this machine");
         }
         summary.addAll(List.of(
-                "  data             " + home + ", one folder for each server",
+                "  data             " + home + ", one directory for each server",
                 "  logs             in this terminal, after the server's number",
                 "  kill server " + servers + "    kill -9 $(cat "
                         + quoted(last.resolve("synod").resolve("lock")) + ")",

@@ -35,7 +35,7 @@ import synod.server.state.Release;
         footer = {
             "",
             "Examples:",
-            "  synod server                         a single server on port 2181",
+            "  synod server                         a standalone server on port 2181",
             "  synod server zoo.cfg                 a server with this configuration",
             "  synod ensemble                       three servers on this machine",
             "  synod status                         state of each server",

@@ -15,15 +15,15 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "FILE is a zoo.cfg with the keys of ZooKeeper 3.9. Keys that start with synod.",
-            "are additions. Without arguments, the command runs a single server on port",
-            "2181, with its data in ./synod-data.",
+            "are additions. Without arguments, the command runs a standalone server on",
+            "port 2181, with its data in ./synod-data.",
             "",
-            "PORT and DIR are the client port and the data folder of a single server, TICK",
-            "is its tickTime in milliseconds, and CONNECTIONS its maxClientCnxns.",
+            "PORT and DIR are the client port and the data directory of a standalone server,",
+            "TICK is its tickTime in milliseconds, and CONNECTIONS its maxClientCnxns.",
             "",
             "Exit codes: 0 stopped, 1 unexpected error, 2 invalid configuration,",
             "            3 disk error, 4 broken protocol rule, 5 address in use, 6 the data",
-            "            folder is in use or belongs to another server.",
+            "            directory is in use or belongs to another server.",
             "",
             "Examples:",
             "  synod server",
@@ -35,7 +35,7 @@ final class ServerVerb implements Callable<Integer> {
     @Parameters(
             arity = "0..4",
             paramLabel = "ARGUMENT",
-            description = "Configuration file, or the settings of a single server.",
+            description = "Configuration file, or the settings of a standalone server.",
             hidden = true)
     private List<String> arguments = new ArrayList<>();
 

@@ -94,12 +94,12 @@ final class Refusals {
             case NOT_HELD -> "the lock was released or lost";
             case NOT_EMPTY -> "the directory contains nodes: delete them first";
             case NO_PERMISSION ->
-                "the access lists do not permit this (see \"synod locks acl --help\"). Keys, the lists of / and the"
+                "the ACLs do not permit this (see \"synod locks acl --help\"). Keys, the lists of / and the"
                         + " files in /acl need the super user: DigestAuthenticationProvider.superDigest,"
                         + " X509AuthenticationProvider.superUser or superUser";
             case BAD_NAME ->
                 "the name is not valid: a path has at most 1024 bytes, begins with / and has no part that is empty,"
-                        + " . or ..; the name of an access list has at most 64 bytes";
+                        + " . or ..; the name of an ACL has at most 64 bytes";
             case TOO_LONG -> "a file has at most 262144 bytes";
             case BAD_ARGUMENT -> "the arguments are out of range, or they do not suit the kind of the node";
             case TOO_MANY ->

@@ -102,7 +102,7 @@ final class SystemdReports {
         NodeId leader = status.leader();
         String progress = status.serving() ? "caught up" : "catching up";
         return switch (status.role()) {
-            case STANDALONE -> status.serving() ? "serves clients alone" : "starting";
+            case STANDALONE -> status.serving() ? "serves clients, standalone" : "starting";
             case LEADER -> "leads " + status.voters() + " voters";
             case FOLLOWER, OBSERVER, LOOKING -> {
                 if (leader == null || status.role() == Status.Role.LOOKING) {

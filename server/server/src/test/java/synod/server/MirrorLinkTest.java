@@ -117,7 +117,7 @@ final class MirrorLinkTest extends ShippingTestCase {
         login(token("a", AdminRole.MIRROR));
         assertThat(command(mirror, "mirror_add?name=main&from=db1")).contains("an address looks like HOST:PORT");
         assertThat(command(mirror, "mirror_add?name=main&from=db1:1&credentials=../myid"))
-                .contains("the name of a file in the folder");
+                .contains("the name of a file in the directory");
         assertThat(command(mirror, "mirror_add?name=main&from=db1:1&exclude=/a"))
                 .contains("name the included subtrees");
         assertThat(command(mirror, "mirror_control?name=other&io=false")).contains("there is no mirror other");
@@ -126,7 +126,7 @@ final class MirrorLinkTest extends ShippingTestCase {
         add(mirror, "https://", ports(source).adminPort());
         awaitStatus(mirror, "needs the stores ssl.quorum");
         add(mirror, "", source.clientPort());
-        awaitStatus(mirror, "Check that this is the HTTP port");
+        awaitStatus(mirror, "Check that this is the admin port");
         add(mirror, "", ports(mirror).adminPort());
         login("digest:super:test");
         awaitStatus(mirror, "remove one mirror of the cycle");

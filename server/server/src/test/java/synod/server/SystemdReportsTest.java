@@ -108,7 +108,7 @@ final class SystemdReportsTest extends ServersTestCase {
             answers.incrementAndGet();
             return status;
         });
-        await(() -> received().contains("STATUS=serves clients alone"));
+        await(() -> received().contains("STATUS=serves clients, standalone"));
         try {
             hangs.set(true);
             hanging.acquireUninterruptibly();

@@ -46,7 +46,7 @@ import synod.lab.trace.Trace;
             "",
             "Examples:",
             "  synod lab                                        list the scenarios",
-            "  synod lab 2pc-coordinator-crash-blocks           a page in the current folder",
+            "  synod lab 2pc-coordinator-crash-blocks           a page in this directory",
             "  synod lab 3pc-partition-inconsistent --protocol 3pc-e3pc --out e3pc.html",
             "  synod lab paxos-basic --format text              the same as text",
             "  synod lab --random --seed 7 --protocol paxos-commit",
@@ -158,7 +158,7 @@ final class LabVerb implements Callable<Integer> {
                     .toList();
             // Another site in the folder would lose its first page.
             if (Files.exists(folder.resolve("index.html")) && !Files.exists(folder.resolve("run.js"))) {
-                throw new UserErrorException(folder + " contains another index.html: choose an empty folder");
+                throw new UserErrorException(folder + " contains another index.html: choose an empty directory");
             }
             for (String file : files) {
                 Path target = folder.resolve(file);

@@ -114,7 +114,7 @@ class ChangedVotersIT {
             assertThat(last.awaitEnd()).as(last.logTail(20)).isEqualTo(CONFIGURATION);
             assertThat(last.logTail(1))
                     .contains(
-                            "this data folder belongs to the voters 1, 2, 3, but the configuration has no other server");
+                            "this data directory belongs to the voters 1, 2, 3, but the configuration has no other server");
             members(last, all);
             last.start();
             three.awaitServing();

@@ -214,7 +214,7 @@ class MemberIT {
             original.expectEnd();
 
             assertThat(original.awaitEnd()).isEqualTo(ExitCode.DATA_FOLDER.code());
-            assertThat(original.logTail(20)).contains("server 3 has used another data folder since this one");
+            assertThat(original.logTail(20)).contains("server 3 has used another data directory since this one");
             create(servers.get(0), "/undisturbed");
         }
     }
@@ -325,8 +325,8 @@ class MemberIT {
             String told = String.valueOf(
                     catchThrowable(() -> DetachCommand.detach(data, data, null)).getMessage());
             String code = told.substring(told.lastIndexOf(' ') + 1);
-            assertThat(DetachCommand.detach(data, data, code)).contains("server 3 now runs alone");
-            assertThatThrownBy(() -> DetachCommand.detach(data, data, code)).hasMessageContaining("it ran alone");
+            assertThat(DetachCommand.detach(data, data, code)).contains("server 3 is standalone now");
+            assertThatThrownBy(() -> DetachCommand.detach(data, data, code)).hasMessageContaining("it was standalone");
 
             last.start();
             awaitServing(last);

@@ -295,7 +295,7 @@ class TransferIT {
         Path empty = Files.createDirectories(scratch.resolve("empty"));
         assertThatThrownBy(() -> SavedState.read(empty, null))
                 .isInstanceOf(TransferException.class)
-                .hasMessageContaining("has no folder version-2: name the dataDir of a ZooKeeper server");
+                .hasMessageContaining("has no directory version-2: name the dataDir of a ZooKeeper server");
     }
 
     @Test

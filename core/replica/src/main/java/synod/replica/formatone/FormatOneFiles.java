@@ -46,7 +46,7 @@ public record FormatOneFiles(Disk journal, Disk snapshots) {
                         && members.voters().size() == 1) {
                     throw new UnusableStateException(
                             "the journal begins at record " + from.firstPosition()
-                                    + " and there is no good snapshot of what came before; restore the data folder from a backup");
+                                    + " and there is no good snapshot of what came before; restore the data directory from a backup");
                 }
             }
             records.finish(opened.damage());

@@ -90,7 +90,7 @@ final class FormatOneJournal implements Replay {
         }
         if (hasLostPromises && members.voters().size() == 1) {
             throw new UnusableStateException("its journal has lost records, and no other voter has them."
-                    + " Start a new data folder from the newest snapshot with synod seed");
+                    + " Start a new data directory from the newest snapshot with synod seed");
         }
         if (hasLostPromises) {
             // A replica without a disk id recovers before it votes.

@@ -216,7 +216,7 @@ public final class LogApplier implements Turn {
                 case BATCHES, CONVERTED_BATCHES -> {
                     if (kind == BATCHES && featureLevel == FeatureLevel.NONE) {
                         throw new UnusableStateException("the log has requests before its first feature level: a"
-                                + " development version of Synod wrote it. Start with an empty data folder");
+                                + " development version of Synod wrote it. Start with an empty data directory");
                     }
                     timeMillis = in.readLong();
                     while (in.remaining() > 0) {

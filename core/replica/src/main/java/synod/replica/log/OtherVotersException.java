@@ -6,7 +6,7 @@ public final class OtherVotersException extends RuntimeException {
 
     /** @param recorded the voters that the disk belongs to */
     public OtherVotersException(String recorded) {
-        super("this data folder belongs to the voters " + recorded
+        super("this data directory belongs to the voters " + recorded
                 + ", but the configuration has no other server. Restore the server lines. To leave the others, first run"
                 + " bin/synod member remove for each of them. If they are lost, run bin/synod detach");
     }

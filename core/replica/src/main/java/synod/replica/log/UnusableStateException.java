@@ -22,7 +22,7 @@ public final class UnusableStateException extends RuntimeException {
     /** Returns the exception for data of a server with ZAB, which Synod's own protocol cannot use. */
     public static UnusableStateException ofZab() {
         return new UnusableStateException(
-                "the data folder belongs to a server with synod.protocol=zab. Set this line again,"
-                        + " or start with an empty data folder");
+                "the data directory belongs to a server with synod.protocol=zab. Set this line again,"
+                        + " or start with an empty data directory");
     }
 }

@@ -112,7 +112,7 @@ public final class LogSwitcher implements Switcher {
             PeerMessage.SwitchReport report = reports.get(member);
             if (report == null) {
                 return "server " + member.value() + " is not connected, or lacks synod.protocol=zab."
-                        + " A server that has joined without this line needs an empty data folder too";
+                        + " A server that has joined without this line needs an empty data directory too";
             }
             if (!report.isInSync()) {
                 return "server " + member.value() + " is not in sync yet: wait for it";

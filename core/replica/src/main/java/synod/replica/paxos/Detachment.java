@@ -44,7 +44,7 @@ public final class Detachment implements AutoCloseable {
             journal.close();
             throw new UnusableStateException(
                     "nothing was changed: the members of this ensemble have changed since its first"
-                            + " start, so this folder cannot run alone. Save its data with bin/synod recover");
+                            + " start, so this directory cannot become standalone. Save its data with bin/synod recover");
         }
         boolean isVoter = identity.isVoting() && identity.diskIds().size() > 1;
         if (!isVoter || !opened.damage().isEmpty()) {
@@ -53,7 +53,7 @@ public final class Detachment implements AutoCloseable {
                     isVoter
                             ? "the journal is damaged, so this server cannot tell what it accepted: start a new ensemble"
                                     + " from a backup"
-                            : "this is not the data folder of a voter that has all its data: it ran alone, observed, or"
+                            : "this is not the data directory of a voter that has all its data: it was standalone, observed, or"
                                     + " was still recovering from a lost disk");
         }
     }

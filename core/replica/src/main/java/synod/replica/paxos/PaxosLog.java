@@ -322,9 +322,9 @@ public final class PaxosLog implements OrderedLog {
         try {
             core.step(now, event, effects);
         } catch (DiskReplacedException e) {
-            throw new UnusableStateException("this data folder is out of date: " + e.getMessage()
-                    + ". Start the server with the newer folder. If that is lost, move this one away: a server with an"
-                    + " empty folder copies the data from the others");
+            throw new UnusableStateException("this data directory is out of date: " + e.getMessage()
+                    + ". Start the server with the newer directory. If that is lost, move this one away: a server with an"
+                    + " empty directory copies the data from the others");
         }
     }
 

@@ -205,7 +205,7 @@ public final class PaxosLogLoader {
         long firstPosition = opened.journal().firstPosition();
         if (!hasSnapshot && firstPosition > 1 && isAlone()) {
             throw new UnusableStateException("the journal begins at record " + firstPosition
-                    + " and there is no good snapshot of what came before; restore the data folder from a backup");
+                    + " and there is no good snapshot of what came before; restore the data directory from a backup");
         }
         if (isAlone() && configured.indexOf(self) >= 0) {
             refuseLoss(damage, snapshotSlot);

@@ -94,7 +94,7 @@ public record RecoveryPlan(Disk base, SortedMap<Long, Entry> decided, List<Integ
         if (base.members.quorums().isPrepareQuorum(voting)) {
             throw new UnsuitableDisksException(
                     "no recovery is needed: these servers are a quorum. Start them. Start the"
-                            + " others with empty data folders, and they copy the data");
+                            + " others with empty data directories, and they copy the data");
         }
         return new RecoveryPlan(base, decided(disks, base.chosen), missing(base, voting));
     }

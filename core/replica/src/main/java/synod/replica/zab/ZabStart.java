@@ -79,7 +79,7 @@ public final class ZabStart implements DiskReader {
 
     private static UnusableStateException unreadable(String what, MalformedBytesException cause) {
         return new UnusableStateException(what + " cannot be read (" + cause.getMessage()
-                + "). Start with an empty data folder, or with the release and the protocol that wrote it");
+                + "). Start with an empty data directory, or with the release and the protocol that wrote it");
     }
 
     @Override

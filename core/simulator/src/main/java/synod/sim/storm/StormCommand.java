@@ -18,7 +18,7 @@ public final class StormCommand {
             the code of real servers in simulated time, so the results are the same on every machine. All scenarios
             together take about two minutes.
 
-              --pictures DIR    write a chart of each scenario into this folder
+              --pictures DIR    write a chart of each scenario into this directory
               --seeds N         the number of seeds of S12 (20)
 
             Scenarios:

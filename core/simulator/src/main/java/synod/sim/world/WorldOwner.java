@@ -135,7 +135,7 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onRefused(SimServer node, String why) {
-        if (node.mayLoseDisk() && why.contains("Move the data folder away")) {
+        if (node.mayLoseDisk() && why.contains("Move the data directory away")) {
             count("unusable data at start");
             reformat(node);
         } else {

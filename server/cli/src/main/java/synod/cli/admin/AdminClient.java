@@ -180,7 +180,7 @@ public final class AdminClient {
                     + (isSecure ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");
         }
         return new AdminException(
-                AdminException.NOT_CONNECTED, what + " from the HTTP port " + address + " (" + advice, cause);
+                AdminException.NOT_CONNECTED, what + " from the admin port " + address + " (" + advice, cause);
     }
 
     /**
@@ -272,7 +272,7 @@ public final class AdminClient {
             }
             return fields;
         } catch (IllegalArgumentException e) {
-            throw new AdminException(AdminException.FAILED, address + " is not the HTTP port of a Synod server");
+            throw new AdminException(AdminException.FAILED, address + " is not the admin port of a Synod server");
         }
     }
 }

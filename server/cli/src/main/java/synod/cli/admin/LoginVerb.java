@@ -28,9 +28,9 @@ import synod.server.http.AdminRole;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Run it on the machine of the server, as the owner of its data folder. The link",
-            "works once, within 15 minutes. The login lasts 8 hours. It uses a token, so a",
-            "new link with the same name ends it, and so does",
+            "Run it on the machine of the server, as the owner of its data directory. The",
+            "link works once, within 15 minutes. The login lasts 8 hours. It uses a token,",
+            "so a new link with the same name ends it, and so does",
             "synod token delete NAME@console.",
             "",
             "To see other servers in the console, they need this token too: copy the file",
@@ -63,7 +63,7 @@ public final class LoginVerb implements Callable<Integer> {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description = "HTTP port of this server, as the browser reaches it. Default: found from --server.")
+            description = "Admin port of this server, as the browser reaches it. Default: found from --server.")
     private @Nullable String admin;
 
     @Mixin

@@ -23,12 +23,12 @@ import synod.server.http.TokenFile;
 /** Implements {@code synod token}, which manages the logins for the HTTP port of a server. */
 @Command(
         name = "token",
-        description = "Creates and deletes logins for the HTTP port of a server.",
+        description = "Creates and deletes logins for the admin port of a server.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
             "Run it on the machine of the server, as the user of the server or as root.",
-            "The file admin-tokens in this folder contains only a hash of each token. A",
+            "The file admin-tokens in this directory contains only a hash of each token. A",
             "running server reads the file within seconds. For an ensemble, copy the file to",
             "the other servers.",
             "",
@@ -73,12 +73,12 @@ public final class TokenVerb {
             if (path == null) {
                 return ensemble.localEnsemble()
                         .map(LocalEnsemble::tokenFile)
-                        .orElseThrow(() ->
-                                new IllegalArgumentException("name the data folder of the server with --data-dir DIR"));
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "name the data directory of the server with --data-dir DIR"));
             }
             Path parent = path.toAbsolutePath().getParent();
             if (parent == null || !Files.isDirectory(parent)) {
-                throw new IllegalArgumentException("there is no folder " + parent);
+                throw new IllegalArgumentException("there is no directory " + parent);
             }
             return path;
         }

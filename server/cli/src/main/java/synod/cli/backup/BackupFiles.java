@@ -91,7 +91,7 @@ public final class BackupFiles {
                 }
             }
         } catch (IOException | UncheckedIOException | DiskFailureException e) {
-            throw new TransferException("cannot read the folder " + folder + ": " + e);
+            throw new TransferException("cannot read the directory " + folder + ": " + e);
         }
         return found;
     }

@@ -25,7 +25,7 @@ import synod.server.files.TransferException;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "A backup is one file with all znodes, access lists and sessions. To restore it,",
+            "A backup is one file with all znodes, ACLs and sessions. To restore it,",
             "start a new ensemble with synod seed, or bring back a part with synod restore.",
             "Servers also take backups on a schedule, see synod.backup.dir in",
             "docs/operate/backup.md.",
@@ -69,7 +69,7 @@ public final class BackupVerb {
             description = "Saves a backup, and checks it.",
             footer = {"", "Clients are not affected. The file appears only when it is complete."})
     int save(
-            @Parameters(paramLabel = "FILE", description = "New file, or a folder, which then gets a new file.")
+            @Parameters(paramLabel = "FILE", description = "New file, or a directory, which then gets a new file.")
                     Path target,
             @Mixin AdminOptions server)
             throws InterruptedException {
@@ -97,7 +97,7 @@ public final class BackupVerb {
             mixinStandardHelpOptions = true,
             description = "Reads backups completely and checks them.")
     int verify(
-            @Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups, or folders with backups.")
+            @Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups, or directories with backups.")
                     List<Path> files)
             throws InterruptedException {
         int code = 0;
@@ -117,16 +117,16 @@ public final class BackupVerb {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Lists the backups in a folder, newest first.",
+            description = "Lists the backups in a directory, newest first.",
             footer = {
                 "",
-                "Commands that get the folder use the first one. For a file with a name of your",
-                "own, TIME and ZXID are those of the last change of a znode in it."
+                "Commands that get the directory use the first one. For a file with a name of",
+                "your own, TIME and ZXID are those of the last change of a znode in it."
             })
-    int list(@Parameters(paramLabel = "DIR", description = "The folder.") Path folder) throws InterruptedException {
+    int list(@Parameters(paramLabel = "DIR", description = "The directory.") Path folder) throws InterruptedException {
         return run(out -> {
             if (!Files.isDirectory(folder)) {
-                throw new AdminException(AdminException.USAGE, "there is no folder " + folder);
+                throw new AdminException(AdminException.USAGE, "there is no directory " + folder);
             }
             out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
             BackupFiles.Damage damage = reason -> spec.commandLine().getErr().println("synod: " + reason.getMessage());

@@ -36,8 +36,8 @@ import synod.tree.Paths;
         footer = {
             "",
             "Use it only if the disks of so many voters are lost that the others have no",
-            "quorum. Nothing is changed before the last step, and the old folders stay as",
-            "they are.",
+            "quorum. Nothing is changed before the last step, and the old directories stay",
+            "as they are.",
             "",
             "1. Stop all servers. Run inspect on every disk that can still be read.",
             "2. Run plan with all these files. It says what is kept and what is lost.",
@@ -81,7 +81,7 @@ public final class RecoverVerb {
             name = "inspect",
             mixinStandardHelpOptions = true,
             description = "Writes down what the disk of a stopped server knows.",
-            footer = {"", "The data folder is only read."})
+            footer = {"", "The data directory is only read."})
     int inspect(
             @Parameters(paramLabel = "DIR", description = "dataDir of the server.") Path folder,
             @Option(names = "--data-log-dir", paramLabel = "DIR", description = "dataLogDir, if it has one.") @Nullable
@@ -171,7 +171,7 @@ public final class RecoverVerb {
             name = "apply",
             mixinStandardHelpOptions = true,
             description = "Writes a backup with the data of the plan.",
-            footer = {"", "The old data folder is only read. Move it away before synod seed."})
+            footer = {"", "The old data directory is only read. Move it away before synod seed."})
     int apply(
             @Parameters(paramLabel = "PLAN", description = "File of synod recover plan.") Path file,
             @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "dataDir of the server.")
@@ -208,7 +208,7 @@ public final class RecoverVerb {
                     "%s contains %d znodes%n",
                     target, after.content().zookeeper().tree().nodeCount());
             printDecided(before, after, out);
-            out.println("Move the old data folders away. Then run synod seed with this file on every voter.");
+            out.println("Move the old data directories away. Then run synod seed with this file on every voter.");
         });
     }
 
@@ -231,7 +231,7 @@ public final class RecoverVerb {
             name = "diff",
             mixinStandardHelpOptions = true,
             description = "Lists the changes on an old disk that the recovery has lost.",
-            footer = {"", "The data folder is only read. With -o, synod restore can bring znodes back."})
+            footer = {"", "The data directory is only read. With -o, synod restore can bring znodes back."})
     int diff(
             @Parameters(paramLabel = "PLAN", description = "File of synod recover plan.") Path file,
             @Option(
@@ -259,7 +259,7 @@ public final class RecoverVerb {
             StoppedServer disk = old.content();
             if (disk.ensembleId() != plan.ensemble()) {
                 throw new TransferException(folder + " belongs to ensemble " + Long.toHexString(disk.ensembleId())
-                        + ": name a folder of the old ensemble " + Long.toHexString(plan.ensemble()));
+                        + ": name a directory of the old ensemble " + Long.toHexString(plan.ensemble()));
             }
             if (disk.lastAccepted() <= plan.chosen()) {
                 out.println(NOTHING_LOST);

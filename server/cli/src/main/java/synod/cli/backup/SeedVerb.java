@@ -20,7 +20,7 @@ import synod.server.files.TransferException;
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */
 @Command(
         name = "seed",
-        description = "Writes a snapshot into the empty data folder of a new server.",
+        description = "Writes a snapshot into the empty data directory of a new server.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -30,7 +30,7 @@ import synod.server.files.TransferException;
             "Voters without it, or with another one, cannot join. Observers need no seed,",
             "and a new server of an existing ensemble gets its data from the others.",
             "",
-            "Exit codes: 0 success, 1 the file is damaged or the folder is not empty,",
+            "Exit codes: 0 success, 1 the file is damaged or the directory is not empty,",
             "            2 invalid command line.",
             "",
             "Examples:",
@@ -50,7 +50,7 @@ public final class SeedVerb implements Callable<Integer> {
             names = "--from",
             required = true,
             paramLabel = "FILE",
-            description = "File with the snapshot, a folder for its newest backup, or a copy of a dataDir.")
+            description = "File with the snapshot, a directory for its newest backup, or a copy of a dataDir.")
     @SuppressWarnings("NullAway.Init")
     private Path from;
 
@@ -82,7 +82,7 @@ public final class SeedVerb implements Callable<Integer> {
             Path copied = (fromJournal == null ? from : fromJournal).resolve("synod/journal");
             if (isCopy() && !Files.isDirectory(copied)) {
                 throw new TransferException(
-                        "there is no folder " + copied + ": name the copy of dataLogDir with --from-log-dir");
+                        "there is no directory " + copied + ": name the copy of dataLogDir with --from-log-dir");
             }
             EnsembleSeed seed = isCopy()
                     ? SeedCommand.seed(StoppedFolder.read(from, fromJournal), dataDirectory, journal, isWritable)

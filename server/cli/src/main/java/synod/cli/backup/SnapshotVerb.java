@@ -36,7 +36,7 @@ import synod.tree.Paths;
         footer = {
             "",
             "FILE is a backup, a snapshot of Apache ZooKeeper (also .gz and .snappy), or the",
-            "dataDir of a stopped ZooKeeper server. A folder with backups stands for the",
+            "dataDir of a stopped ZooKeeper server. A directory with backups stands for the",
             "newest one. Files are only read, never changed.",
             "",
             "Exit codes: 0 success, 1 a file cannot be used, or diff found a difference,",
@@ -80,7 +80,7 @@ public final class SnapshotVerb {
             description = "Makes a backup from the data of a stopped ZooKeeper server.",
             footer = {
                 "",
-                "The backup has all data, access lists, versions and sessions. Clients continue",
+                "The backup has all data, ACLs, versions and sessions. Clients continue",
                 "their sessions if they come back within their timeout. Then run synod seed on",
                 "every voter of the new ensemble."
             })
@@ -98,7 +98,7 @@ public final class SnapshotVerb {
             if (logDirectory == null && Files.isDirectory(from) && !SavedState.hasLog(from)) {
                 throw new TransferException(from + " has no transaction log, so all changes after its last snapshot"
                         + " would be lost. Name the dataLogDir of the server with --log-dir. If no server has run on this"
-                        + " folder, add --log-dir " + from);
+                        + " directory, add --log-dir " + from);
             }
             saved.writeBackup(target);
             out.println("read " + saved.source());

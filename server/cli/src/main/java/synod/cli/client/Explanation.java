@@ -77,7 +77,7 @@ public final class Explanation {
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 ShellPaths.parent(refused.path()) + " is ephemeral, and ephemeral znodes cannot have children";
             case INVALID_ACL ->
-                "the access list for " + path + " is not valid: each entry needs the format scheme:id:permissions"
+                "the ACL for " + path + " is not valid: each entry needs the format scheme:id:permissions"
                         + " and a scheme that the server knows; auth:: needs credentials (--auth, or addauth in the shell)";
             case BAD_ARGUMENTS ->
                 "the server refused the arguments for " + path + ": check the path; a time to live must be between 1"
@@ -130,7 +130,7 @@ public final class Explanation {
             return path + " has another version";
         }
         return verb.equals("acl")
-                ? "the access list of " + path + " is at version " + stat.aversion()
+                ? "the ACL of " + path + " is at version " + stat.aversion()
                 : path + " is at version " + stat.version();
     }
 
@@ -154,7 +154,7 @@ public final class Explanation {
                 new StringBuilder("permission denied: this needs " + needed + "; your identities: " + identities());
         String list = accessList(where);
         if (list != null) {
-            text.append("; the access list: ").append(list);
+            text.append("; the ACL: ").append(list);
         }
         if ("world:anyone:cdrwa".equals(list) && !verb.equals("multi")) {
             return text + "; the list allows it, so the path is reserved, mirrored or fenced: see synod mirror status";

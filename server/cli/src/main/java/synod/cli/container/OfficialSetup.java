@@ -50,7 +50,7 @@ final class OfficialSetup {
         Properties keys = ContainerFiles.read(file);
         String data = keys.getProperty("dataDir", "").strip();
         if (data.isEmpty()) {
-            throw new SetupException(file + " has no dataDir: add a line with the folder of the volume");
+            throw new SetupException(file + " has no dataDir: add a line with the directory of the volume");
         }
         files.prepareVolume(Path.of(data));
         ContainerFiles.requireJournal(

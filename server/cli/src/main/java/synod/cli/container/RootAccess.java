@@ -39,7 +39,7 @@ final class RootAccess {
             for (String path : List.of("/zookeeper/quota", "/zookeeper", "/")) {
                 String note = setIfUnchanged(client, path, rules)
                         ? "only the users of ZOO_SERVER_USERS have access to " + path + " now"
-                        : "the access list of " + path + " stays, because it was changed before";
+                        : "the ACL of " + path + " stays, because it was changed before";
                 files.notes().accept(note);
             }
             return true;
@@ -49,7 +49,7 @@ final class RootAccess {
             if (e.code() != ServerError.SESSION_CLOSED_REQUIRE_AUTH) {
                 throw e;
             }
-            files.notes().accept("the access lists stay as they are, because all clients need a login");
+            files.notes().accept("the ACLs stay as they are, because all clients need a login");
             return true;
         }
     }

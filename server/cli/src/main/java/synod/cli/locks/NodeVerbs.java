@@ -88,7 +88,7 @@ final class NodeVerbs {
                 }
             }
             if (closed > 0) {
-                throw new RefusedException("the access lists hide the nodes of "
+                throw new RefusedException("the ACLs hide the nodes of "
                         + HumanText.count(closed, "directory", "directories") + ": see \"synod locks acl --help\"");
             }
         }

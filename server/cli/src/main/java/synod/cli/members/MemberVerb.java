@@ -194,7 +194,7 @@ public final class MemberVerb {
             description = "Replaces a server by another one, in one step.",
             footer = {
                 "",
-                "To replace only the disk of a server, start it with an empty data folder. It",
+                "To replace only the disk of a server, start it with an empty data directory. It",
                 "recovers by itself."
             })
     int replace(

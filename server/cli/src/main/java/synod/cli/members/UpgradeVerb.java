@@ -75,7 +75,7 @@ public final class UpgradeVerb {
                             names = "--admin",
                             split = ",",
                             paramLabel = "HOST:PORT",
-                            description = "HTTP ports of all servers. Default: those of --server.")
+                            description = "Admin ports of all servers. Default: those of --server.")
                     @Nullable
                     List<String> addresses,
             @Mixin AdminLogin login)

@@ -27,7 +27,7 @@ final class MachineOptions {
     @Option(names = UNIT, paramLabel = "NAME", description = "Service of systemd. Default: that of the process.")
     private @Nullable String unit;
 
-    @Option(names = UNIT_DIR, paramLabel = "DIR", description = "Folder for the drop-in file (/etc/systemd/system).")
+    @Option(names = UNIT_DIR, paramLabel = "DIR", description = "Directory for the drop-in file (/etc/systemd/system).")
     private @Nullable Path unitDirectory;
 
     @Option(

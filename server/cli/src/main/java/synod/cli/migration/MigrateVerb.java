@@ -139,7 +139,7 @@ public final class MigrateVerb {
             footer = {
                 "",
                 "It checks everything first. Then it starts Synod, compares all servers, and",
-                "watches the clients. If a step fails, Apache ZooKeeper gets its folder back.",
+                "watches the clients. If a step fails, Apache ZooKeeper gets its directory back.",
                 "Run it as root. Without --server, it takes the members from zoo.cfg.",
                 "",
                 "Examples:",
@@ -205,7 +205,7 @@ public final class MigrateVerb {
             description = "The step of takeover that runs as the user of the server.",
             mixinStandardHelpOptions = true)
     int prepare(
-            @Option(names = "--dry-run", description = "Does not mark the data folder.") boolean isDryRun,
+            @Option(names = "--dry-run", description = "Does not mark the data directory.") boolean isDryRun,
             @Parameters(paramLabel = "FILE", description = "The zoo.cfg of the server.") Path file)
             throws InterruptedException {
         return run(() -> out().println(Json.line(Preparation.run(file, isDryRun))));
@@ -256,7 +256,7 @@ public final class MigrateVerb {
 
     @Command(
             name = "compare",
-            description = "Compares the data, Stat, access list and children of each znode on all servers.",
+            description = "Compares the data, Stat, ACL and children of each znode on all servers.",
             mixinStandardHelpOptions = true,
             abbreviateSynopsis = true)
     int compare(@Mixin ConnectionOptions servers) throws InterruptedException {
@@ -403,7 +403,7 @@ public final class MigrateVerb {
 
     @Command(
             name = "export",
-            description = "Gives the data of a stopped server back to Apache ZooKeeper, in the same folders.",
+            description = "Gives the data of a stopped server back to Apache ZooKeeper, in the same directories.",
             mixinStandardHelpOptions = true)
     int export(@Parameters(paramLabel = "FILE", description = "The zoo.cfg of the server.") Path file)
             throws InterruptedException {

@@ -26,14 +26,15 @@ final class SwitchOptions {
             names = "--admin",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "HTTP ports of all servers. Default: those of --server.")
+            description = "Admin ports of all servers. Default: those of --server.")
     private List<String> addresses = new ArrayList<>();
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "dataDir of the server on this machine, in place of HTTP ports and a login. Default without a"
-                    + " login: that of synod migrate takeover.")
+            description =
+                    "dataDir of the server on this machine, in place of admin ports and a login. Default without a"
+                            + " login: that of synod migrate takeover.")
     private @Nullable Path dataDirectory;
 
     @Option(names = "--state-dir", paramLabel = "DIR", description = TakeoverFolder.DESCRIPTION)

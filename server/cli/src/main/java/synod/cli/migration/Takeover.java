@@ -168,7 +168,7 @@ final class Takeover {
         TakeoverRecord record = folder.read();
         if (record == null) {
             throw new StoppedException(
-                    folder.path() + " has no takeover. Name its folder with --state-dir. For a server"
+                    folder.path() + " has no takeover. Name its directory with --state-dir. For a server"
                             + " that you have replaced by hand, use synod migrate replace --back");
         }
         OptionsAccess access = access(record);

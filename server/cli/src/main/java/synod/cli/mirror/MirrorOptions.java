@@ -18,7 +18,7 @@ final class MirrorOptions {
             required = true,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "HTTP ports of the source's servers. Write https://HOST:PORT for TLS.")
+            description = "Admin ports of the source's servers. Write https://HOST:PORT for TLS.")
     private List<String> sources = new ArrayList<>();
 
     @Option(names = "--zookeeper", description = "The source is Apache ZooKeeper, and --from has its client ports.")

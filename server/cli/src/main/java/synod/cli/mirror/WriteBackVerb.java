@@ -39,7 +39,7 @@ import synod.service.mirror.state.Position;
         footer = {
             "",
             "Run it after synod mirror switch, for as long as you may go back. It copies",
-            "persistent znodes with their data, access lists and counters of sequential",
+            "persistent znodes with their data, ACLs and counters of sequential",
             "names, and deletes all others at ZooKeeper. The login must be that of the",
             "super user of both ensembles. If another client has written to ZooKeeper since",
             "the switch, it names those znodes, leaves them alone, and ends.",
@@ -78,7 +78,8 @@ final class WriteBackVerb implements Callable<Integer> {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description = "HTTP port of a Synod server, which knows the zxid of the switch. Default: that of --server.")
+            description =
+                    "Admin port of a Synod server, which knows the zxid of the switch. Default: that of --server.")
     private @Nullable String admin;
 
     @Mixin

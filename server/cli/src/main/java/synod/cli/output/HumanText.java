@@ -174,7 +174,7 @@ public final class HumanText {
                 out,
                 "children",
                 count(stat.numChildren()) + ", cversion " + stat.cversion() + ", pzxid " + JsonText.hex(stat.pzxid()));
-        line(out, "access list", "version " + stat.aversion());
+        line(out, "ACL", "version " + stat.aversion());
         return out.toString();
     }
 

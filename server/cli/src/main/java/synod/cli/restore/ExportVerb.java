@@ -20,7 +20,7 @@ import synod.tree.Stat;
         description = "Prints a znode and all znodes below it as text for import.",
         footer = {
             "",
-            "Each line is a JSON object with path, data, access list and the next sequence",
+            "Each line is a JSON object with path, data, ACL and the next sequence",
             "number, sorted by path. Ephemeral znodes are left out. The command reads one",
             "znode after the other; for the state of one moment, take a backup.",
             "The root cannot be exported: export each top-level znode, or take a backup.",
@@ -66,7 +66,7 @@ public final class ExportVerb implements Callable<Integer> {
     private static List<AccessRule> complete(String path, List<AccessRule> acl) {
         if (acl.stream()
                 .anyMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
-            throw new UsageException("the access list of " + path + " needs the permission admin: log in with --auth");
+            throw new UsageException("the ACL of " + path + " needs the permission admin: log in with --auth");
         }
         return acl;
     }

@@ -36,7 +36,7 @@ import synod.tree.Paths;
         footer = {
             "",
             "Without --apply, the command only prints what would change. Afterwards data and",
-            "access lists are as they were, later znodes are deleted, and sequential names",
+            "ACLs are as they were, later znodes are deleted, and sequential names",
             "continue. Ephemeral znodes and their parents stay. Other clients see each",
             "step. After an interruption, repeat the command. The options that the preview",
             "prints make it stop at later changes of other clients. The history needs a",
@@ -68,7 +68,7 @@ public final class RestoreVerb implements Callable<Integer> {
             description = "The zxid or the time of the first change to undo, from synod history.")
     private @Nullable String before;
 
-    @Option(names = "--from", paramLabel = "FILE", description = "A backup, or a folder for its newest backup.")
+    @Option(names = "--from", paramLabel = "FILE", description = "A backup, or a directory for its newest backup.")
     private @Nullable Path from;
 
     @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)

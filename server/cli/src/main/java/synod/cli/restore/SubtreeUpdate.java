@@ -304,7 +304,7 @@ final class SubtreeUpdate {
                                 AdminException.FAILED,
                                 "the server refused a child of " + step.path()
                                         + ", which raises its counter for sequential names:"
-                                        + " check its access list and its quota");
+                                        + " check its ACL and its quota");
                     }
                 });
         for (Map.Entry<RestorePlan.Step, Integer> counter : counters.entrySet()) {

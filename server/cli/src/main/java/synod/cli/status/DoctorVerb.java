@@ -81,7 +81,7 @@ public final class DoctorVerb implements Callable<Integer> {
             split = ",",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Asks running servers at their HTTP ports (8080), and compares them. Without a value: the servers of --server.")
+                    "Asks running servers at their admin ports (8080), and compares them. Without a value: the servers of --server.")
     private List<String> servers = new ArrayList<>();
 
     @Mixin

@@ -29,7 +29,7 @@ import synod.cli.output.TerminalStream;
         footer = {
             "",
             "The named server asks the other members. They need the same file of tokens,",
-            "and the same HTTP port or synod.admin.serverPorts. You need the role viewer,",
+            "and the same admin port or synod.admin.serverPorts. You need the role viewer,",
             "see synod token --help. Paths that you may not read are left out.",
             "Under load the figures come from samples; +- gives the error of a share.",
             "",

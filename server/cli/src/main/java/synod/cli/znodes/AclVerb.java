@@ -21,12 +21,12 @@ import synod.tree.Stat;
 /** Implements {@code acl}, which shows or replaces the access list of a znode. */
 @Command(
         name = "acl",
-        description = "Prints or replaces the access list (ACL) of a znode.",
+        description = "Prints or replaces the ACL of a znode.",
         footer = {
             "",
             "Permissions are letters: c(reate) and d(elete) children, r(ead), w(rite),",
             "a(dmin); or the word all.",
-            "An access list applies only to its own znode, not to the znodes below.",
+            "An ACL applies only to its own znode, not to the znodes below.",
             "",
             "Examples:",
             "  acl /app",
@@ -43,13 +43,10 @@ public final class AclVerb implements Callable<Integer> {
     @Parameters(
             index = "1..*",
             paramLabel = "SCHEME:ID:PERMISSIONS",
-            description = "New access list. Without it, the command prints the current one.")
+            description = "New ACL. Without it, the command prints the current one.")
     private List<String> entries = new ArrayList<>();
 
-    @Option(
-            names = "--version",
-            paramLabel = "N",
-            description = "Fails if the access list has another version (aversion).")
+    @Option(names = "--version", paramLabel = "N", description = "Fails if the ACL has another version (aversion).")
     private int version = -1;
 
     @Option(names = "--json", description = "Prints one JSON object.")
@@ -67,7 +64,7 @@ public final class AclVerb implements Callable<Integer> {
 
     private int show(String znode) throws InterruptedException {
         if (version >= 0) {
-            throw new UsageException("--version needs a new access list");
+            throw new UsageException("--version needs a new ACL");
         }
         Call.AccessList list = context.client().call(Call.acl(znode));
         if (isJson) {
@@ -90,7 +87,7 @@ public final class AclVerb implements Callable<Integer> {
             object.put("stat", JsonText.stat(stat));
             context.out().line(Json.compact(object));
         } else {
-            context.out().line("access list of " + HumanText.inline(znode) + ": version " + stat.aversion());
+            context.out().line("ACL of " + HumanText.inline(znode) + ": version " + stat.aversion());
         }
         return 0;
     }

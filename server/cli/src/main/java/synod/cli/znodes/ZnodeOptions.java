@@ -36,7 +36,7 @@ final class ZnodeOptions {
     @Option(
             names = "--acl",
             paramLabel = "SCHEME:ID:PERMISSIONS",
-            description = "Entry of the access list; default: world:anyone:all. Can be repeated.")
+            description = "Entry of the ACL; default: world:anyone:all. Can be repeated.")
     private List<String> acl = new ArrayList<>();
 
     CreateOptions options() {

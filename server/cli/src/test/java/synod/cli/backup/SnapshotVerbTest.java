@@ -52,7 +52,7 @@ class SnapshotVerbTest {
         Path myid = Files.writeString(folder.resolve("server/myid"), "1");
 
         assertThat(run("export --from @backup -o @server --myid 2")).isOne();
-        assertThat(err.toString()).contains("choose another folder");
+        assertThat(err.toString()).contains("choose another directory");
         assertThat(myid).hasContent("1");
     }
 

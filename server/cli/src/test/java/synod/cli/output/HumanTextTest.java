@@ -56,7 +56,7 @@ final class HumanTextTest {
                 modified     1970-01-01 00:00:01.500 +00:00  mzxid 0x2
                 data         6 bytes, version 3
                 children     1,234, cversion 4, pzxid 0x7
-                access list  version 5
+                ACL          version 5
                 """);
     }
 

@@ -56,7 +56,7 @@ final class BackupCommands {
     /** Refuses a request for a snapshot because of the protocol. As in ZooKeeper, only the log has the reason. */
     static AdminAnswer unsupported() {
         log.warn("refused a request for a snapshot: there are no backups with ZAB. Stop one server and copy"
-                + " its data folder, or run synod migrate switch first");
+                + " its data directory, or run synod migrate switch first");
         return AdminAnswer.ofStatus(UNAVAILABLE);
     }
 

@@ -31,7 +31,7 @@ public final class BackupFolder {
                 }
             }
         } catch (IOException e) {
-            throw new TransferException("cannot read the folder " + folder + ": " + e);
+            throw new TransferException("cannot read the directory " + folder + ": " + e);
         }
         entries.sort(Comparator.comparingLong((Entry entry) -> entry.name.timeMillis())
                 .reversed());

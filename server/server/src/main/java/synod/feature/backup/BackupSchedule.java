@@ -62,7 +62,7 @@ final class BackupSchedule implements Upkeep.Schedule {
                         Math.max(newest, ServerReports.believed(entry.name().timeMillis(), System.currentTimeMillis()));
             }
         } catch (IOException | TransferException e) {
-            log.error("cannot use the folder of synod.backup.dir: {}", e.getMessage());
+            log.error("cannot use the directory of synod.backup.dir: {}", e.getMessage());
         }
         long last = newest;
         sockets.loop().execute(() -> {

@@ -60,7 +60,7 @@ public final class BackupWriter implements AutoCloseable {
             return new BackupWriter(target, unfinished, out);
         } catch (IOException e) {
             throw new TransferException(
-                    "cannot write " + unfinished + " (" + e + "): create the folder, or choose" + " another one");
+                    "cannot write " + unfinished + " (" + e + "): create the directory, or choose" + " another one");
         }
     }
 
@@ -74,7 +74,7 @@ public final class BackupWriter implements AutoCloseable {
             length += bytes.length();
         } catch (IOException e) {
             throw new TransferException("cannot write " + unfinished + " (" + e.getMessage() + "): free disk space, or"
-                    + " choose another folder");
+                    + " choose another directory");
         }
     }
 
@@ -95,7 +95,7 @@ public final class BackupWriter implements AutoCloseable {
             DurableFile.sync(Objects.requireNonNull(target.toAbsolutePath().getParent()));
         } catch (IOException e) {
             throw new TransferException("cannot write " + target + " (" + e.getMessage() + "): free disk space, or"
-                    + " choose another folder");
+                    + " choose another directory");
         }
     }
 

@@ -97,7 +97,7 @@ public final class DoctorCommand {
                     List.of(CheckArea.FOLDERS),
                     List.of(FindingKind.FOLDER_NOT_WRITABLE.of(
                             "The user " + machine.user() + " cannot read myid in dataDir " + lines.get("dataDir") + ".",
-                            "Run this check as the user of the server, and give the folder to that user.")));
+                            "Run this check as the user of the server, and give the directory to that user.")));
         }
         ProcessState process = process(configuration.dataDirectory(), javaOptions, machine);
         return Doctor.examine(setup(configuration, ServerList.EMPTY, features), process, machine, true)

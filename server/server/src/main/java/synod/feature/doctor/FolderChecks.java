@@ -26,7 +26,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
     private static final String OTHER_DISK = "/LOCAL-DISK/synod";
 
     /** A server that finds an empty folder has lost its data. */
-    private static final String MOVE = " If the server has data, stop it and move the content of the folder first.";
+    private static final String MOVE = " If the server has data, stop it and move the content of the directory first.";
 
     /** Returns true if the disk was measured. */
     boolean run(boolean testsDisk) {
@@ -133,7 +133,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
         } else if (IN_MEMORY.contains(folder.type()) || folder.type().equals("overlay")) {
             findings.add(FindingKind.VOLATILE_FOLDER.of(
                     place + ", which is not durable.",
-                    "Mount a volume there, or use another folder." + MOVE,
+                    "Mount a volume there, or use another directory." + MOVE,
                     Fix.set(key, OTHER_DISK)));
         } else if (machine.isTemporary(path)) {
             findings.add(FindingKind.VOLATILE_FOLDER.of(

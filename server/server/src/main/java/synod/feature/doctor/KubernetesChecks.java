@@ -68,7 +68,7 @@ public final class KubernetesChecks {
             if (command.contains("ruok") || command.contains("healthcheck.sh")) {
                 findings.add(FindingKind.RUOK_AS_READINESS.of(
                         "The readiness probe of " + name(set) + " sends ruok.",
-                        "Ask the HTTP port instead. Correct the port if admin.serverPort is not 8080.",
+                        "Ask the admin port instead. Correct the port if admin.serverPort is not 8080.",
                         patch(
                                 set,
                                 "/spec/template/spec/containers/" + i + "/readinessProbe",

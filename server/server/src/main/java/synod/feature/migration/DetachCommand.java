@@ -42,7 +42,7 @@ public final class DetachCommand {
     public static String detach(Path dataDirectory, Path journalDirectory, @Nullable String code)
             throws DetachmentException {
         if (!Files.exists(dataDirectory.resolve("synod").resolve("format"))) {
-            throw new DetachmentException(dataDirectory + " is not the data folder of a server");
+            throw new DetachmentException(dataDirectory + " is not the data directory of a server");
         }
         if (!Files.isDirectory(journalDirectory.resolve("synod").resolve("journal"))) {
             throw new DetachmentException("there is no journal in " + journalDirectory
@@ -63,7 +63,7 @@ public final class DetachCommand {
                     StoppedFolder.readLocked(new DataPaths(dataDirectory, journalDirectory))
                             .content(),
                     snapshots);
-            return "server " + server + " now runs alone, with its data up to slot " + detachment.lastAccepted();
+            return "server " + server + " is standalone now, with its data up to slot " + detachment.lastAccepted();
         } catch (TransferException
                 | DataFolderException
                 | UnusableFormatException
@@ -76,9 +76,9 @@ public final class DetachCommand {
     private static String cost(int server, Detachment detachment) {
         return """
                 nothing was changed. This is server %d of the voters %s, with data up to slot %d.
-                As a server alone it keeps that data. Writes that only the other servers have are LOST, even if clients got a
+                As a standalone server it keeps that data. Writes that only the other servers have are LOST, even if clients got a
                 success reply. It can never join the other servers again.
-                Do this only if the disks of a majority of the voters are lost for good, and copy the folder first.
+                Do this only if the disks of a majority of the voters are lost for good, and copy the directory first.
                 To do it, repeat the command with --accept-loss %s""".formatted(server, detachment.voters(), detachment.lastAccepted(), detachment.code());
     }
 }

@@ -89,7 +89,7 @@ final class LiveComparison {
             differences.stream().limit(SHOWN_DIFFERENCES).forEach(out::println);
             throw new StoppedException(
                     differences.size() + " znodes differ. Look at them with synod get and synod stat."
-                            + " To repair a server, stop it and start it with an empty data folder while all others run");
+                            + " To repair a server, stop it and start it with an empty data directory while all others run");
         }
     }
 

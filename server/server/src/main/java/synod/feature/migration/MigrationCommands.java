@@ -135,10 +135,10 @@ final class MigrationCommands {
     Map<String, @Nullable Object> run(FolderRequests.Request request) {
         Set<String> dropped = dropped(request.drop());
         if (request.command().equals("migration_switch") && PROTOCOLS.contains(request.to())) {
-            log.info("synod migrate asks through the data folder for a switch to {}", request.to());
+            log.info("synod migrate asks through the data directory for a switch to {}", request.to());
             begin(request.to(), dropped);
         } else if (request.command().equals("migration_finish")) {
-            log.info("synod migrate asks through the data folder to finish the migration");
+            log.info("synod migrate asks through the data directory to finish the migration");
             finish();
         }
         Map<String, @Nullable Object> fields = status(dropped);

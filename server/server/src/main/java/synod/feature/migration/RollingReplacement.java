@@ -205,13 +205,13 @@ public final class RollingReplacement {
         out.println("Do this on " + server.address().host() + ". This command continues when all servers serve again.");
         if (isBack) {
             out.println("  1. Stop Synod, and disable its service.");
-            out.println("  2. As the owner of the data folder, run: synod migrate export zoo.cfg");
+            out.println("  2. As the owner of the data directory, run: synod migrate export zoo.cfg");
             out.println("  3. Start Apache ZooKeeper with the same zoo.cfg.");
         } else {
             out.println("  1. Stop Apache ZooKeeper, and disable its service.");
             out.println(
                     "  2. Add the line synod.protocol=zab to its zoo.cfg. Put its -Xmx and all its -D options into SYNOD_OPTS.");
-            out.println("  3. As the owner of the data folder, start: synod server zoo.cfg");
+            out.println("  3. As the owner of the data directory, start: synod server zoo.cfg");
         }
     }
 

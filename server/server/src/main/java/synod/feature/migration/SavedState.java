@@ -47,7 +47,7 @@ public record SavedState(ZooKeeperState state, String source) {
         if (Files.isDirectory(path)) {
             if (!ZooKeeperFolder.isOne(path)) {
                 throw new TransferException(
-                        path + " has no folder version-2: name the dataDir of a ZooKeeper server, or a"
+                        path + " has no directory version-2: name the dataDir of a ZooKeeper server, or a"
                                 + " backup. For the data of a Synod server, take a backup first (synod backup save)");
             }
             if (new VoterFolder(path, path).isBlocked()) {
@@ -155,7 +155,7 @@ public record SavedState(ZooKeeperState state, String source) {
         if (Files.exists(folder.resolve("synod"))) {
             throw new TransferException(
                     folder
-                            + " is the dataDir of a Synod server: choose another folder, or stop that server and move its folder synod away");
+                            + " is the dataDir of a Synod server: choose another directory, or stop that server and move its directory synod away");
         }
         Path next = folder.resolve("version-2.tmp");
         try {

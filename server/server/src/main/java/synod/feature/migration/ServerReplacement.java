@@ -155,7 +155,7 @@ public final class ServerReplacement {
                 MigrationMark.write(configuration.dataDirectory());
                 apache.block();
                 log.info(
-                        "took over the data of Apache ZooKeeper: {}. It cannot start on this folder any more",
+                        "took over the data of Apache ZooKeeper: {}. It cannot start on this directory any more",
                         summary(data));
             });
         }
@@ -164,8 +164,9 @@ public final class ServerReplacement {
     private static void write(ZabData data, DataFolder folder, ServerConfiguration configuration)
             throws TransferException, IOException {
         if (folder.hasOwnData()) {
-            throw new TransferException(folder.root()
-                    + " has data too. Move away the older one of the folders synod and version-2, also in dataLogDir");
+            throw new TransferException(
+                    folder.root()
+                            + " has data too. Move away the older one of the directories synod and version-2, also in dataLogDir");
         }
         folder.markExchange(true);
         folder.setAside();

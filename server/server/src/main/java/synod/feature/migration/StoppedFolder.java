@@ -47,11 +47,11 @@ public record StoppedFolder(int server, StoppedServer content) {
         Path root = dataDirectory.resolve("synod");
         Path journal = (journalDirectory == null ? dataDirectory : journalDirectory).resolve("synod/journal");
         if (!Files.isRegularFile(root.resolve("format"))) {
-            throw new TransferException(dataDirectory + " is not the data folder of a Synod server");
+            throw new TransferException(dataDirectory + " is not the data directory of a Synod server");
         }
         if (!Files.isDirectory(journal)) {
             throw new TransferException(
-                    "there is no folder " + journal + ": name the dataLogDir of the server with --data-log-dir");
+                    "there is no directory " + journal + ": name the dataLogDir of the server with --data-log-dir");
         }
         refuseRunning(root.resolve("lock"));
         return readLocked(new DataPaths(dataDirectory, journalDirectory == null ? dataDirectory : journalDirectory));

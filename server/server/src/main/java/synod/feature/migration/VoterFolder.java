@@ -58,7 +58,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
         long current = epoch(CURRENT);
         // Later releases write a snapshot at their first start.
         if (!hasSnapshots()) {
-            throw ofOldRelease("there is no snapshot, as in a young folder of ZooKeeper 3.4");
+            throw ofOldRelease("there is no snapshot, as in a young directory of ZooKeeper 3.4");
         }
         return ZooKeeperFolder.read(dataDirectory, logDirectory, (snapshot, logs, name, damaged) -> {
             if (snapshot.isOfOldRelease()) {
@@ -82,7 +82,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                 if (skipped > snapshot.zxid() && log.stream().noneMatch(logged -> logged.zxid() == skipped)) {
                     throw new TransferException(
                             String.join("; ", damaged)
-                                    + ". Move the folder version-2 away while all other servers run: this one then copies their data");
+                                    + ". Move the directory version-2 away while all other servers run: this one then copies their data");
                 }
             }
             return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
@@ -91,7 +91,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
 
     private static TransferException ofOldRelease(String evidence) {
         return new TransferException(evidence + ", and " + ApacheRelease.NO_COMMON_ENSEMBLE
-                + ". If this server runs 3.5 or newer, move the folder version-2 away while all other servers run:"
+                + ". If this server runs 3.5 or newer, move the directory version-2 away while all other servers run:"
                 + " this one then copies their data");
     }
 

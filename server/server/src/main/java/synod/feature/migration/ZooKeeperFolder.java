@@ -95,13 +95,13 @@ final class ZooKeeperFolder {
         }
         if (!candidates.isEmpty()) {
             throw new TransferException("no snapshot in " + snapshots + " can be used. " + String.join("; ", damaged)
-                    + ". Use the folder of another server");
+                    + ". Use the directory of another server");
         }
         throw new TransferException("there is no snapshot in " + snapshots
                 + (numbered(logs, LOG).isEmpty()
                         ? ": name the dataDir of a ZooKeeper server"
-                        : ", only a log, so earlier data may be missing. Use the folder of another server. If no file was"
-                                + " deleted, start ZooKeeper 3.9 once on this folder with"
+                        : ", only a log, so earlier data may be missing. Use the directory of another server. If no file was"
+                                + " deleted, start ZooKeeper 3.9 once on this directory with"
                                 + " -Dzookeeper.snapshot.trust.empty=true, so that it writes a snapshot"));
     }
 
@@ -160,7 +160,7 @@ final class ZooKeeperFolder {
         if (!damaged.isEmpty() && log.zxid() < newest) {
             throw new TransferException(
                     damaged.get(0) + ", and the log in " + logs + " ends before it, at " + Zxid.text(log.zxid())
-                            + ". Use the folder of another server, or move that file away to accept the loss");
+                            + ". Use the directory of another server, or move that file away to accept the loss");
         }
         String source = snapshot + " and " + log.applied() + " later transactions";
         ZooKeeperState finished = log.finish(System.currentTimeMillis());
@@ -178,7 +178,7 @@ final class ZooKeeperFolder {
                     ZooKeeperFiles.readLog(files.get(i).path, to);
                 } catch (IOException e) {
                     throw new TransferException(files.get(i).path + " cannot be used: " + e.getMessage()
-                            + ". Use the folder of another server, which has the same data");
+                            + ". Use the directory of another server, which has the same data");
                 }
             }
         }
@@ -187,7 +187,8 @@ final class ZooKeeperFolder {
     private static Path files(Path folder) throws TransferException {
         Path version = folder.endsWith(VERSION) ? folder : folder.resolve(VERSION);
         if (!Files.isDirectory(version)) {
-            throw new TransferException("there is no folder " + version + ": name the dataDir of a ZooKeeper server");
+            throw new TransferException(
+                    "there is no directory " + version + ": name the dataDir of a ZooKeeper server");
         }
         return version;
     }

@@ -206,7 +206,7 @@ final class MirrorCommands {
         String credentials = arguments.text("credentials", "");
         if (!credentials.isEmpty() && !MirrorConfig.isName(credentials)) {
             throw new IllegalArgumentException(
-                    "the credentials are the name of a file in the folder synod.mirror.logins: lower-case letters, digits and hyphens");
+                    "the credentials are the name of a file in the directory synod.mirror.logins: lower-case letters, digits and hyphens");
         }
         List<String> includes = arguments.lines("include");
         List<String> excludes = arguments.lines("exclude");

@@ -82,7 +82,7 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
             return;
         }
         if (response.decoderResult().isFailure() || status == HttpResponseStatus.NOT_FOUND.code()) {
-            receiver.close("this is not the HTTP port of a Synod server: see admin.serverPort of the source");
+            receiver.close("this is not the admin port of a Synod server: see admin.serverPort of the source");
         } else if (status == HttpResponseStatus.UNAUTHORIZED.code() || status == HttpResponseStatus.FORBIDDEN.code()) {
             receiver.send(
                     MirrorMessage.refusal(
@@ -97,7 +97,7 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         receiver.close(
-                "the server has closed the connection. Check that this is the HTTP port of the source, and whether it needs https://");
+                "the server has closed the connection. Check that this is the admin port of the source, and whether it needs https://");
     }
 
     @Override

@@ -209,7 +209,10 @@ final class AdminCommands {
 
     private List<Route> ofMachine() {
         return List.of(
-                open("dirs", "Returns the sizes of the data folders", inBackground(() -> sizes(data.directorySizes())))
+                open(
+                                "dirs",
+                                "Returns the sizes of the data directories",
+                                inBackground(() -> sizes(data.directorySizes())))
                         .always(),
                 open(
                                 "environment",

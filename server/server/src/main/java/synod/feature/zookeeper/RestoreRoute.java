@@ -94,7 +94,7 @@ final class RestoreRoute {
                     .orElseThrow(() -> new ApiException(
                             ApiException.FORBIDDEN,
                             "no_auth",
-                            "the access lists forbid the writes: use a token of the role admin"));
+                            "the ACLs forbid the writes: use a token of the role admin"));
         }
     }
 

@@ -92,7 +92,7 @@ final class TreeWrites {
         if (rule.scheme().equals("digest") && rule.id().endsWith(":x")) {
             throw new IllegalArgumentException(
                     "the entry " + rule + " has x instead of a hash, and would lock its owner"
-                            + " out: read the access list with the permission admin");
+                            + " out: read the ACL with the permission admin");
         }
         return Acl.of(rule.permissions(), rule.scheme(), rule.id());
     }
@@ -129,7 +129,7 @@ final class TreeWrites {
         }
         if (!call.caller().may(Acl.READ, stored)) {
             throw new IllegalArgumentException(
-                    "with this access list you could not read the rest of the subtree: add an entry for yourself");
+                    "with this ACL you could not read the rest of the subtree: add an entry for yourself");
         }
         // A multi cannot contain this operation.
         List<Request> sets = new ArrayList<>();

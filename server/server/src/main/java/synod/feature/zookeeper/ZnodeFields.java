@@ -112,7 +112,7 @@ final class ZnodeFields {
             throw new ApiException(
                     ApiException.FORBIDDEN,
                     "no_auth",
-                    "the access list of " + Paths.text(row.path())
+                    "the ACL of " + Paths.text(row.path())
                             + " has hashes of passwords: a copy of it needs the permission admin");
         }
         return row.acl();

@@ -53,7 +53,7 @@ public final class ApiException extends RuntimeException {
                     FORBIDDEN,
                     code,
                     "you lack a permission for " + path
-                            + ": log in with an identity from its access list, or with a token of the role admin."
+                            + ": log in with an identity from its ACL, or with a token of the role admin."
                             + " With enforce.auth.enabled, the identity must have one of its schemes. A mirror refuses all writes");
         }
         if (error == ErrorCode.BAD_ARGUMENTS || error == ErrorCode.INVALID_ACL) {
@@ -61,7 +61,7 @@ public final class ApiException extends RuntimeException {
                     BAD_REQUEST,
                     code,
                     error == ErrorCode.INVALID_ACL
-                            ? "the access list is not valid: use entries such as world:anyone:r or digest:user:hash:cdrwa"
+                            ? "the ACL is not valid: use entries such as world:anyone:r or digest:user:hash:cdrwa"
                             : path + " is reserved, or does not allow this operation");
         }
         if (error == ErrorCode.BAD_VERSION) {

@@ -64,7 +64,7 @@ public final class MemberRelay {
         HostPort address = addresses.apply(member);
         if (address == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
             throw new IllegalArgumentException("server " + member
-                    + " is no member, or another server has its HTTP port: see synod.admin.serverPorts");
+                    + " is no member, or another server has its admin port: see synod.admin.serverPorts");
         }
         lookups.run(call, () -> {
             InetSocketAddress resolved = Sockets.resolve(address);
@@ -93,7 +93,7 @@ public final class MemberRelay {
         if (isLoopback(own)) {
             // The member probably listens in the same way. Then any user of its machine can open the port that others
             // reach.
-            throw needsTls("this HTTP port listens only on loopback, so no login leaves the machine without TLS");
+            throw needsTls("this admin port listens only on loopback, so no login leaves the machine without TLS");
         }
         if (!hasToken) {
             throw needsTls("a password does not go to another member without TLS, unlike a token");
@@ -115,7 +115,7 @@ public final class MemberRelay {
                 HttpResponseStatus.BAD_GATEWAY.code(),
                 "unreachable",
                 "no answer from server " + member + " at " + address + " (" + reason
-                        + "). If it has another HTTP port, set synod.admin.serverPorts");
+                        + "). If it has another admin port, set synod.admin.serverPorts");
     }
 
     /** The connection to the member for one request. */

@@ -195,7 +195,7 @@ final class EnsembleKeys {
         if (lines.servers().stream().anyMatch(ServerLine::isObserver)) {
             values.problem("an observer needs an ensemble: add the server lines of the other servers");
         } else if ("observer".equals(peerType)) {
-            values.warn("peerType=observer has no effect: this server is alone");
+            values.warn("peerType=observer has no effect: this server is standalone");
         }
     }
 

@@ -51,7 +51,7 @@ final class MetricsKeys {
         if (!provider.value().equals(PROMETHEUS)) {
             if (!WITHOUT_PORT.contains(provider.value())) {
                 values.warn("metricsProvider.className=" + provider.value()
-                        + " has no effect: Synod does not load classes of others. /metrics at the HTTP port has all"
+                        + " has no effect: Synod does not load classes of others. /metrics at the admin port has all"
                         + " metrics");
             }
             return null;

@@ -124,8 +124,8 @@ final class SessionKeys {
         }
         if (isAlone && (isLocal || isReadOnly)) {
             // In ZooKeeper, too, these keys only have an effect in an ensemble.
-            values.warn(
-                    (isLocal ? "localSessionsEnabled" : "readonlymode.enabled") + " has no effect on a server alone");
+            values.warn((isLocal ? "localSessionsEnabled" : "readonlymode.enabled")
+                    + " has no effect on a standalone server");
         }
         return new SessionRules(
                 isLocal && !isAlone,

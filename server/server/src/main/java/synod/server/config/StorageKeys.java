@@ -42,12 +42,12 @@ final class StorageKeys {
 
     Folders folders() {
         if (!values.isGiven(DATA_DIR)) {
-            values.problem("dataDir is missing: set the folder for this server's data");
+            values.problem("dataDir is missing: set the directory for this server's data");
         }
         for (Key<String> key : List.of(DATA_DIR, LOG_DIR)) {
             Entry folder = values.find(key);
             if (folder != null && folder.value().isEmpty()) {
-                values.problem(folder, "is empty: set a folder or remove the line");
+                values.problem(folder, "is empty: set a directory or remove the line");
             }
         }
         Path data = path(values.get(DATA_DIR));
@@ -57,7 +57,7 @@ final class StorageKeys {
             Stream.of(data, journal)
                     .distinct()
                     .filter(folder -> !Files.isDirectory(folder))
-                    .forEach(folder -> values.problem("the folder " + folder
+                    .forEach(folder -> values.problem("the directory " + folder
                             + " is missing, and datadir.autocreate is false: mount or create it"));
         }
         return new Folders(data, journal);

@@ -120,7 +120,7 @@ public final class DataCheck {
             return new DataProblem(
                     paths.root() + " has the snapshot of a new server, but " + paths.journalRoot()
                             + " has the journal of an earlier one",
-                    "Set dataLogDir to an empty folder, or run \"" + DataPaths.renaming(paths.journalRoot()) + "\"");
+                    "Set dataLogDir to an empty directory, or run \"" + DataPaths.renaming(paths.journalRoot()) + "\"");
         }
         return problem(
                 "there is a journal in " + paths.journal() + ", but the rest of its data is missing in " + paths.root(),

@@ -97,7 +97,7 @@ public final class DataFolder implements AutoCloseable {
         try {
             refuseApacheData(dataDirectory, expected != null);
         } catch (IOException | TransferException e) {
-            throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
+            throw new DataFolderException("the data directory " + dataDirectory + " cannot be opened: " + e);
         }
         return lockAndOpen(dataDirectory, journalDirectory, expected, conversion);
     }
@@ -133,7 +133,7 @@ public final class DataFolder implements AutoCloseable {
                     + ": grant it to the user of this process, or choose another dataDir");
         } catch (IOException e) {
             closeAll(locks);
-            throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
+            throw new DataFolderException("the data directory " + dataDirectory + " cannot be opened: " + e);
         } catch (DataFolderException e) {
             closeAll(locks);
             throw e;
@@ -164,13 +164,13 @@ public final class DataFolder implements AutoCloseable {
             for (Path used : List.of(dataDirectory.resolve("synod"), journalDirectory.resolve("synod"))) {
                 if (Files.exists(used)) {
                     throw new DataFolderException(used
-                            + " exists already: only a new server can be seeded. Choose another folder, or stop its"
-                            + " server and delete the folder if its data is no longer needed");
+                            + " exists already: only a new server can be seeded. Choose another directory, or stop its"
+                            + " server and delete the directory if its data is no longer needed");
                 }
             }
             return Files.createDirectories(dataDirectory.resolve("synod").resolve("snapshots"));
         } catch (IOException e) {
-            throw new DataFolderException("the data folder " + dataDirectory + " cannot be created: " + e);
+            throw new DataFolderException("the data directory " + dataDirectory + " cannot be created: " + e);
         }
     }
 
@@ -207,7 +207,7 @@ public final class DataFolder implements AutoCloseable {
         return writer.equals(own)
                 ? null
                 : new DataProblem(
-                        "the data folder " + paths.root() + " was written by " + writer + ", but this is " + own,
+                        "the data directory " + paths.root() + " was written by " + writer + ", but this is " + own,
                         "A server must not use the journal of another one: correct myid, or choose another dataDir");
     }
 
@@ -225,7 +225,7 @@ public final class DataFolder implements AutoCloseable {
     private static void refuseApacheData(Path dataDirectory, boolean isMember) throws IOException, TransferException {
         if (isOfZooKeeperAlone(dataDirectory) && !ApacheBlock.isIn(dataDirectory)) {
             String direct = isMember
-                    ? "set synod.protocol=zab (see synod migrate --help); synod.import is only for a server alone"
+                    ? "set synod.protocol=zab (see synod migrate --help); synod.import is only for a standalone server"
                     : "set synod.import=auto";
             throw new DataFolderException(dataDirectory.resolve("version-2")
                     + " has data of Apache ZooKeeper. To use it, "
@@ -283,7 +283,7 @@ public final class DataFolder implements AutoCloseable {
         if (lock == null) {
             String owner = Files.readString(file).strip();
             channel.close();
-            throw new DataFolderException("the data folder " + root + " is in use"
+            throw new DataFolderException("the data directory " + root + " is in use"
                     + (owner.isEmpty() ? "" : " by process " + owner)
                     + ": stop that server, or choose another dataDir");
         }
@@ -320,10 +320,10 @@ public final class DataFolder implements AutoCloseable {
             throw new DataFolderException(
                     file + " is damaged: it must have the three lines \"" + TITLE + "\", \"format " + FORMAT
                             + "\" and \"server " + (expected == null ? "N" : expected.value())
-                            + "\". Restore them if the folder belongs to this server");
+                            + "\". Restore them if the directory belongs to this server");
         }
         if (!("format " + FORMAT).equals(lines.get(1)) && !needsConversion(lines.get(1))) {
-            throw new DataFolderException("the data folder " + root + " has " + lines.get(1)
+            throw new DataFolderException("the data directory " + root + " has " + lines.get(1)
                     + ", but this release reads the formats 1 and " + FORMAT
                     + " only. Start the release that wrote it");
         }
@@ -351,9 +351,9 @@ public final class DataFolder implements AutoCloseable {
 
     /** Returns the message of a program that cannot convert a folder. */
     public static String conversionAdvice(Path root) {
-        return "the data folder " + root
+        return "the data directory " + root
                 + " has format 1. Start its server once with this release and without synod.protocol=zab:"
-                + " it converts the folder, also without a quorum";
+                + " it converts the directory, also without a quorum";
     }
 
     /** Returns the number of the server that the folder belongs to. */

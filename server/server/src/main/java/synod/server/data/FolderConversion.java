@@ -75,10 +75,10 @@ record FolderConversion(Path root, Path journal, Path snapshots, NodeId server) 
     }
 
     private void write(Membership configured, JournalSettings settings) throws IOException {
-        log.info("converting the data folder {} from {}", root, OLD);
+        log.info("converting the data directory {} from {}", root, OLD);
         for (Path folder : List.of(journal, snapshots)) {
             if (!Files.isDirectory(folder)) {
-                throw refusal("there is no folder " + folder
+                throw refusal("there is no directory " + folder
                         + ". Check dataDir and dataLogDir. If it is lost, create an empty one");
             }
             if (Files.exists(kept(folder), LinkOption.NOFOLLOW_LINKS)) {
@@ -103,7 +103,7 @@ record FolderConversion(Path root, Path journal, Path snapshots, NodeId server) 
     }
 
     private DataFolderException refusal(String reason) {
-        return new DataFolderException("the data folder " + root + " has " + OLD + ", and cannot be converted: "
+        return new DataFolderException("the data directory " + root + " has " + OLD + ", and cannot be converted: "
                 + reason + ". Nothing was changed");
     }
 
@@ -138,12 +138,12 @@ record FolderConversion(Path root, Path journal, Path snapshots, NodeId server) 
     private void finish() throws IOException {
         if (!Files.isDirectory(journal)) {
             throw new DataFolderException(
-                    "the conversion of the data folder " + root + " was interrupted, and there is no " + fresh(journal)
-                            + ": start the server with the same dataLogDir as before");
+                    "the conversion of the data directory " + root + " was interrupted, and there is no "
+                            + fresh(journal) + ": start the server with the same dataLogDir as before");
         }
         DataFolder.writeFormat(root, "format " + DataFolder.FORMAT, server);
         log.warn(
-                "converted the data folder from {}. The old files are in {} and {}: delete them when you no longer need them",
+                "converted the data directory from {}. The old files are in {} and {}: delete them when you no longer need them",
                 OLD,
                 kept(journal),
                 kept(snapshots));

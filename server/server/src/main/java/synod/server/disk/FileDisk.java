@@ -76,7 +76,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             throw inUse(folder, heldHere);
         } catch (IOException e) {
             closeQuietly(lockFile, e);
-            throw failure("open the folder", folder, e);
+            throw failure("open the directory", folder, e);
         }
         FolderInUseException inUse = inUse(folder, null);
         closeQuietly(lockFile, inUse);
@@ -209,7 +209,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             DurableFile.sync(folder);
         } catch (IOException e) {
-            throw new DiskFailureException("fsync failed on the folder " + folder + ": " + e.getMessage(), e);
+            throw new DiskFailureException("fsync failed on the directory " + folder + ": " + e.getMessage(), e);
         }
     }
 
@@ -242,8 +242,8 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     private static FolderInUseException inUse(Path folder, @Nullable Throwable cause) {
         return new FolderInUseException(
-                "the folder " + folder + " is in use by another server (its file " + LOCK
-                        + " is locked). Stop that server, or set another folder for this one",
+                "the directory " + folder + " is in use by another server (its file " + LOCK
+                        + " is locked). Stop that server, or set another directory for this one",
                 cause);
     }
 

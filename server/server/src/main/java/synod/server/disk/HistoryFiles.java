@@ -151,7 +151,7 @@ public final class HistoryFiles implements AutoCloseable {
     }
 
     private static void warnUnusable(DiskFailureException cause) {
-        log.warn("this server keeps no history of znodes: {}. Repair the folder and restart", cause.getMessage());
+        log.warn("this server keeps no history of znodes: {}. Repair the directory and restart", cause.getMessage());
     }
 
     /**
@@ -266,7 +266,7 @@ public final class HistoryFiles implements AutoCloseable {
     private Open usable() {
         Open now = open;
         if (now == null) {
-            throw new DiskFailureException("the folder of the history cannot be used, see the log of the server");
+            throw new DiskFailureException("the directory of the history cannot be used, see the log of the server");
         }
         return now;
     }

@@ -534,7 +534,7 @@ public final class PeerLinks implements ServerLinks {
         boolean agrees = (link != null && link.address != null)
                 ? starts.check(said.from(), said.known())
                 : starts.contains(said.known());
-        return agrees ? null : "knows a start that is missing in the data folder of this server";
+        return agrees ? null : "knows a start that is missing in the data directory of this server";
     }
 
     /** Two servers form an ensemble only with the same voters and quorums. */

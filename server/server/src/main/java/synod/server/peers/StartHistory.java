@@ -140,10 +140,10 @@ public final class StartHistory {
     }
 
     private String refusal(String witness) {
-        return "the folder " + ownFile.getParent() + " is an old copy: " + witness
+        return "the directory " + ownFile.getParent() + " is an old copy: " + witness
                 + " knows a later start of this server."
-                + " The copy lacks promises and writes, and must not vote. Start the server with the newer folder. If that is"
-                + " lost, move this one away: a server with an empty folder copies the data from the others";
+                + " The copy lacks promises and writes, and must not vote. Start the server with the newer directory. If that is"
+                + " lost, move this one away: a server with an empty directory copies the data from the others";
     }
 
     /** Returns no numbers if the file is missing or damaged. Detection then begins again with this start. */
@@ -184,7 +184,7 @@ public final class StartHistory {
             DurableFile.of(file).replace(bytes.array());
             return true;
         } catch (IOException e) {
-            log.warn("cannot write {}: {}. An old copy of a data folder may stay undetected", file, e.toString());
+            log.warn("cannot write {}: {}. An old copy of a data directory may stay undetected", file, e.toString());
             return false;
         }
     }

@@ -21,7 +21,7 @@ export function CreateDialog({znode: {path}, onChanged, onClose}) {
         onClose();
     }
     return h(Dialog, {title: `New child of ${path}`, submit: 'Create', isReady: name !== '', action, onSubmit: create, onClose},
-        h(Field, {label: 'Name', value: name, onChange: setName, hint: 'The znode is persistent, and gets the access list of its parent.'}),
+        h(Field, {label: 'Name', value: name, onChange: setName, hint: 'The znode is persistent, and gets the ACL of its parent.'}),
         h(Field, {label: 'Value', tag: 'textarea', rows: 5, value: text, onChange: setText}),
         h(Check, {label: 'Append a sequence number to the name', checked: isSequential, onChange: setSequential}));
 }

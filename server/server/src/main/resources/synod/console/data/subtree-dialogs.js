@@ -114,7 +114,7 @@ export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
             piece => setDone(changed += piece.changed ?? 1),
             isWanted).finally(() => onChanged(path, path));
         if (isComplete) {
-            announce(`Changed the access list of ${plural(changed, 'znode')}.`);
+            announce(`Changed the ACL of ${plural(changed, 'znode')}.`);
             onClose();
         }
     }
@@ -122,7 +122,7 @@ export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
     const isReady = wanted !== '' && !isHidden && (!isRecursive || Boolean(size.data));
     return h(Dialog, {title: `Access to ${path}`, submit: 'Change', canStop: isRecursive, isReady, action, onSubmit: change, onClose},
         h(Field, {
-            label: 'Access list', tag: 'textarea', rows: 4, value: text, onChange: setText,
+            label: 'ACL', tag: 'textarea', rows: 4, value: text, onChange: setText,
             hint: 'One entry per line, such as world:anyone:r or digest:ann:HASH:cdrwa. The letters are create, delete, read, write and admin.',
         }),
         h(Difference, {from: encode(acl.join('\n')), to: encode(wanted)}),

@@ -40,13 +40,13 @@ function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
         } else {
             await post(treePath(path), {acl: before.acl.join('\n'), null: none}, body);
         }
-        announce(`${path} has its old ${isAcl ? 'access list' : 'value'} again.`);
+        announce(`${path} has its old ${isAcl ? 'ACL' : 'value'} again.`);
         onDone();
         onClose();
     }
     const isReady = Boolean(isGone || current) && !isHidden;
     return h(Dialog, {title: `Put back ${path}`, submit: 'Put back', isReady, action, onSubmit: putBack, onClose},
-        isGone && h('p', 'The znode does not exist. This creates it as a persistent znode, with its old value and access list. Its parent must exist.'),
+        isGone && h('p', 'The znode does not exist. This creates it as a persistent znode, with its old value and ACL. Its parent must exist.'),
         isHidden && h(HiddenHashes),
         !isGone && h(Failure, {error: answer.error}),
         isAcl ? h(Difference, {from: aclBytes(current), to: aclBytes(before)})

@@ -41,7 +41,7 @@ function BackupDialog({server, onClose}) {
     }
     return h(Dialog, {title: 'Take a backup', submit: 'Take and download', action, onSubmit: save, onClose},
         h('p', `Server ${server.id} writes a snapshot of ${count(server.znodes)} znodes with ${bytes(server.dataBytes)} of data. Clients continue to work.`),
-        h('p', 'The file contains all znodes, whatever their access lists say. This needs the role operator.'));
+        h('p', 'The file contains all znodes, whatever their ACLs say. This needs the role operator.'));
 }
 
 function Verification({name, member}) {
@@ -72,7 +72,7 @@ function BackupList({member, newest}) {
         ['Checksums', backup => h(Verification, {name: backup.name, member}), 'wide'],
     ];
     return h(Card, {title: 'Scheduled backups', tools: h(Reload, {answer})}, h(Loaded, {answer}, ({backups, total}) => [
-        h(Table, {columns, rows: backups, keyOf: backup => backup.name, empty: 'The folder of synod.backup.dir has no backups at this server.'}),
+        h(Table, {columns, rows: backups, keyOf: backup => backup.name, empty: 'The directory of synod.backup.dir has no backups at this server.'}),
         total > backups.length && h('p.muted', `These are the newest of ${count(total)} backups.`),
     ]));
 }

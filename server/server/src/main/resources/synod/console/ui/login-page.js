@@ -35,7 +35,7 @@ export function LoginPage({reason}) {
             h(Field, {label: 'User', autocomplete: 'username', ...bind('user')}),
             h(Field, {
                 label: 'Password', type: 'password', autocomplete: 'current-password', ...bind('password'),
-                hint: 'The digest login for access lists. The super user needs no token.',
+                hint: 'The digest login for ACLs. The super user needs no token.',
             })),
         h(Failure, {error: action.error}),
         h('button.primary', {'aria-disabled': action.isBusy}, 'Log in')));

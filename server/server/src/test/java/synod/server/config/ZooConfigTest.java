@@ -229,7 +229,7 @@ final class ZooConfigTest {
             admin.needClientAuth=true    | admin.needClientAuth has no effect without admin.forceHttps or admin.portUnification
             secureClientPort=2182        | clients cannot connect with TLS: secureClientPort has no effect without ssl.keyStore
             client.portUnification=true  | client.portUnification has no effect without ssl.keyStore.location
-            peerType=Observer            | peerType=observer has no effect: this server is alone
+            peerType=Observer            | peerType=observer has no effect: this server is standalone
             skipACL=true                 | skipACL must be yes or no, not "true"; using no
             enforceQuota=yes             | line 3: enforceQuota must be true or false, not "yes"; using false
             snapCount=often              | line 3: snapCount must be a whole number, not "often"; using 100000

@@ -136,7 +136,7 @@ final class DataFolderTest {
         Files.writeString(DataFolder.forSeed(fresh, fresh).resolve("snapshot-0000000000000001-0000000000000001"), "x");
         assertThatThrownBy(() -> DataFolder.open(fresh, log, server(1)))
                 .isInstanceOf(DataFolderException.class)
-                .hasMessageContaining("Set dataLogDir to an empty folder");
+                .hasMessageContaining("Set dataLogDir to an empty directory");
         DataFolder.open(fresh, fresh, server(1)).close();
     }
 }

@@ -42,7 +42,7 @@ final class StartHistoryTest {
 
         assertThat(start().check(PEER, later)).isFalse();
 
-        assertThat(stops).singleElement().asString().contains("DATA_FOLDER", "old copy: server 2", "empty folder");
+        assertThat(stops).singleElement().asString().contains("DATA_FOLDER", "old copy: server 2", "empty directory");
         assertThatThrownBy(this::start).isInstanceOf(UnusableStateException.class);
     }
 

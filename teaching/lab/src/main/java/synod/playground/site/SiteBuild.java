@@ -33,7 +33,7 @@ public final class SiteBuild {
     /** Takes three folders: the documentation, a folder that keeps the compiled script, and the site. */
     public static void main(String[] args) throws IOException, TeaVMToolException {
         if (args.length != 3) {
-            throw new IllegalArgumentException("expected the folders DOCS CACHE SITE");
+            throw new IllegalArgumentException("expected the directories DOCS CACHE SITE");
         }
         Map<String, String> files = pages(Path.of(args[0]));
         files.put("engine.js", Files.readString(ScriptCompiler.script(Files.createDirectories(Path.of(args[1])))));

@@ -97,7 +97,8 @@ final class DemoVerb implements Callable<Integer> {
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description = "Folder for the data of the processes; must be new or empty. Default: a temporary folder.")
+            description =
+                    "Directory for the data of the processes; must be new or empty. Default: a temporary directory.")
     private @Nullable Path folder;
 
     @Option(names = "--json", description = "Prints the result as one JSON object.")

@@ -484,10 +484,10 @@ final class ConsoleDataIT {
         assertThat(read("/zookeeper/quota/tools/zookeeper_limits")).isEqualTo("count=1000,bytes=-1");
 
         tab.click("Change access");
-        tab.fill("Access list", "world:anyone:r");
+        tab.fill("ACL", "world:anyone:r");
         tab.click("Also for all znodes below it");
         tab.confirm("Change");
-        tab.awaitText("Changed the access list of 600 znodes.");
+        tab.awaitText("Changed the ACL of 600 znodes.");
         assertThat(client.getACL("/tools/n000599", null)).isEqualTo(ZooDefs.Ids.READ_ACL_UNSAFE);
 
         tab.click("Export");

@@ -372,7 +372,7 @@ final class PlaygroundIT {
     @Test
     void theCommandRefusesToReplaceAnotherSite(@TempDir Path other) throws Exception {
         Files.writeString(other.resolve("index.html"), "mine");
-        assertThat(lab(2, "--site", other.toString())).contains("choose an empty folder");
+        assertThat(lab(2, "--site", other.toString())).contains("choose an empty directory");
         assertThat(other.resolve("index.html")).hasContent("mine");
         assertThat(lab(2, "--site", other.toString(), "paxos-basic")).contains("without a scenario");
     }

@@ -133,7 +133,7 @@ class FormatOneIT {
             Clients.reconnected(zk).create("/new", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             assertEqualStates(cluster);
             for (ServerProcess server : cluster.servers()) {
-                assertThat(server.countInLog("converted the data folder")).isOne();
+                assertThat(server.countInLog("converted the data directory")).isOne();
             }
 
             leader.kill();

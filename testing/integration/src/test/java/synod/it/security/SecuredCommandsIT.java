@@ -118,7 +118,7 @@ class SecuredCommandsIT {
         assertThat(run("doctor --json --ensemble localhost:" + adminPort + login)
                         .out())
                 .contains("findings")
-                .doesNotContain("HTTP port", "no HTTP answer");
+                .doesNotContain("admin port", "no HTTP answer");
     }
 
     @Test

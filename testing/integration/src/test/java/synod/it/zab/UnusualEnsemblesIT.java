@@ -114,7 +114,7 @@ class UnusualEnsemblesIT {
                 Files.delete(file);
             }
         }
-        assertRefused(steps, server, "there is no snapshot, as in a young folder of ZooKeeper 3.4");
+        assertRefused(steps, server, "there is no snapshot, as in a young directory of ZooKeeper 3.4");
 
         server.wipe();
         server.start();

@@ -126,7 +126,7 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
         } catch (MalformedBytesException e) {
             throw new UnusableStateException(
                     "the file \"" + name + "\" next to the journal is damaged (" + e.getMessage()
-                            + "). Move the data folder away: a server with an empty one copies the data from the others");
+                            + "). Move the data directory away: a server with an empty one copies the data from the others");
         }
     }
 }

@@ -192,7 +192,7 @@ public final class SnapshotStreamReader {
         }
         List<Acl> acl = key == OPEN_KEY ? Acl.OPEN : lists.find(key);
         if (path == null || acl == null) {
-            throw new MalformedBytesException("a znode has no path, or an unknown access list " + key);
+            throw new MalformedBytesException("a znode has no path, or an unknown ACL " + key);
         }
         sink.onZnode(new StoredZnode(
                 path, data, acl, czxid, mzxid, ctime, mtime, version, creates, aversion, lifetime, pzxid));

@@ -219,7 +219,7 @@ public final class Undo implements AutoCloseable {
                     Paths.text(path) + " does not exist either: restore or create it first");
         }
         if (!SubtreeComparison.mayAll(client, permissions, acl)) {
-            throw UndoException.forbidden("the access list of " + Paths.text(path) + " forbids the writes");
+            throw UndoException.forbidden("the ACL of " + Paths.text(path) + " forbids the writes");
         }
         deletesRoot = permissions == Acl.DELETE;
     }
@@ -291,7 +291,7 @@ public final class Undo implements AutoCloseable {
             }
             boolean setsList = step.action() == Action.CREATE || step.action() == Action.ACL;
             if (setsList && !client.seesHashes(step.znode().acl())) {
-                throw UndoException.forbidden("the earlier access list of " + step.path() + " has hashes of passwords");
+                throw UndoException.forbidden("the earlier ACL of " + step.path() + " has hashes of passwords");
             }
             if (isLate && lateSteps++ == 0) {
                 firstLate = step.path();
@@ -314,7 +314,7 @@ public final class Undo implements AutoCloseable {
 
         @Override
         public void onForbidden(String path) {
-            throw UndoException.forbidden("the access list of " + path + " forbids the writes");
+            throw UndoException.forbidden("the ACL of " + path + " forbids the writes");
         }
     }
 }

@@ -189,7 +189,7 @@ public final class TreeLoader {
             return false;
         }
         if (list.isEmpty() || !tree.acls.define(id, List.copyOf(list))) {
-            throw in.malformed("invalid number of an access list: " + id);
+            throw in.malformed("invalid number of an ACL: " + id);
         }
         content += AclTable.digest(id, list);
         return true;
@@ -358,7 +358,7 @@ public final class TreeLoader {
             throw in.malformed("damaged znode");
         }
         if (!tree.acls.contains(ZnodeRecord.acl(record))) {
-            throw in.malformed("a znode refers to a missing access list");
+            throw in.malformed("a znode refers to a missing ACL");
         }
         if (ZnodeRecord.isNewerThan(record, zxid)) {
             throw in.malformed("a znode is newer than the snapshot");

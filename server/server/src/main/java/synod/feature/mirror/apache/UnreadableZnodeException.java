@@ -16,7 +16,7 @@ final class UnreadableZnodeException extends RuntimeException {
         return new UnreadableZnodeException(
                 path,
                 "the mirror lacks the permission " + permission + " for " + path
-                        + ", and would lose data or access lists. Put the login of ZooKeeper's super user into its"
+                        + ", and would lose data or ACLs. Put the login of ZooKeeper's super user into its"
                         + " file in dataDir/mirror-logins");
     }
 

@@ -170,7 +170,7 @@ public final class AclTable {
     private Entry entry(int id) {
         Entry entry = id < direct.length ? direct[id] : byId.get(id);
         if (entry == null) {
-            throw new InvariantViolationException("a znode refers to access list " + id + ", which does not exist");
+            throw new InvariantViolationException("a znode refers to ACL " + id + ", which does not exist");
         }
         return entry;
     }
