@@ -150,6 +150,8 @@ final class EventFeed {
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream; charset=utf-8")
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set("x-content-type-options", "nosniff")
+                // Otherwise nginx holds events back until they fill its buffer.
+                .set("x-accel-buffering", "no")
                 .set(HttpHeaderNames.CONNECTION, "close")
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         channel.writeAndFlush(response);

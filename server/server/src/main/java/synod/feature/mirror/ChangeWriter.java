@@ -47,6 +47,8 @@ final class ChangeWriter {
                 .set(HttpHeaderNames.CONTENT_TYPE, type)
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set("x-content-type-options", "nosniff")
+                // Otherwise nginx holds changes back until they fill its buffer.
+                .set("x-accel-buffering", "no")
                 .set(HttpHeaderNames.CONNECTION, "close");
     }
 
