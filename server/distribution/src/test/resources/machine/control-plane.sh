@@ -27,7 +27,7 @@ until kubectl get --raw /readyz >/dev/null 2>&1; do
     sleep 1
 done
 kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 \
-    --controllers statefulset,job,garbagecollector,serviceaccount,persistentvolume-binder,pvc-protection 2>controllers.log &
+    --controllers statefulset,job,disruption,garbagecollector,serviceaccount,persistentvolume-binder,pvc-protection 2>controllers.log &
 kube-scheduler --kubeconfig kubeconfig --leader-elect=false --secure-port 0 2>scheduler.log &
 kubectl proxy --unix-socket api.socket --accept-hosts '.*' &
 cat >/dev/null

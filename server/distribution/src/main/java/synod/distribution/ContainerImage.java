@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The container image as a tar. It has the OCI layout and the {@code manifest.json} of {@code docker save}, so all engines can
- * load it. The layers are Debian, Java, the libraries, and Synod.
+ * load it. The layers are Debian, Java, the libraries, Synod, and the archives of its classes.
  *
  * <p>{@code /bin} and {@code /lib} are links in the base. A later layer must have no entry below them, because it would
  * replace the link by a folder.
@@ -29,12 +29,17 @@ final class ContainerImage {
                     + "jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.security.jgss,"
                     + "jdk.unsupported";
 
-    /** A container keeps no cache, so a training run would be repeated at every start. */
     private static final List<String> VARIABLES = List.of(
-            "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-            "LANG=C.UTF-8",
-            "SYNOD_CACHE=",
-            "SYNOD_CONTAINER=yes");
+            "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "SYNOD_CONTAINER=yes");
+
+    /** An archive names the paths and the times of its jars, so the launcher has to run at its place in the image. */
+    private static final String TRAINING = """
+            cd "$0"
+            for layer in *.tar; do tar --no-same-owner -xf "$layer" opt; done
+            mkdir opt/synod/archives
+            mount --bind opt /opt
+            for verb in server get; do env -i PATH=/usr/bin:/bin JAVA_HOME=/opt/java /opt/synod/bin/synod $verb --help; done
+            """;
 
     private final ReleaseContents contents;
     private final DebianLayer base;
@@ -49,9 +54,20 @@ final class ContainerImage {
         this.contents = contents;
         this.base = new DebianLayer(contents.time(), cache);
         addLayer(base.tar());
-        addLayer(java().tar(contents.time()));
-        addLayer(new FileTree().add(HOME, contents.libraries()).tar(contents.time()));
-        addLayer(scripts().add(HOME, contents.program()).tar(contents.time()));
+        Path folder = Files.createTempDirectory("synod-image");
+        try {
+            for (FileTree layer : List.of(
+                    java(folder),
+                    new FileTree().add(HOME, contents.libraries()),
+                    scripts().add(HOME, contents.program()))) {
+                byte[] tar = layer.tar(contents.time());
+                Files.write(folder.resolve(layerIds.size() + ".tar"), tar);
+                addLayer(tar);
+            }
+            addLayer(classArchives(folder).tar(contents.time()));
+        } finally {
+            delete(folder);
+        }
         byte[] config = config().getBytes(StandardCharsets.UTF_8);
         byte[] manifest = ("{\"schemaVersion\":2,\"mediaType\":\"" + OCI + "manifest.v1+json\",\"config\":{"
                         + addBlob("config.v1+json", config) + "},\"layers\":[" + String.join(",", layerDescriptors)
@@ -73,32 +89,53 @@ final class ContainerImage {
         this.digest = "sha256:" + Encodings.sha256(manifest);
     }
 
-    private static FileTree java() throws IOException {
-        Path folder = Files.createTempDirectory("synod-java");
-        try {
-            String jlink =
-                    Path.of(System.getProperty("java.home"), "bin", "jlink").toString();
-            Path runtime = folder.resolve("java");
-            ExternalProgram.run(
-                    List.of(
-                            jlink,
-                            "--add-modules",
-                            MODULES,
-                            "--no-header-files",
-                            "--no-man-pages",
-                            "--output",
-                            runtime.toString()),
-                    Map.of());
-            FileTree layer = new FileTree().copy("opt/java", runtime);
-            for (String program : List.of("java", "jcmd", "keytool")) {
-                layer.link(BIN + "/" + program, "/opt/java/bin/" + program);
+    private static FileTree java(Path folder) throws IOException {
+        String jlink = Path.of(System.getProperty("java.home"), "bin", "jlink").toString();
+        Path runtime = folder.resolve("java");
+        ExternalProgram.run(
+                List.of(
+                        jlink,
+                        "--add-modules",
+                        MODULES,
+                        "--no-header-files",
+                        "--no-man-pages",
+                        "--output",
+                        runtime.toString()),
+                Map.of());
+        FileTree layer = new FileTree().copy("opt/java", runtime);
+        for (String program : List.of("java", "jcmd", "keytool")) {
+            layer.link(BIN + "/" + program, "/opt/java/bin/" + program);
+        }
+        return layer;
+    }
+
+    /**
+     * Returns the archives for a fast start, because a container keeps no cache. They have a layer to themselves: the classes that a
+     * training run loads depend on the order of its threads, so two builds differ here.
+     *
+     * @param folder has the layers with Java and Synod
+     */
+    private static FileTree classArchives(Path folder) throws IOException {
+        List<String> command = new ArrayList<>(List.of("unshare", "--mount"));
+        if (!"root".equals(System.getProperty("user.name"))) {
+            command.add("--map-root-user");
+        }
+        command.addAll(List.of("sh", "-ec", TRAINING, folder.toString()));
+        ExternalProgram.run(command, Map.of());
+        FileTree layer = new FileTree();
+        for (String name : List.of(HOME + "/archives/server.jsa", HOME + "/archives/cli.jsa")) {
+            if (Files.size(folder.resolve(name)) == 0) {
+                throw new IOException("the training run for " + name + " has failed");
             }
-            return layer;
-        } finally {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
+            layer.copy(name, folder.resolve(name));
+        }
+        return layer;
+    }
+
+    private static void delete(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
             }
         }
     }

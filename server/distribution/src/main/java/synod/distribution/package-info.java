@@ -5,8 +5,8 @@
  * <p>Equal inputs give equal bytes. So every file has the time of the release, entries are sorted, and no file has a name, an
  * owner or a mode of the build machine. {@code docs/install/packages.md} describes the result.
  *
- * <p>Maven's plugins for these files each have their own rules for times, owners and links, so one tar writer makes all of them. A
- * release has no archives of classes, because two dumps of Java 17 differ. The image names no user and no volume, because
+ * <p>Maven's plugins for these files each have their own rules for times, owners and links, so one tar writer makes all of them. Two
+ * dumps of Java's classes differ, so only the image has such archives, in its last layer. The image names no user and no volume, because
  * zookeeper-operator expects root, and the other entry points give up its rights.
  */
 @NullMarked

@@ -34,12 +34,16 @@ final class BuiltRelease {
     private BuiltRelease() throws IOException {
         run("rm", "-rf", FOLDER.toString());
         digest = Main.build(PROJECT, files, CACHE);
-        Path layout = unpack(files.resolve(name + "-image.tar"), FOLDER.resolve("layout"));
-        String manifest = Files.readString(layout.resolve("manifest.json"));
+        imageConfig = unpackImage(files.resolve(name + "-image.tar"), FOLDER.resolve("layout"), image);
+    }
+
+    /** Unpacks the layers of an image into a root, and returns its settings. */
+    static String unpackImage(Path tar, Path layout, Path root) throws IOException {
+        String manifest = Files.readString(unpack(tar, layout).resolve("manifest.json"));
         for (String layer : texts(manifest, "Layers")) {
-            unpack(layout.resolve(layer), image);
+            unpack(layout.resolve(layer), root);
         }
-        imageConfig = Files.readString(layout.resolve(texts(manifest, "Config").get(0)));
+        return Files.readString(layout.resolve(texts(manifest, "Config").get(0)));
     }
 
     /** Returns the release. Skips the test on a machine without the tools or the rights. */

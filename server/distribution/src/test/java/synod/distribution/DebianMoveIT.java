@@ -45,8 +45,8 @@ final class DebianMoveIT extends PodTestCase {
 
         assertThat(machine.succeed("synod migrate adopt --dry-run; test -d /var/lib/zookeeper/version-2"))
                 .contains("/var/lib/zookeeper -> /var/lib/synod", "Nothing was changed");
-        assertThat(machine.succeed("synod migrate adopt; systemctl is-active broker"))
-                .contains("/etc/zookeeper/conf/jaas.conf -> /etc/synod/jaas.conf", "Moved /var/lib/zookeeper");
+        PageSection section = PageSection.of("packages.md", "If the machine runs Apache ZooKeeper");
+        section.assertShownIn(machine.succeed(section.script() + "systemctl is-active broker"));
         assertThat(machine.exec("synod doctor").output()).doesNotContain("borrowed-files");
         assertThat(machine.succeed("synod migrate adopt")).contains("uses none of its files");
 

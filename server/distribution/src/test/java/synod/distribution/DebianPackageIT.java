@@ -3,6 +3,7 @@ package synod.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +24,15 @@ final class DebianPackageIT extends PodTestCase {
         machine.succeed("systemctl reset-failed; ! systemctl start synod");
         assertThat(property(machine, "SubState")).isEqualTo("failed");
         return Integer.parseInt(property(machine, "ExecMainStatus"));
+    }
+
+    /** Root runs the doctor. Only the speed of the disk, which depends on the machine of the test, may cause a finding. */
+    private static void assertDoctorPasses(Pod machine) throws Exception {
+        Pod.Result result = machine.exec("synod doctor");
+        assertThat(result.output())
+                .contains("Checked /etc/synod/zoo.cfg")
+                .doesNotContainPattern("(?m)^(ERROR|WARNING) .*\n(?!.*fsync)");
+        assertThat(result.code()).as(result.output()).isEqualTo(result.output().contains("WARNING") ? 1 : 0);
     }
 
     @Test
@@ -88,7 +98,7 @@ final class DebianPackageIT extends PodTestCase {
                 systemctl start synod
                 synod create /kept value
                 """);
-        assertThat(machine.exec("synod doctor").output()).doesNotContain("folder-of-other-user", "error");
+        assertDoctorPasses(machine);
 
         machine.succeed("systemctl stop synod; umount /var/lib/synod");
         assertThat(failedStart(machine)).isEqualTo(6);
@@ -96,6 +106,56 @@ final class DebianPackageIT extends PodTestCase {
 
         assertThat(machine.succeed("mount --bind /shared /var/lib/synod; systemctl start synod; synod get /kept"))
                 .contains("value");
+    }
+
+    @Test
+    void theLastReleaseIsUpgradedAndComesBack() throws Exception {
+        Path former = FormerRelease.get().files();
+        Pod machine = machine();
+        BuiltRelease.run(
+                "sh",
+                "-ec",
+                "cp \"$0\"/synod_*.deb \"$1\"",
+                former.toString(),
+                machine.volume("/shared") + "/former.deb");
+        machine.succeed("""
+                dpkg -i /shared/former.deb
+                mkdir /shared/data; mount --bind /shared/data /var/lib/synod
+                echo maxClientCnxns=7 >>/etc/synod/zoo.cfg
+                echo SYNOD_OPTS=-Xmx200m >>/etc/default/synod
+                systemctl enable --now synod
+                synod create /former
+                """);
+        String pid = property(machine, "MainPID");
+        String srvr = "printf srvr | nc localhost 2181 | grep version:";
+        String formerVersion = machine.succeed(srvr);
+
+        // Without a terminal, a question about a changed configuration would fail the command.
+        assertThat(machine.succeed(INSTALL + "; synod create /meanwhile"))
+                .contains("Restart one server after the other");
+        assertThat(property(machine, "MainPID")).isEqualTo(pid);
+        assertThat(machine.succeed(
+                        "systemctl restart synod; systemctl is-enabled synod; synod create /new; synod ls /"))
+                .contains("former", "meanwhile");
+        assertDoctorPasses(machine);
+        assertThat(machine.succeed(srvr)).isNotEqualTo(formerVersion);
+        assertThat(machine.succeed("cat /proc/" + property(machine, "MainPID") + "/cmdline /etc/synod/zoo.cfg"))
+                .contains("-Xmx200m", "maxClientCnxns=7");
+
+        assertThat(machine.succeed(
+                        "dpkg -i /shared/former.deb; systemctl restart synod; synod create /back; synod ls /"))
+                .contains("former", "meanwhile", "new");
+        assertThat(machine.succeed(srvr)).isEqualTo(formerVersion);
+
+        String listed = machine.succeed(INSTALL + """
+
+                systemctl restart synod
+                setpriv --reuid synod --regid synod --clear-groups synod token create test --role operator --data-dir /var/lib/synod >/shared/auth
+                until synod upgrade finish --admin localhost:8080 --auth-file /shared/auth; do sleep 1; done
+                systemctl restart synod
+                synod ls /
+                """);
+        assertThat(listed).contains("back", "former", "meanwhile", "new");
     }
 
     @Test

@@ -6,10 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server alone, started from the unpacked layers of the image. Items 97 and 98, and bad input. */
+/** Servers on several hosts, started from the unpacked layers of the image. Item 98, and bad input. */
 final class ImageIT extends PodTestCase {
     private static String anyUser() {
         return (100_000 + new Random().nextInt(1_000_000_000)) + ":0";
@@ -20,28 +18,6 @@ final class ImageIT extends PodTestCase {
         Pod.Result end = pod.awaitEnd();
         assertThat(end.output()).contains(line).doesNotContain("\tat ");
         assertThat(end.code()).isEqualTo(code);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"1000:1000", "1001:1001", "any"})
-    void anyUserStartsWithAReadOnlyRootAndOneVolume(String user) throws Exception {
-        Pod pod = pod("alone")
-                .user(user.equals("any") ? anyUser() : user)
-                .readOnly()
-                .volumes("/data");
-        startDefault(pod);
-        awaitServing(pod);
-        assertThat(pod.exec("touch /tmp/file").output()).contains("Read-only file system");
-        assertThat(pod.succeed("zkCli.sh create /kept value")).isEqualTo("Created /kept\n");
-        assertThat(pod.succeed("cat /proc/1/maps"))
-                .as("epoll works without /tmp")
-                .contains("libnetty_transport_native_epoll");
-        assertThat(pod.log()).doesNotContain("WARN", "not on a volume");
-        pod.stop();
-
-        startDefault(pod);
-        awaitServing(pod);
-        assertThat(pod.succeed("zkCli.sh get /kept")).isEqualTo("value\n");
     }
 
     /** A long value is compressed, which needs a native library on both sides. */
@@ -80,28 +56,6 @@ final class ImageIT extends PodTestCase {
                 """);
         assertThat(get(pod, 8080, "/metrics")).contains("\nznode_count ", "\njvm_");
         pod.stop();
-    }
-
-    @Test
-    void rootGivesUpItsRightsAndAMissingVolumeIsReported() throws Exception {
-        Pod pod = pod("alone");
-        startDefault(pod);
-        awaitServing(pod);
-        assertThat(pod.succeed("ps -o user:20= -p 1; zkServer.sh status"))
-                .contains("zookeeper\n", "\nMode: standalone\n");
-        assertThat(pod.log()).contains("/data is not on a volume");
-        assertRefused(pod("no-volume").user("1000:0").readOnly(), 2, "cannot write to /data: mount a volume there");
-        assertRefused(pod("wrong-owner").volumes("/data").user("1000:0"), 2, "give its volume to the user");
-    }
-
-    @Test
-    void variablesOfBitnamiSelectItsFoldersWithoutACommand() throws Exception {
-        Pod pod = pod("alone").env("ALLOW_ANONYMOUS_LOGIN=yes").volumes("/bitnami/zookeeper");
-        startDefault(pod);
-        awaitServing(pod);
-        assertThat(pod.succeed("ps -o uid= -p 1").strip()).isEqualTo("1001");
-        assertThat(pod.volume("/bitnami/zookeeper").resolve("data/synod/journal"))
-                .exists();
     }
 
     @Test

@@ -2,6 +2,7 @@ package synod.distribution;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -13,7 +14,7 @@ final class InstallFiguresIT extends PodTestCase {
     /** A way to install Synod, with the command that starts a server with default options. */
     private enum Way {
         IMAGE("true", "/docker-entrypoint.sh zkServer.sh start-foreground"),
-        PACKAGE("dpkg -i synod_*.deb", "run-unit.sh"),
+        PACKAGE("dpkg -i synod_*.deb", "systemctl start synod"),
         TARBALL("tar -xf synod-*.tar.gz -C /opt; ln -s /opt/synod-*/bin/synod /usr/bin", "env -C /shared synod server");
 
         final String install;
@@ -26,7 +27,7 @@ final class InstallFiguresIT extends PodTestCase {
     }
 
     private Pod install(Way way, int run) throws Exception {
-        String host = way + "-" + run;
+        String host = way.name().toLowerCase(Locale.ROOT) + "-" + run;
         Pod pod = way == Way.IMAGE ? pod(host).volumes("/data") : machine(host);
         if (way == Way.IMAGE) {
             pod.start("sleep", "infinity");

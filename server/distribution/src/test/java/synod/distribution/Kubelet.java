@@ -19,6 +19,9 @@ import synod.kernel.JsonPart;
  * namespace synod with the image of the release, restarts them, probes their readiness, and runs preStop before SIGTERM.
  */
 final class Kubelet {
+    /** A pod with this image runs the last release. */
+    static final String FORMER_IMAGE = "synod:former";
+
     private static final String API = "/api/v1/namespaces/synod/";
 
     /** The pod of one object. */
@@ -92,7 +95,10 @@ final class Kubelet {
         if (!updateVolumes(object, files)) {
             return;
         }
-        Pod pod = test.pod(nameOf(object)).user("1001:1001").readOnly();
+        Pod pod = containerOf(object).is("image", FORMER_IMAGE)
+                ? FormerRelease.get().pod(test, nameOf(object))
+                : test.pod(nameOf(object));
+        pod.user("1001:1001").readOnly();
         pod.env("KUBERNETES_SERVICE_HOST=" + plane.host.address).env("KUBERNETES_SERVICE_PORT=6443");
         for (JsonPart variable : containerOf(object).at("env").list()) {
             String value =

@@ -10,8 +10,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,16 +19,21 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init")
 final class KubernetesIT extends PodTestCase {
     private static final String CHART = " synod deploy/helm/synod -n synod ";
+    private static final String INSTALL = "helm install" + CHART + "--create-namespace";
     private static final String SMALL = " --set javaOptions='-Xmx128m -XX:TieredStopAtLevel=1' ";
     private static final String CLUSTER = """
-            kubectl create namespace synod
+            kubectl create -f - <<END
+            ---
+            {apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: kubernetes.io/no-provisioner, allowVolumeExpansion: true,
+             metadata: {name: disks, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}}
+            END
             for n in 1 2 3 4 5; do kubectl create -f - <<END
             ---
             {apiVersion: v1, kind: Node, metadata: {name: node$n, labels: {kubernetes.io/hostname: node$n}},
              status: {allocatable: {cpu: "8", memory: 16Gi, pods: "9"}, capacity: {cpu: "8", memory: 16Gi, pods: "9"}}}
             ---
             {apiVersion: v1, kind: PersistentVolume, metadata: {name: volume$n},
-             spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /unused}}}
+             spec: {storageClassName: disks, capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /unused}}}
             END
             done
             """;
@@ -106,10 +109,9 @@ final class KubernetesIT extends PodTestCase {
 
     @Test
     void theMembersFollowTheReplicasWhoeverChangesThem() throws Exception {
-        run("helm install" + CHART + SMALL);
+        run(INSTALL + SMALL);
         check(3);
         Pod first = kubelet.pod("synod-0");
-        runCommandsOfThePage(first);
 
         // Kubernetes refuses this StatefulSet, but Helm has changed the ConfigMap.
         assertThat(plane.exec("helm upgrade" + CHART + "--reuse-values --set replicas=1,storage.size=50Gi")
@@ -137,16 +139,41 @@ final class KubernetesIT extends PodTestCase {
         check(3);
     }
 
-    private void runCommandsOfThePage(Pod first) throws Exception {
-        name("synod", first);
-        String page = Files.readString(BuiltRelease.PROJECT.resolve("docs/install/kubernetes.md"));
+    @Test
+    void commandsOfThePageWork() throws Exception {
+        follow("Install");
+        check(3);
+        Pod first = kubelet.pod("synod-0");
+        follow("Grow the volumes");
+        follow("Change the number of servers");
+        check(5);
+        assertThat(kubelet.pod("synod-0")).as("a larger volume restarts no pod").isSameAs(first);
+        assertThat(run("kubectl -n synod get pvc -o jsonpath='{..spec.resources.requests.storage}'"))
+                .isEqualTo("50Gi 50Gi 50Gi 50Gi 50Gi");
+    }
+
+    @Test
+    void plainManifestsWork() throws Exception {
+        follow("Without Helm");
+        check(3);
+    }
+
+    /** Runs the commands of a section. The stand-in for the kubelet has no {@code kubectl exec}. */
+    private void follow(String heading) throws Exception {
+        PageSection section = PageSection.of("kubernetes.md", heading);
         StringBuilder output = new StringBuilder();
-        for (Matcher command = Pattern.compile("(?m)^\\$? ?kubectl .*exec synod-0 -- (.*)$")
-                        .matcher(page);
-                command.find(); ) {
-            output.append(first.succeed(command.group(1)));
+        for (String command : section.commands()) {
+            String[] inPod = command.split(" exec synod-0 -- ", 2);
+            if (inPod.length == 2) {
+                name("synod", kubelet.pod("synod-0"));
+                output.append(kubelet.pod("synod-0").succeed(inPod[1]));
+            } else {
+                output.append(run(
+                        command.replace("REGISTRY", "registry.example").replace("VERSION", release.contents.version())
+                                + (command.startsWith("helm install") ? SMALL : "")));
+            }
         }
-        assertThat(output).contains("A quorum is 2 of 3 voters", "world");
+        section.assertShownIn(output.toString());
     }
 
     private void awaitNoPods() {
@@ -161,6 +188,7 @@ final class KubernetesIT extends PodTestCase {
         String apply = "helm template" + CHART + SMALL + "--set adminSecret=token,configSecret=more"
                 + " --set tls.servers=true,tls.secret=keys --set %s | kubectl -n synod apply -f -";
         run("""
+                kubectl create namespace synod
                 cd "$HOME"
                 key='-newkey rsa:2048 -nodes -days 1'
                 openssl req -x509 $key -subj /CN=chart -keyout ca.key -out ca.crt
@@ -190,7 +218,7 @@ final class KubernetesIT extends PodTestCase {
 
     @Test
     void noSecondPodStopsWhileOneIsDownUnlessAllGo() throws Exception {
-        run("helm install" + CHART + SMALL);
+        run(INSTALL + SMALL);
         check(3);
         kubelet.hold("synod-0");
         awaitProbe(kubelet.pod("synod-2"), "synod member list | grep 'May fail now: 0'");
@@ -212,7 +240,7 @@ final class KubernetesIT extends PodTestCase {
 
     @Test
     void aRollbackRepairsASingleServerWithAWrongValue() throws Exception {
-        run("helm install" + CHART + SMALL + "--set replicas=1");
+        run(INSTALL + SMALL + "--set replicas=1");
         check(1);
         upgrade("--set config.tickTime=slow");
         await("the refusal", () -> kubelet.pod("synod-0").log().contains("slow"));
@@ -220,18 +248,34 @@ final class KubernetesIT extends PodTestCase {
         check(1);
     }
 
-    /** The released chart runs with the present image here. */
     @Test
-    void theReleasedChartIsUpgradedAndComesBack() throws Exception {
-        run("git archive 3cfc6202 deploy | tar -x -C \"$HOME\"; helm install synod \"$HOME/deploy/helm/synod\" -n synod"
-                + SMALL);
+    void theLastReleaseIsUpgradedAndComesBack() throws Exception {
+        run("helm install synod " + FormerRelease.get().files()
+                + "/deploy/helm/synod -n synod --create-namespace --set image.tag=former" + SMALL);
         check(3);
+        List<String> former = versions();
         assertThat(plane.exec("helm upgrade" + CHART + "--reuse-values --set replicas=1")
                         .output())
                 .contains("upgrade first, and lower replicas afterwards");
-        upgrade("");
+        follow("Upgrade");
         check(3);
+        assertThat(versions()).doesNotContainAnyElementsOf(former);
         run("helm rollback synod 1 -n synod");
         check(3);
+        assertThat(versions()).isEqualTo(former);
+
+        follow("Upgrade");
+        check(3);
+        follow("Finish the upgrade");
+        upgrade("--set replicas=1");
+        check(1);
+    }
+
+    private List<String> versions() throws Exception {
+        List<String> versions = new ArrayList<>();
+        for (String name : List.of("synod-0", "synod-1", "synod-2")) {
+            versions.add(kubelet.pod(name).succeed("printf srvr | nc localhost 2181 | grep version:"));
+        }
+        return versions;
     }
 }

@@ -69,7 +69,8 @@ abstract class PodTestCase {
         BuiltRelease.run("nsenter", "--target", Long.toString(holder.pid()), "--net", "sh", "-ec", script);
     }
 
-    private Pod pod(String host, Path root) throws IOException {
+    /** Returns a pod with this root. */
+    Pod pod(String host, Path root) throws IOException {
         Process holder = namespace(host);
         int number = pods.size() + 1;
         String address = "10.1.0." + number;

@@ -6,20 +6,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /** The files of a release, the tarball, and the commands of {@code docs/install}. Items 92 and 93. */
 final class ReleaseIT extends PodTestCase {
-    /** Blocks without a language need no cluster and no container engine. */
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
-
     private static String validJson(Path file) throws IOException {
         String text = Files.readString(file);
         try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
@@ -40,9 +36,21 @@ final class ReleaseIT extends PodTestCase {
                 "cd \"$0\"; umask 077; cp -r --parents *.md LICENSE pom.xml bin conf deploy docs server/distribution/src server/cli/target/lib teaching/verbs/target/lib \"$1\"",
                 BuiltRelease.PROJECT.toString(),
                 copy.toString());
-        String digest = Main.build(copy, folder.resolve("release"), folder.resolve("debian"));
-        assertThat(folder.resolve("release/SHA256SUMS")).hasSameTextualContentAs(release.files.resolve("SHA256SUMS"));
-        assertThat(digest).isEqualTo(release.digest);
+        Main.build(copy, folder.resolve("release"), folder.resolve("debian"));
+        assertThat(withoutClassArchives(folder.resolve("release"))).isEqualTo(withoutClassArchives(release.files));
+    }
+
+    /** Returns the checksums of the files, and the settings and layers of the image without the last one, which Java cannot repeat. */
+    private static String withoutClassArchives(Path files) throws IOException {
+        return ExternalProgram.run(List.of("bash", "-ec", """
+                cd "$0"
+                grep -v -e -image.tar SHA256SUMS
+                manifest=$(tar -xOf synod-*-image.tar manifest.json)
+                blobs=($(grep -o 'blobs/[^"]*' <<<"$manifest"))
+                echo "${blobs[@]:1:4}"
+                tar -xOf synod-*-image.tar "${blobs[0]}" | sed 's/,"sha256:[0-9a-f]*"]//'
+                tar -xOf synod-*-image.tar "${blobs[5]}" | tar -tz
+                """, files.toString()), Map.of());
     }
 
     @Test
@@ -52,13 +60,17 @@ final class ReleaseIT extends PodTestCase {
         Path layout = BuiltRelease.FOLDER.resolve("layout");
         assertThat(BuiltRelease.texts(validJson(layout.resolve("index.json")), "digest"))
                 .containsExactly(release.digest);
+        assertThat(BuiltRelease.texts(validJson(layout.resolve("index.json")), "io.containerd.image.name"))
+                .as("the name by which Kubernetes asks containerd")
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .matches("[a-z]+\\.[a-z]+/library/synod:" + release.contents.version());
         List<Path> blobs =
                 BuiltRelease.texts(validJson(layout.resolve("blobs/" + release.digest.replace(':', '/'))), "digest")
                         .stream()
                         .map(digest -> layout.resolve("blobs/" + digest.replace(':', '/')))
                         .toList();
         List<String> layers = BuiltRelease.texts(validJson(blobs.get(0)), "diff_ids");
-        assertThat(layers).hasSize(4);
+        assertThat(layers).hasSize(5);
         for (int i = 0; i < layers.size(); i++) {
             String sums = BuiltRelease.run(
                     "sh",
@@ -115,25 +127,46 @@ final class ReleaseIT extends PodTestCase {
         assertThat(Files.readString(Path.of("/proc/" + server + "/maps"))).contains("/.cache/synod/server-");
     }
 
-    @ParameterizedTest
-    @CsvSource({"packages.md, ## Tarball", "packages.md, ## Debian package", "container.md, # Run the container image"})
-    void commandsOfThePageWork(String page, String heading) throws Exception {
-        String text =
-                Files.readString(BuiltRelease.PROJECT.resolve("docs/install").resolve(page));
-        int begin = text.indexOf(heading + "\n");
-        int next = text.indexOf("\n" + heading.substring(0, heading.indexOf(' ') + 1), begin);
-        StringBuilder commands = new StringBuilder();
-        BLOCK.matcher(text.substring(begin, next < 0 ? text.length() : next))
-                .results()
-                .filter(block -> block.group(1).isEmpty())
-                .forEach(block -> commands.append(block.group(2)));
-        assertThat(commands).isNotEmpty();
+    @Test
+    void theEmptyArchiveOfAKilledStartIsReplaced() throws Exception {
+        Pod machine = machine();
+        machine.succeed("""
+                tar -xf synod-*.tar.gz -C /opt
+                setsid -w sh -c '/opt/synod-*/bin/synod --version & until test -e ~/.cache/synod/cli-*.txt; do sleep 0.02; done; kill -KILL 0' || true
+                test -e ~/.cache/synod/cli-*.jsa -a ! -s ~/.cache/synod/cli-*.jsa
+                """);
+        // Another start may still be training, so a new file stays.
+        machine.succeed("""
+                touch -d '9 minutes ago' ~/.cache/synod/cli-*.jsa
+                /opt/synod-*/bin/synod --version
+                test -n "$(find ~/.cache/synod -name '*.jsa' -empty -mmin +8)"
+                touch -d '11 minutes ago' ~/.cache/synod/cli-*.jsa
+                /opt/synod-*/bin/synod --version
+                """);
+        awaitProbe(machine, "test -s ~/.cache/synod/cli-*.jsa");
+        assertThat(machine.succeed(
+                        "_JAVA_OPTIONS=-Xshare:on /opt/synod-*/bin/synod --version >/dev/null 2>&1; ls ~/.cache/synod"))
+                .hasLineCount(1);
+    }
+
+    @Test
+    void commandsForTheTarballWork() throws Exception {
+        PageSection section = PageSection.of("packages.md", "Tarball");
         // A reader leaves the server in its own terminal.
-        String script = commands.toString().replace("synod server zoo.cfg\n", """
+        section.assertShownIn(
+                machine().succeed("export SYNOD_CACHE=\n" + section.script().replace("synod server zoo.cfg\n", """
                 synod server zoo.cfg > log 2>&1 &
                 trap 'kill $(cat synod/lock) && wait' EXIT
                 until grep 'ready:' log; do kill -0 $!; sleep 0.2; done
-                """);
-        machine().succeed("export SYNOD_CACHE=; set -x -o pipefail\n" + script);
+                """)));
+    }
+
+    @Test
+    void commandsForThePackageWork() throws Exception {
+        PageSection section = PageSection.of("packages.md", "Debian package");
+        // The doctor may warn about the disk of a busy machine. DebianPackageIT checks its other findings.
+        section.assertShownIn(machine()
+                .succeed("export SYNOD_CACHE=; mkdir /var/lib/synod; mount --bind /shared /var/lib/synod\n"
+                        + section.script().replace("synod doctor\n", "synod doctor || test $? = 1\n")));
     }
 }
