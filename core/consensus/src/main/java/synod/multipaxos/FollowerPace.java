@@ -14,7 +14,10 @@ import java.util.stream.Stream;
  */
 final class FollowerPace {
     private static final int MARKS_PER_LOG = 12;
-    private static final long MARK_BYTES = 4L << 20;
+
+    /** The larger window of a larger heap replaces it. A small heap catches up in small steps, so its voters must stay closer. */
+    private static final long MARK_BYTES = 1L << 20;
+
     private static final int PATIENCE_TIMEOUTS = 3;
     private static final int MAX_DOUBLINGS = 6;
 

@@ -45,6 +45,16 @@ final class FollowerPaceTest {
     }
 
     @Test
+    void withASmallWindowAVoterStaysAFewMegabytesBehind() {
+        FollowerPace small = new FollowerPace(PaxosSettings.defaults().withMemory(3L << 20), 2, 1);
+        small.onLearnt(now, 1, 0);
+        while (small.hasRoom()) {
+            small.onProposed(now, ++slot, VALUE);
+        }
+        assertThat(slot * VALUE_BYTES).isLessThan(9L << 20);
+    }
+
+    @Test
     void aVoterWithoutProgressDelaysTheWritesOnce() {
         waitAndHear(0, 0);
         proposeWhileThereIsRoom();
