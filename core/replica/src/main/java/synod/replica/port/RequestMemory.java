@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of requests, from their first byte to their reply. For the event loop only.
@@ -60,14 +61,21 @@ public final class RequestMemory {
         }
     }
 
+    /** A frame that waits for a reservation. */
+    private record Wait(int length, long ticket) {}
+
     private final long limit;
     private final long lastLimit;
+
+    /** An address that has this much memory already leaves as much for the frame of another one. */
+    private final long spareBytes;
+
     private final int smallBytes;
     private final PortHost host;
     private final Map<LimitedConnection, Reservation> reserved = new LinkedHashMap<>();
 
-    /** The connections that wait for a reservation, oldest first, with the lengths of their frames. */
-    private final Map<LimitedConnection, Integer> waiting = new LinkedHashMap<>();
+    /** The connections that wait for a reservation, oldest first. */
+    private final Map<LimitedConnection, Wait> waiting = new LinkedHashMap<>();
 
     /** The connections that wait for replies to their earlier requests. */
     private final Set<LimitedConnection> paused = new LinkedHashSet<>();
@@ -84,12 +92,16 @@ public final class RequestMemory {
     /** True if a frame waits although its address is below its share. */
     private boolean isShort;
 
+    /** Orders the beginnings of waits and of reservations. */
+    private long tickets;
+
     private boolean isChanged;
     private boolean isCheckScheduled;
 
     RequestMemory(Sizes sizes, PortHost host) {
         this.limit = sizes.limitBytes();
         this.lastLimit = 2 * limit + sizes.maxFrameBytes();
+        this.spareBytes = Math.min(sizes.maxFrameBytes(), limit / 3);
         this.smallBytes = sizes.smallBytes();
         this.host = host;
     }
@@ -193,7 +205,8 @@ public final class RequestMemory {
         // Bytes that were read already, such as those of a TLS record, may arrive during a pause.
         paused.remove(connection);
         setPartial(connection, arrived);
-        waiting.put(connection, length);
+        Wait earlier = waiting.get(connection);
+        waiting.put(connection, new Wait(length, earlier == null ? ++tickets : earlier.ticket));
         reserve();
         if (waiting.containsKey(connection)) {
             connection.waitForMemory(true);
@@ -218,18 +231,17 @@ public final class RequestMemory {
         resumed.forEach(connection -> connection.waitForMemory(false));
     }
 
-    /** Gives reservations in the order of waiting, except to addresses that have their share. */
+    /** Gives reservations while there is room. */
     private void reserve() {
         isShort = false;
         List<LimitedConnection> resumed = new ArrayList<>();
-        for (Iterator<Map.Entry<LimitedConnection, Integer>> each =
-                        waiting.entrySet().iterator();
-                each.hasNext(); ) {
-            Map.Entry<LimitedConnection, Integer> next = each.next();
+        Set<AddressMemory> served = new LinkedHashSet<>();
+        for (Map.Entry<LimitedConnection, Wait> next = nextInTurn(served); next != null; next = nextInTurn(served)) {
             LimitedConnection connection = next.getKey();
-            int length = next.getValue();
-            long share = (limit - activeBytes) * (connection.requestBytes == 0 ? FIRST_REQUEST_FACTOR : 1);
-            if (connection.addressMemory.requestBytes >= share || connection.isPausedByReplica()) {
+            int length = next.getValue().length;
+            if (connection.addressMemory.requestBytes >= spareBytes && activeBytes + length > limit - spareBytes) {
+                // Its shorter frames wait too, or they could keep this one out.
+                served.add(connection.addressMemory);
                 continue;
             }
             // A frame may be longer than the whole limit.
@@ -237,7 +249,8 @@ public final class RequestMemory {
                 isShort = true;
                 break;
             }
-            each.remove();
+            waiting.remove(connection);
+            connection.addressMemory.lastTicket = ++tickets;
             Reservation made = new Reservation(length);
             made.arrived = connection.partialBytes;
             setPartial(connection, 0);
@@ -246,6 +259,34 @@ public final class RequestMemory {
             resumed.add(connection);
         }
         resumed.forEach(connection -> connection.waitForMemory(false));
+    }
+
+    /**
+     * Returns the frame that has waited longest since the last reservation of its address, without addresses that have their share. So
+     * addresses take turns, and many stalled frames of one do not keep the others waiting.
+     */
+    private Map.@Nullable Entry<LimitedConnection, Wait> nextInTurn(Set<AddressMemory> served) {
+        Map.Entry<LimitedConnection, Wait> next = null;
+        long lowest = Long.MAX_VALUE;
+        for (Map.Entry<LimitedConnection, Wait> each : waiting.entrySet()) {
+            if (each.getValue().ticket >= lowest) {
+                break;
+            }
+            LimitedConnection connection = each.getKey();
+            long ticket = Math.max(each.getValue().ticket, connection.addressMemory.lastTicket);
+            if (ticket < lowest && isWithinShare(connection) && !served.contains(connection.addressMemory)) {
+                lowest = ticket;
+                next = each;
+            }
+        }
+        return next;
+    }
+
+    private boolean isWithinShare(LimitedConnection connection) {
+        long free = limit - activeBytes;
+        long own = connection.addressMemory.requestBytes;
+        return own < free * (connection.requestBytes == 0 ? FIRST_REQUEST_FACTOR : 1)
+                && !connection.isPausedByReplica();
     }
 
     private void scheduleCheck() {
