@@ -185,6 +185,24 @@ final class MemoryPoolTest {
         }
     }
 
+    /** Curator's PersistentNode and service discovery change their ephemeral znodes. */
+    @Test
+    void anEphemeralZnodeMayGrowWithinTheReserve() {
+        for (int level : List.of(1, 3)) {
+            TestClient client = connect(ensemble(level, 1, 2, 3), 1);
+            assertThat(client.create("/persistent", "", 0).error()).isZero();
+            fillData(client);
+            assertThat(client.create("/member", "", CreateMode.EPHEMERAL.flag()).error())
+                    .isZero();
+            assertThat(client.set("/member", "host:80", -1).error()).isZero();
+            assertThat(client.set("/member", VALUE, -1).error()).isEqualTo(FULL);
+            assertThat(client.set("/persistent", "host:80", -1).error()).isEqualTo(FULL);
+
+            fill(client, "x".repeat(1_000), EPHEMERAL);
+            assertThat(client.set("/member", "host:8080", -1).error()).isEqualTo(FULL);
+        }
+    }
+
     @Test
     void dataFarAboveItsLimitStillLeavesTheReserve() {
         Ensemble ensemble = ensemble(3, 1);

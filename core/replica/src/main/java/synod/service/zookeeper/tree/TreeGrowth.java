@@ -18,7 +18,7 @@ import synod.tree.Txn;
 public final class TreeGrowth {
     /** The claim of a write to the reserve for locks and elections. */
     public enum LockUse {
-        /** It adds only small ephemeral znodes. */
+        /** It adds only small ephemeral znodes, or short data to such znodes. */
         EPHEMERAL,
         /** It adds only small znodes that end by themselves, and a container is among them. Recipes use these as parents. */
         CONTAINER,
@@ -66,6 +66,9 @@ public final class TreeGrowth {
                 bytes += create.path().length()
                         + (create.data() == null ? 0 : create.data().length());
                 bytes += TreeMemory.of(create.acl());
+            } else if (made instanceof Request.SetData set && (!tree.find(set.path(), found) || found.isEphemeral())) {
+                // An earlier part can create the missing znode.
+                bytes += set.data() == null ? 0 : set.data().length();
             } else if (adds(made)) {
                 return LockUse.NONE;
             }
