@@ -92,6 +92,14 @@ public record ServerStatus(Servers.Address server, @Nullable String error, Map<S
         return Boolean.FALSE.equals(votes()) && !"observer".equals(role());
     }
 
+    /** Returns the reason why the server does not serve clients, or refuses writes; empty if there is none. */
+    String remark() {
+        if (error != null) {
+            return error;
+        }
+        return "full".equals(figures.get("Data")) ? "the data is full: delete znodes, or raise the heap" : "";
+    }
+
     /** Returns the zxid of the last change that the server has applied, or null if it is unknown. */
     @Nullable
     Long zxid() {

@@ -2,7 +2,6 @@ package synod.cli.status;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -117,7 +116,7 @@ public final class StatusVerb implements Callable<Integer> {
         for (ServerStatus each : all) {
             List<String> row = new ArrayList<>(List.of(each.server().toString()));
             row.addAll(each.cells(newest));
-            row.add(Objects.requireNonNullElse(each.error(), ""));
+            row.add(each.remark());
             table.add(row);
         }
         table.lines().forEach(context.out()::line);

@@ -113,6 +113,13 @@ final class StatusVerbTest {
     }
 
     @Test
+    void showsFullData() throws IOException {
+        assertThat(run(server(srvr("leader", "0x1", 1) + "Data: full\n", NOT_ALLOWED)))
+                .isZero();
+        assertThat(lines().get(1)).endsWith("the data is full: delete znodes, or raise the heap");
+    }
+
+    @Test
     void printsTypedValuesAsJson() throws IOException {
         String leader = server(srvr("leader", "0x1f", 3), "zk_avg_latency\t0.5\nzk_synod_votes\t1\n");
         assertThat(run("--json", "--all", leader)).isZero();

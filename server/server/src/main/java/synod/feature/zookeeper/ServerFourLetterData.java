@@ -105,6 +105,16 @@ public final class ServerFourLetterData implements FourLetterData {
     }
 
     @Override
+    public boolean isDataFull() {
+        synod.replica.Node replica = node.replica();
+        if (replica == null) {
+            return false;
+        }
+        ClientMemory.Use data = replica.figures().memory().data();
+        return data.bytes() >= data.limitBytes();
+    }
+
+    @Override
     public Node node() {
         Status status = node.status();
         if (status == null) {

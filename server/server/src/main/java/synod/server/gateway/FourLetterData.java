@@ -64,6 +64,9 @@ public interface FourLetterData {
     /** Returns the current state of the node. */
     Node node();
 
+    /** Returns true if the data has reached its limit. */
+    boolean isDataFull();
+
     /** Returns the lines of {@code dump} about sessions and ephemeral znodes. */
     List<String> dump();
 

@@ -224,6 +224,9 @@ final class FourLetterWords {
         if (node.isRecovering()) {
             out.append("Votes: not yet\n");
         }
+        if (data.isDataFull()) {
+            out.append("Data: full\n");
+        }
         out.append("Node count: ").append(node.znodes()).append('\n');
         if ("leader".equals(node.mode())) {
             out.append("Proposal sizes last/min/max: ")

@@ -128,6 +128,7 @@ class FullEnsembleIT {
         assertThat(zk.getData("/n" + (count - 1), false, null)).hasSize(Filling.VALUE_BYTES);
         assertThatThrownBy(() -> zk.create("/more", new byte[1], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                 .isInstanceOf(KeeperException.QuotaExceededException.class);
+        assertThat(server.ask("srvr").orElseThrow()).contains("Data: full");
         zk.close();
     }
 
