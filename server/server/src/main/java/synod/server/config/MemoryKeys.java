@@ -46,6 +46,11 @@ public final class MemoryKeys {
         long heap = Runtime.getRuntime().maxMemory();
         long direct = maxDirectBytes(heap);
         long given = bytes(values, BUDGET, Long.MAX_VALUE);
+        // Some collectors keep a part of -Xmx for themselves.
+        if (values.isGiven(BUDGET) && given > heap + heap / 8) {
+            values.warn("synod.memory.budgetMiB=" + (given >> 20) + " is above the heap of " + (heap >> 20)
+                    + " MiB, so the limits follow the heap. Raise -Xmx instead");
+        }
         MemoryBudget chosen = new MemoryBudget(Math.min(given, heap), Math.min(given, direct));
         // In a container, Java reports its limit.
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

@@ -58,6 +58,17 @@ final class MemoryKeysTest {
         assertThat(read.sessions().keptChanges()).isEqualTo(changes);
     }
 
+    @ParameterizedTest
+    @CsvSource({"64, false", "1000000, true"})
+    void aBudgetAboveTheHeapGetsAWarning(int mebibytes, boolean warns) {
+        String file = "dataDir=/d\nclientPort=2181\nsynod.memory.budgetMiB=" + mebibytes;
+
+        ServerConfiguration read = new ZooConfig(List.of()).parse(file, "zoo.cfg", new TreeMap<>(), folder -> null);
+
+        assertThat(read.warnings().stream().anyMatch(warning -> warning.contains("is above the heap")))
+                .isEqualTo(warns);
+    }
+
     @Test
     void aHeapThatFitsKeepsItsLimits() {
         assertThat(fitted(1_024, 4_096, FRAME)).isEqualTo(MemoryBudget.DEFAULT);
