@@ -1,5 +1,6 @@
 package synod.service.capacity;
 
+import java.util.function.LongFunction;
 import synod.kernel.MemoryBudget;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.PoolLoans;
@@ -47,6 +48,11 @@ public record HeapUse(long dataBytes, long sessions, long watchBytes, long conne
         return connections * (CONNECTION_BYTES + (haveTls ? TLS_BYTES : 0));
     }
 
+    /** Returns this use with a quarter more of each part. */
+    public HeapUse grown() {
+        return new HeapUse(dataBytes * 5 / 4, sessions * 5 / 4, watchBytes * 5 / 4, connectionBytes * 5 / 4, isAlone);
+    }
+
     /** Returns the maximum of each part on a server with these limits, next to the other parts of this use. */
     public HeapUse maxima(ClientLimits limits) {
         ClientLimits.Loans loans = limits.loans();
@@ -86,11 +92,16 @@ public record HeapUse(long dataBytes, long sessions, long watchBytes, long conne
 
     /** Returns the smallest heap into which this use fits, in whole MiB. It leaves no room for growth. */
     public long neededHeapBytes(int maxFrameBytes) {
+        return neededHeapBytes(maxFrameBytes, heapBytes -> limitsOf(heapBytes, maxFrameBytes));
+    }
+
+    /** Returns the same for other limits, which a function derives from the heap. */
+    public long neededHeapBytes(int maxFrameBytes, LongFunction<ClientLimits> limits) {
         long low = Math.max(MIN_HEAP_MIB, (MemoryBudget.neededFor(maxFrameBytes) + MIB - 1) / MIB);
         long high = MAX_HEAP_MIB;
         while (low < high) {
             long middle = (low + high) / 2;
-            if (fits(limitsOf(middle * MIB, maxFrameBytes))) {
+            if (fits(limits.apply(middle * MIB))) {
                 high = middle;
             } else {
                 low = middle + 1;

@@ -116,7 +116,8 @@ final class UpgradeCheck {
                         + String.join(" and ", above) + " of this ensemble: restart it with -Xmx"
                         + use.advisedHeapMiB(frameBytes) + "m");
             } else if (server.value("synod_memory_data_limit_bytes") > 0 && !server.reportsRoomFor("data")) {
-                notes.add("The data is full at " + name + ". If synod.memory.dataMiB is set, raise it.");
+                notes.add("The data is full at " + name + ". This release gives it more of the same heap, unless"
+                        + " synod.memory.dataMiB is set or another voter has less.");
             }
         }
         shortages.addAll(use.fileProblems());

@@ -21,6 +21,7 @@ import synod.feature.migration.VoterFolder;
 import synod.kernel.HostPort;
 import synod.kernel.JsonPart;
 import synod.replica.members.list.ServerLine;
+import synod.replica.zab.ZabMemory;
 import synod.server.Features;
 import synod.server.Server;
 import synod.server.config.ConfigurationException;
@@ -85,7 +86,7 @@ final class Preparation {
                 tls == null ? null : servers(ensemble, hasSecurePort ? tls.address() : plain, !hasSecurePort));
         facts.put("heap_bytes", Runtime.getRuntime().maxMemory());
         facts.put("frame_bytes", configuration.gateway().maxFrameBytes());
-        facts.put("limits", fields(configuration.limits()));
+        facts.put("limits", fields(ZabMemory.clientLimits(configuration.memory(), configuration.limits())));
         facts.put(
                 "free_bytes",
                 Math.min(data.toFile().getUsableSpace(), journal.toFile().getUsableSpace()));

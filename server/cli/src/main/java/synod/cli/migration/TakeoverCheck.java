@@ -24,9 +24,6 @@ import synod.server.state.EnsembleUse;
 
 /** The checks before a takeover stops a server. They print their findings, change nothing, and throw at a problem. */
 final class TakeoverCheck {
-    /** The size of a znode without its path and data. */
-    private static final long ZNODE_BYTES = 100;
-
     private final ApacheProcess apache;
     private final ConnectionOptions connection;
     private final PrintWriter out;
@@ -161,19 +158,16 @@ final class TakeoverCheck {
         // A server without mntr does not report the length of its data, but its snapshot shows it.
         Map<String, Long> figures = new HashMap<>(member.server().figures());
         figures.putIfAbsent("approximate_data_size", facts.number("snapshot_bytes"));
+        figures.put("snapshot_bytes", facts.number("snapshot_bytes"));
         all.add(member.server().withFigures(figures));
         int frameBytes = (int) facts.number("frame_bytes");
         replacement.checkUse(all, frameBytes);
 
         EnsembleUse use = LiveServer.useOf(all);
-        long tree = Math.max(
-                ZNODE_BYTES * member.server().znodes()
-                        + member.server().figures().getOrDefault("approximate_data_size", 0L),
-                facts.number("snapshot_bytes"));
+        long tree = use.treeBytes();
         List<String> above = use.above(Preparation.limits(facts));
-        // The switch needs two trees, and room for the garbage collector.
-        if (!above.isEmpty() || facts.number("heap_bytes") < 3 * tree) {
-            long heap = Math.max(use.advisedHeapMiB(frameBytes), RollingReplacement.switchHeapMiB(tree));
+        if (!above.isEmpty() || facts.number("heap_bytes") < use.switchBytes()) {
+            long heap = use.advisedHeapMiB(frameBytes);
             throw new StoppedException((above.isEmpty()
                             ? "the switch needs room for two copies of about " + HumanText.size(tree) + " of data"
                             : "Synod would refuse " + String.join(" and ", above) + " of this ensemble")

@@ -102,6 +102,14 @@ class UpgradeCheckTest {
     }
 
     @Test
+    void fullDataThatThisReleaseHasRoomForNeedsNoLargerHeap() {
+        UpgradeCheck check = checkWith("synod_memory_data_bytes 2.2E7, synod_memory_data_limit_bytes 2.1E7");
+
+        assertThat(check.problems()).isEmpty();
+        assertThat(String.join("\n", check.lines())).contains("needs -Xmx64m", "gives it more of the same heap");
+    }
+
+    @Test
     void connectionsMustFitWithOneServerDown() {
         assertThat(checkWith("num_alive_connections 600, max_file_descriptor_count 1024")
                         .problems())

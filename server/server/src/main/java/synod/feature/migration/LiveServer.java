@@ -27,11 +27,12 @@ public record LiveServer(
         return new LiveServer(address, id, role, version, znodes, others);
     }
 
-    /** Returns the use of these servers, which form an ensemble. */
+    /** Returns the use of these servers, which form an ensemble that moves to Synod. */
     public static EnsembleUse useOf(List<LiveServer> servers) {
-        return new EnsembleUse(servers.stream()
+        return EnsembleUse.ofMove(servers.stream()
                 .map(server -> new EnsembleUse.ServerUse(
-                        server.address.toString(), name -> server.figures.getOrDefault(name, 0L)))
+                        server.address.toString(),
+                        name -> server.figures.getOrDefault(name, name.equals("znode_count") ? server.znodes : 0L)))
                 .toList());
     }
 

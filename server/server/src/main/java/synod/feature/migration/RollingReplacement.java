@@ -73,7 +73,6 @@ public final class RollingReplacement {
     public void checkUse(List<LiveServer> servers, int frameBytes) {
         EnsembleUse use = LiveServer.useOf(servers);
         out.println(use.summary(frameBytes));
-        out.println("The move itself can need more, because a server holds two copies of the data at times.");
         servers.stream()
                 .filter(server -> !server.figures().containsKey("watch_count"))
                 .forEach(server -> out.println("Warning: " + server.address() + " does not answer mntr, so its watches"
@@ -82,15 +81,10 @@ public final class RollingReplacement {
     }
 
     private void checkHeap(EnsembleUse use, long plannedMiB) {
-        long needed = Math.max(use.advisedHeapMiB(maxFrameBytes), switchHeapMiB(use.dataBytes()));
+        long needed = use.advisedHeapMiB(maxFrameBytes);
         if (plannedMiB < needed) {
             stopAt(List.of("the move needs --heap " + needed + "m or more, not " + plannedMiB + "m"));
         }
-    }
-
-    /** Returns the heap for the switch, which needs two trees and room for the garbage collector, and for some growth. */
-    public static long switchHeapMiB(long treeBytes) {
-        return ((3 * treeBytes * 5 / 4) >> 20) + 1;
     }
 
     private void stopAt(List<String> problems) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import synod.kernel.MemoryBudget;
+import synod.replica.zab.ZabMemory;
 import synod.server.net.ConnectionBudget;
 import synod.service.capacity.HeapUse;
 import synod.service.zookeeper.ClientLimits;
@@ -18,6 +19,9 @@ public final class EnsembleUse {
 
     /** Only Synod reports the memory of its watches. For the others, each watch counts with its own path of this length. */
     private static final int WATCHED_PATH_BYTES = 100;
+
+    /** The size of a znode without its path and data. */
+    private static final long ZNODE_BYTES = 100;
 
     /**
      * One server.
@@ -35,9 +39,31 @@ public final class EnsembleUse {
     }
 
     private final List<ServerUse> servers;
+    private final boolean isMove;
 
+    /** Describes an ensemble that keeps its protocol. */
     public EnsembleUse(List<ServerUse> servers) {
+        this(servers, false);
+    }
+
+    private EnsembleUse(List<ServerUse> servers, boolean isMove) {
         this.servers = List.copyOf(servers);
+        this.isMove = isMove;
+    }
+
+    /** Describes an ensemble that moves from Apache ZooKeeper. Its heap must be enough for the time with ZAB, and for the switch. */
+    public static EnsembleUse ofMove(List<ServerUse> servers) {
+        return new EnsembleUse(servers, true);
+    }
+
+    /** Returns the size of the tree, as the check before a switch of the protocol counts it. */
+    public long treeBytes() {
+        return Math.max(ZNODE_BYTES * most("znode_count") + most("approximate_data_size"), most("snapshot_bytes"));
+    }
+
+    /** Returns the heap for the switch of the protocol: two trees, and room for the garbage collector. */
+    public long switchBytes() {
+        return 3 * treeBytes();
     }
 
     private long most(String figure) {
@@ -103,7 +129,13 @@ public final class EnsembleUse {
     private long advisedHeapMiB(int maxFrameBytes, boolean haveTls) {
         // A reply may have the same part of the heap as a request.
         long forReplies = MemoryBudget.neededFor((int) Math.min(Integer.MAX_VALUE, longestReplyBytes()));
-        return Math.max(heapUse(haveTls).neededHeapBytes(maxFrameBytes), forReplies) / MIB * 5 / 4 + 1;
+        long forUse = heapUse(haveTls).grown().neededHeapBytes(maxFrameBytes, heap -> limitsOf(heap, maxFrameBytes));
+        return Math.max(forUse / MIB, Math.max(forReplies, isMove ? switchBytes() : 0) / MIB * 5 / 4 + 1);
+    }
+
+    private ClientLimits limitsOf(long heapBytes, int maxFrameBytes) {
+        ClientLimits limits = HeapUse.limitsOf(heapBytes, maxFrameBytes);
+        return isMove ? ZabMemory.clientLimits(new MemoryBudget(heapBytes, heapBytes), limits) : limits;
     }
 
     /** Returns sentences with the use and the heap for it. */
@@ -111,8 +143,9 @@ public final class EnsembleUse {
         long plain = advisedHeapMiB(maxFrameBytes, false);
         long withTls = advisedHeapMiB(maxFrameBytes, true);
         return "The ensemble has " + (dataBytes() + MIB - 1) / MIB + " MiB of data, and up to " + most("watch_count")
-                + " watches and " + most("num_alive_connections") + " connections on a server. For that, and for the"
-                + " clients of a failed server, each server needs -Xmx" + plain + "m or more"
+                + " watches and " + most("num_alive_connections") + " connections on a server. For that, a quarter"
+                + " more, " + (isMove ? "a second copy of the data during the move, " : "")
+                + "and the clients of a failed server, each server needs -Xmx" + plain + "m or more"
                 + (withTls > plain + plain / 10 ? ", and -Xmx" + withTls + "m if the clients use TLS." : ".");
     }
 

@@ -83,10 +83,10 @@ class OlderReleasesIT {
         String config = "--config=" + MigrationSteps.fileOf(servers.get(0));
 
         Commands.Outcome small =
-                new Commands(folder, cluster.connectString()).run("", "migrate", "check", config, "--heap=64m");
+                new Commands(folder, cluster.connectString()).run("", "migrate", "check", config, "--heap=32m");
 
         assertThat(small.code()).isOne();
-        assertThat(small.out()).contains("Problem: the move needs --heap 81m or more, not 64m");
+        assertThat(small.out()).contains("Problem: the move needs --heap 64m or more, not 32m");
         assertThat(migrate("check", config, "--heap=1g")).contains("Plan: replace");
     }
 
