@@ -93,7 +93,7 @@ public final class Services {
     }
 
     /** See {@link ZooKeeperService#partialTree}. */
-    Tree partialTree() {
+    public Tree partialTree() {
         return zookeeper.partialTree();
     }
 

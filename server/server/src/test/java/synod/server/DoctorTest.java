@@ -218,6 +218,10 @@ final class DoctorTest {
                 file.setLength(10 << 20);
             }
         });
+        local(FindingKind.HEAP_TOO_SMALL, "data of 3000 MiB", site -> {
+            Path folder = Files.createDirectories(site.first.data.resolve("synod"));
+            Files.writeString(folder.resolve("size"), (3_000L << 20) + "\n");
+        });
         local(
                 FindingKind.MAXBUFFER_ABOVE_HEAP,
                 "needs a heap of 1908 MiB",

@@ -69,6 +69,11 @@ public final class JournalValues {
         return values.values();
     }
 
+    /** Returns the memory of the kept values. Earlier releases record their progress rarely, so it can be far above the limit. */
+    public long keptBytes() {
+        return bytes;
+    }
+
     public JournalIndex index() {
         return index;
     }

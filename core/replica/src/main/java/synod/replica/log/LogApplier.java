@@ -44,6 +44,7 @@ public final class LogApplier implements Turn {
     private long timeMillis;
     private long waiter;
     private @Nullable Bytes end;
+    private Runnable afterCommand = () -> {};
 
     /**
      * @param appliedSlot the last slot that the state contains
@@ -234,6 +235,12 @@ public final class LogApplier implements Turn {
         }
         // Not earlier: a read barrier on this slot is not passed while some of the slot's requests are still to come.
         appliedSlot = next;
+        afterCommand.run();
+    }
+
+    /** Sets an action that follows each command. It must not change the state. */
+    public void afterEachCommand(Runnable action) {
+        afterCommand = action;
     }
 
     private void begin(long next) {

@@ -174,6 +174,11 @@ public final class PaxosLogLoader {
         return ids;
     }
 
+    /** See {@link JournalValues#keptBytes}. */
+    long valueBytes() {
+        return values.keptBytes();
+    }
+
     /** Returns the last slot of the journal, or the slot of the snapshot if the journal has no newer one. */
     public long lastSlot() {
         return lastSlot;

@@ -1,11 +1,13 @@
 package synod.replica.paxos;
 
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.DiskReader;
+import synod.replica.HeapWatch;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.ServerReports;
@@ -30,8 +32,10 @@ import synod.service.flow.Admission;
 import synod.service.flow.FlowHost;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.service.mirror.tasks.MirrorTasks;
+import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.StateMemory;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.snapshot.SnapshotInfo;
@@ -49,6 +53,8 @@ public final class ReplicaStart implements DiskReader {
     private long waitedNanos;
     private long wrongSlot;
     private long snapshotBytes;
+    private long loadedBytes;
+    private HeapWatch watch = HeapWatch.NONE;
 
     /** Creates a start without data. */
     public ReplicaStart(ReplicaSettings settings) {
@@ -84,10 +90,16 @@ public final class ReplicaStart implements DiskReader {
         wayBack = way;
     }
 
+    /** Reports the memory of the data during the start, and afterwards. */
+    public void reportTo(HeapWatch heap) {
+        watch = heap;
+    }
+
     @Override
     public void snapshot(SnapshotInfo info) {
         state.begin(info);
         snapshotBytes = info.length();
+        loadedBytes = 0;
     }
 
     @Override
@@ -103,11 +115,22 @@ public final class ReplicaStart implements DiskReader {
     @Override
     public void block(Bytes block) {
         state.block(block);
+        loadedBytes += block.length();
+        watch.onData(treeBytes(), this::finalTreeBytes);
+    }
+
+    private long treeBytes() {
+        return services.partialTree().memoryBytes();
+    }
+
+    private long finalTreeBytes() {
+        return (long) ((double) treeBytes() * snapshotBytes / Math.max(1, loadedBytes));
     }
 
     @Override
     public void record(long position, JournalRecord entry) {
         log.record(position, entry, state.slot());
+        watch.onData(treeBytes() + log.valueBytes(), () -> 0);
     }
 
     @Override
@@ -149,6 +172,7 @@ public final class ReplicaStart implements DiskReader {
                 start.now() - waitedNanos,
                 start.coin());
         paxos.pages().onSnapshot(snapshotBytes);
+        watchCommands(loaded, services.zookeeper().memory(), log.valueBytes(), log.lastSlot(), watch);
         PaxosReplica replica = new PaxosReplica(new Wiring(ports, paxos, loaded, start).parts(opened.diskId()), start);
         ZooKeeperState zookeeper = services.zookeeper();
         if (state.isSeed() && zookeeper.isMigrating()) {
@@ -162,6 +186,18 @@ public final class ReplicaStart implements DiskReader {
                 zookeeper.tree().nodeCount(),
                 zookeeper.sessions().size()));
         return replica;
+    }
+
+    /**
+     * Static, because the applier must not keep this loader and its records in the heap.
+     *
+     * @param valueBytes the values of the journal, which stay in the heap up to the last slot
+     */
+    private static void watchCommands(
+            LogApplier applier, StateMemory memory, long valueBytes, long lastSlot, HeapWatch watch) {
+        LongSupplier limit = () -> memory.limitBytes() == ClientLimits.UNLIMITED ? 0 : memory.limitBytes();
+        applier.afterEachCommand(
+                () -> watch.onData(memory.dataBytes() + (applier.appliedSlot() < lastSlot ? valueBytes : 0), limit));
     }
 
     /** Creates the parts of a replica around its log, and connects them. */

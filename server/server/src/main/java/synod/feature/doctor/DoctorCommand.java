@@ -32,12 +32,13 @@ import synod.server.data.DataFolderException;
 import synod.server.data.DiskSpace;
 import synod.server.data.Volume;
 import synod.server.files.TransferException;
+import synod.server.process.DataSize;
 import synod.server.security.TlsSettings;
 
 /** Checks of a configuration file and of this machine, from outside the process of the server. */
 public final class DoctorCommand {
-    /** The heap that {@code bin/synod} gives to a server. */
-    private static final long DEFAULT_HEAP_BYTES = 1L << 30;
+    /** The heap that {@code bin/synod} gives to a server. The script knows the limit of a container. */
+    private static final long DEFAULT_HEAP_BYTES = Long.getLong("synod.defaultHeapMiB", 1_024) << 20;
 
     private static final Pattern HEAP = Pattern.compile("-Xmx([0-9]{1,12})([kKmMgG]?)");
 
@@ -164,6 +165,8 @@ public final class DoctorCommand {
         }
         Ensemble ensemble = configuration.ensemble();
         long snapshot = DiskSpace.largestFile(configuration.dataDirectory().resolve("synod/snapshots"));
+        long recorded =
+                DataSize.read(configuration.dataDirectory().resolve("synod").resolve(DataSize.FILE));
         Volume.Pair volumes = Volume.Pair.measure(configuration);
         TlsSettings ofAdmin = configuration.adminTls() == null
                 ? null
@@ -179,7 +182,7 @@ public final class DoctorCommand {
                         configuration.journalDirectory(),
                         refusesZooKeeperData(configuration),
                         DataChecks.firstProblem(configuration, features),
-                        snapshot,
+                        Math.max(snapshot, recorded),
                         Math.min(
                                 volumes.snapshots().reserveBytes(snapshot),
                                 volumes.journal().reserveBytes(snapshot)),

@@ -95,7 +95,7 @@ final class DoctorRoute implements OpenFeature {
                 Runtime.getRuntime().maxMemory(),
                 new ProcessState.ServerLoad(
                         figures.get("num_alive_connections") instanceof Number count ? count.longValue() : 0,
-                        figures.get("approximate_data_size") instanceof Number bytes ? bytes.longValue() : 0,
+                        figures.get("synod_memory_data_bytes") instanceof Number bytes ? bytes.longValue() : 0,
                         gateway.refusedWords(),
                         NearLimit.of(figures, connections.used())));
     }

@@ -47,11 +47,7 @@ record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
     private void checkHeap() {
         long heap = process.heapBytes();
         long limit = number(control("memory", "memory.max", "memory.limit_in_bytes"), "", NO_LIMIT);
-        long data = process.load().isKnown()
-                ? process.load().dataBytes()
-                : setup.storage().snapshotBytes();
         int frame = (int) setup.number("jute.maxbuffer");
-        HeapUse grown = new HeapUse(data + data / 4, 0, 0, 0, true);
         if (limit < NO_LIMIT && heap > limit / 4 * 3) {
             long fitting = limit / 4 * 3 / MEBIBYTE;
             findings.add(FindingKind.HEAP_ABOVE_LIMIT.of(
@@ -60,14 +56,30 @@ record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
                     "Raise the limit, or start the server with a smaller heap.",
                     Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + fitting + "m\"")));
         }
-        if (heap > 0 && !grown.fits(HeapUse.limitsOf(heap, frame))) {
-            long needed = new HeapUse(2 * data, 0, 0, 0, true).neededHeapBytes(frame);
+        if (heap > 0 && !grownData().fits(HeapUse.limitsOf(heap, frame))) {
             findings.add(FindingKind.HEAP_TOO_SMALL.of(
                     "The heap of " + heap / MEBIBYTE + " MiB has little or no room for more than the data of "
-                            + data / MEBIBYTE + " MiB.",
+                            + dataBytes() / MEBIBYTE + " MiB.",
                     "Start the server with a larger heap.",
-                    Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + needed / MEBIBYTE + "m\"")));
+                    largerHeap()));
         }
+    }
+
+    private long dataBytes() {
+        return process.load().isKnown()
+                ? process.load().dataBytes()
+                : setup.storage().dataBytes();
+    }
+
+    private HeapUse grownData() {
+        return new HeapUse(dataBytes(), 0, 0, 0, true).grown();
+    }
+
+    /** All findings about a lack of heap propose the same size. */
+    private Fix largerHeap() {
+        long forData = grownData().neededHeapBytes((int) setup.number("jute.maxbuffer"));
+        long heap = Math.max(2 * process.heapBytes(), forData);
+        return Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + heap / MEBIBYTE + "m\"");
     }
 
     private void checkFrames() {
@@ -84,10 +96,7 @@ record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
     private void checkLimits() {
         for (NearLimit limit : process.load().limits()) {
             FindingKind kind = limit.isReached() ? FindingKind.LIMIT_REACHED : FindingKind.NEAR_LIMIT;
-            findings.add(kind.of(
-                    limit.text(),
-                    limit.advice(),
-                    Fix.run("export SYNOD_OPTS=\"$SYNOD_OPTS -Xmx" + 2 * process.heapBytes() / MEBIBYTE + "m\"")));
+            findings.add(kind.of(limit.text(), limit.advice(), largerHeap()));
         }
     }
 

@@ -14,7 +14,7 @@ public record ProcessState(long pid, long heapBytes, ServerLoad load) {
     /**
      * Use of a running server.
      *
-     * @param dataBytes the length of all paths and data
+     * @param dataBytes the memory of the data
      * @param refusedWords the four-letter commands that the whitelist has refused in the last hour
      * @param limits the limits that are near or reached
      */

@@ -40,7 +40,7 @@ public record ServerSetup(
      *
      * @param hasZooKeeperData true if the server refuses to start because of files of Apache ZooKeeper
      * @param problem another reason why the server refuses its data, or null
-     * @param snapshotBytes the length of the largest snapshot
+     * @param dataBytes the memory of the data in the last run, or the length of the largest snapshot if that is more
      * @param reserveBytes the free space below which writes are refused
      * @param lowBytes returns the free space below which the server warns, for a disk of the given size
      */
@@ -49,7 +49,7 @@ public record ServerSetup(
             Path journal,
             boolean hasZooKeeperData,
             @Nullable DataProblem problem,
-            long snapshotBytes,
+            long dataBytes,
             long reserveBytes,
             LongUnaryOperator lowBytes) {}
 

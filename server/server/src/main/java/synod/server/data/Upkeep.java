@@ -14,6 +14,7 @@ import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsSink;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
+import synod.server.process.DataSize;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.WriteLimit;
 
@@ -46,6 +47,7 @@ public final class Upkeep implements AutoCloseable {
     private final NodeView node;
     private final Sockets sockets;
     private final DiskSpace disks;
+    private final DataSize size;
     private @Nullable Schedule backups;
     private volatile DiskState state = DiskState.OK;
     private volatile long lastBackupMillis;
@@ -58,6 +60,7 @@ public final class Upkeep implements AutoCloseable {
         this.node = node;
         this.sockets = sockets;
         this.disks = new DiskSpace(folder, background);
+        this.size = new DataSize(folder.snapshots().resolveSibling(DataSize.FILE), background);
         node.journalGrowth().limitTo(disks.journal().intervalBytes());
         node.journalGrowth().reportTo(() -> sockets.loop().execute(this::onJournalGrown));
     }
@@ -103,6 +106,9 @@ public final class Upkeep implements AutoCloseable {
             // The state needs more space in the memory than in a snapshot.
             ClientMemory memory = replica.figures().memory();
             disks.onData(memory.data().bytes() + memory.sessions().bytes());
+            if (node.isServing()) {
+                size.onData(memory.data().bytes());
+            }
         }
         DiskState next = disks.next(state);
         if (next != state) {

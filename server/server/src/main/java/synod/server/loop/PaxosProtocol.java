@@ -27,6 +27,7 @@ import synod.server.peers.PeerSettings;
 import synod.server.peers.ServerLinks;
 import synod.server.peers.StartHistory;
 import synod.server.process.Background;
+import synod.server.process.FatalExit;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.SessionSecrets;
 
@@ -34,6 +35,7 @@ import synod.service.zookeeper.session.SessionSecrets;
 final class PaxosProtocol implements NodeProtocol {
     private final NodeSettings settings;
     private final ReplicaLoop loop;
+    private final FatalExit fatalExit;
     private final @Nullable PeerLinks peers;
 
     /** Not null while the ensemble may return to ZAB. Late servers learn of a switch at the election port. */
@@ -55,6 +57,7 @@ final class PaxosProtocol implements NodeProtocol {
             @Nullable ProtocolSwitch since) {
         this.settings = settings;
         this.loop = new ReplicaLoop(process);
+        this.fatalExit = process.fatalExit();
         PeerSettings links = settings.peers();
         if (links == null) {
             this.peers = null;
@@ -125,6 +128,7 @@ final class PaxosProtocol implements NodeProtocol {
                         .services()
                         .apply(settings.replica().zookeeper())
                         .whenLoaded(whenLoaded));
+        loader.reportTo(HeapGuard.of(settings, fatalExit));
         if (wayBack != null) {
             loader.allow(wayBack);
         }
