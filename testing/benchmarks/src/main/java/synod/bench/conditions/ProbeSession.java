@@ -33,7 +33,6 @@ import synod.wire.zookeeper.RequestEncoder;
 final class ProbeSession implements AutoCloseable {
     private static final int PAUSE_MILLIS = 20;
     private static final int KEPT_BYTES = 256;
-    private static final int EVENT_XID = -1;
 
     private final List<InetSocketAddress> servers;
     private final int timeoutMillis;
@@ -182,9 +181,10 @@ final class ProbeSession implements AutoCloseable {
         out.reset();
         RequestEncoder.encode(out, ++xid, request);
         socket.getOutputStream().write(out.array(), 0, out.length());
+        // Events and signs of life are no answers.
         do {
             reply.wrap(readFrame());
-        } while (reply.xid() == EVENT_XID);
+        } while (reply.xid() != xid);
         lastZxid = Math.max(lastZxid, reply.zxid());
         if (reply.error() == ErrorCode.SESSION_EXPIRED.code() || reply.error() == ErrorCode.SESSION_MOVED.code()) {
             throw new IOException("the connection has lost its session");

@@ -2,6 +2,7 @@ package synod.bench.system;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,6 +30,12 @@ public final class RunningEnsemble implements AutoCloseable {
     private static final long STOP_SECONDS = 10;
     private static final int LOG_TAIL_LINES = 30;
     private static final int PORTS_PER_SERVER = 5;
+    private static final int FIRST_PORT = 10_000;
+    private static final int PORTS = 2_000;
+
+    /** Benchmarks that run at the same time begin at different ports. */
+    private static final AtomicLong NEXT_PORT =
+            new AtomicLong(ProcessHandle.current().pid() * 397);
 
     private static final String LOGBACK = """
             <configuration>
@@ -480,18 +488,29 @@ public final class RunningEnsemble implements AutoCloseable {
         }
     }
 
-    /** Returns different free ports. All of them stay open until the last one is known. */
+    /**
+     * Returns different free ports. A port must stay free until its server starts, and while that server is down. So the ports are below the
+     * range from which the system serves relays and outgoing connections, and a port comes again only after all others.
+     */
     public static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        List<Integer> ports = new ArrayList<>();
+        for (int tried = 0; tried < PORTS && ports.size() < count; tried++) {
+            int port = FIRST_PORT + Math.floorMod(NEXT_PORT.getAndIncrement(), PORTS);
+            if (isFree(port)) {
+                ports.add(port);
             }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
+        }
+        if (ports.size() < count) {
+            throw new IOException("no " + count + " free ports from " + FIRST_PORT + " to " + (FIRST_PORT + PORTS - 1));
+        }
+        return ports;
+    }
+
+    private static boolean isFree(int port) throws IOException {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return probe.isBound();
+        } catch (BindException e) {
+            return false;
         }
     }
 }
