@@ -82,7 +82,13 @@ public final class FlinkTour {
             TestControl.startServers();
         });
         TestControl.done("checkpoints after the loss of the leader");
-        countRestarts("rolling restart", rounds, TestControl::restartEachServer);
+        countRestarts("rolling restart", rounds, () -> {
+            // Without the checkpoints, one restart of the job could cover the outages of several servers.
+            for (String server : servers.split(",")) {
+                TestControl.restartServer(Integer.parseInt(server.substring(server.lastIndexOf(':') + 1)));
+                awaitCheckpoints();
+            }
+        });
         TestControl.done("checkpoints after a rolling restart");
     }
 
@@ -101,7 +107,7 @@ public final class FlinkTour {
         return settings;
     }
 
-    private static void countRestarts(String name, int rounds, Runnable fault) throws Exception {
+    private static void countRestarts(String name, int rounds, TestControl.Program fault) throws Exception {
         List<Integer> restarts = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
             int before = STARTS.get();
