@@ -32,13 +32,14 @@ record ReplayedRecords(
         Ballot promised = Ballot.ZERO;
         long hint = restored.snapshotSlot();
         long delivered = 0;
+        boolean hasLostPromises = restored.damage() == Damage.RECORDS;
         SlotLog log = new SlotLog(restored.snapshotSlot() + 1);
         for (Record entry : restored.records()) {
             switch (entry.kind()) {
                 case ACCEPTED -> {
                     Record.Accepted accepted = (Record.Accepted) entry;
                     promised = max(promised, accepted.ballot());
-                    replay(accepted, log);
+                    hasLostPromises |= !replay(accepted, log);
                 }
                 case PROMISED -> promised = max(promised, ((Record.Promised) entry).ballot());
                 case CHOSEN_UP_TO -> {
@@ -57,7 +58,7 @@ record ReplayedRecords(
                 members.slot() > restored.snapshotSlot()
                         || members.slot() == (inSnapshot == null ? 0 : inSnapshot.slot()),
                 members.slot());
-        boolean hasLostPromises = restored.damage() == Damage.RECORDS || lacksIdentity(identity, restored);
+        hasLostPromises |= lacksIdentity(identity, restored);
         if (hasLostPromises) {
             identity = identity.withVoting(false);
             if (!identity.isFormed()) {
@@ -131,9 +132,13 @@ record ReplayedRecords(
                 && (restored.snapshotSlot() > 0 || !restored.records().isEmpty());
     }
 
-    private static void replay(Record.Accepted accepted, SlotLog log) {
+    /** Returns false if the log cannot hold the value, because the snapshots before it are lost. The vote then counts as lost too. */
+    private static boolean replay(Record.Accepted accepted, SlotLog log) {
         if (accepted.slot() < log.first() || accepted.ballot().isBelow(log.ballotAt(accepted.slot()))) {
-            return;
+            return true;
+        }
+        if (!log.canHold(accepted.slot())) {
+            return false;
         }
         boolean isDamagedCopy = accepted.value() instanceof Value.Damaged
                 && accepted.ballot().equals(log.ballotAt(accepted.slot()))
@@ -142,6 +147,7 @@ record ReplayedRecords(
             // Keep the intact copy if the journal has one.
             log.put(accepted.slot(), accepted.ballot(), accepted.value());
         }
+        return true;
     }
 
     private static Ballot max(Ballot one, Ballot other) {

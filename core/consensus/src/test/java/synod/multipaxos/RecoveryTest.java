@@ -52,6 +52,20 @@ class RecoveryTest {
     }
 
     @Test
+    void recoversIfItsJournalBeginsTooFarAfterTheLostSnapshots() {
+        long slot = SlotLog.MAX_SPAN + 5;
+        TestReplica replica = TestReplica.voter(
+                new Record.ChosenUpTo(slot - 1), new Record.Accepted(ballot(1, 3), slot, command("c")));
+
+        assertThat(replica.tick()).contains(new Sent(2, new Message.IdentityRequest(0)));
+        // A promise would hide the accepted value.
+        assertThat(TestReplica.messages(
+                        Message.Promise.class,
+                        replica.receive(2, new Message.Prepare(ballot(2, 2), slot, Ballot.ZERO))))
+                .isEmpty();
+    }
+
+    @Test
     void reportsSlotsThatWereLostWithTheSnapshotsToARecoveringVoter() {
         TestReplica replica = TestReplica.voter(new Record.ChosenUpTo(2));
 
