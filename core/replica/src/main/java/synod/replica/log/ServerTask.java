@@ -30,6 +30,13 @@ public interface ServerTask {
      */
     void onTick(boolean isFollowed);
 
+    /**
+     * Precedes each {@link #onTick} of a server with Multi-Paxos, for the measurements that outlast a leader.
+     *
+     * @param isWorking true if this server is in touch with a leader that chooses slots, or is such a leader
+     */
+    default void measureLeader(boolean isWorking) {}
+
     /** Ends a batch of inputs: the gathered answers leave. */
     default void endOfBatch() {}
 

@@ -49,8 +49,9 @@ public final class ClientSides {
     }
 
     /** Time has passed. */
-    public void onTick(boolean isFollowed) {
+    public void onTick(boolean isFollowed, boolean isLeaderWorking) {
         for (int i = 0; i < all.size(); i++) {
+            all.get(i).measureLeader(isLeaderWorking);
             all.get(i).onTick(isFollowed);
         }
     }

@@ -131,7 +131,7 @@ public final class PaxosReplica implements Node {
         if (serving.check(log, members.isRemoved(), now)) {
             contact.onLeaderReachable(now);
         }
-        sides.onTick(log.isFollowed(now));
+        sides.onTick(log.isFollowed(now), log.isLeaderWorking(now));
         front.clients().endAbandonedSessions(log.isLeaderWorking(now));
         batches.onTick(now);
     }

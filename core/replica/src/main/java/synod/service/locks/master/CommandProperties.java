@@ -13,8 +13,15 @@ final class CommandProperties {
     /** Returns true if a client may submit a command: one of its own session, and none of the master. */
     static boolean isAllowed(LockCommand command, long session) {
         return switch (command.kind()) {
-            case OPEN_SESSION, DELETE_UNUSED, END_DELAY, ACQUIRE, SET_STRETCH, ADOPT, END_CELL_DELAY, MARK_CACHED ->
-                false;
+            case OPEN_SESSION,
+                    DELETE_UNUSED,
+                    END_DELAY,
+                    ACQUIRE,
+                    SET_STRETCH,
+                    ADOPT,
+                    END_CELL_DELAY,
+                    MARK_CACHED,
+                    RENEW -> false;
             case ADD_KEY -> ((LockCommand.AddKey) command).session() == session;
             case FENCED -> isAllowed(((LockCommand.Fenced) command).change(), session);
             case END_SESSION -> {
@@ -46,7 +53,8 @@ final class CommandProperties {
                     SET_STRETCH,
                     ADOPT,
                     END_CELL_DELAY,
-                    MARK_CACHED -> null;
+                    MARK_CACHED,
+                    RENEW -> null;
             case FENCED -> changedPath(table, ((LockCommand.Fenced) command).change());
         };
     }

@@ -50,6 +50,7 @@ final class LockClients implements ClientSide, LockObserver {
     final LimitedCalls limited;
     private final LongMap<ProvedIdentities> clients = new LongMap<>();
     final Succession succession;
+    private final CellClock clock = new CellClock();
     private final Duties duties = new Duties();
     private final LongMap<LockCall> calls = new LongMap<>();
     private final List<EarlyRequest> early = new ArrayList<>();
@@ -363,6 +364,7 @@ final class LockClients implements ClientSide, LockObserver {
     /** The leadership may be that of another server. Then the log does not answer, and this server is not the master. */
     @Override
     public void onLeadership() {
+        clock.onLeadership(log.turn().featureLevel() >= FeatureLevel.THIRD);
         resign();
     }
 
@@ -393,7 +395,7 @@ final class LockClients implements ClientSide, LockObserver {
         if (waiter == takeover) {
             takeover = 0;
             long epoch = log.turn().leadership();
-            master = new LockMaster(table, epoch, now, maxBytes, duties);
+            master = new LockMaster(table, clock, epoch, now, maxBytes, duties);
             succession.onMaster();
             answers.setEpoch(epoch);
             List<EarlyRequest> waiting = List.copyOf(early);
@@ -420,6 +422,9 @@ final class LockClients implements ClientSide, LockObserver {
 
     @Override
     public void onResult(LockCommand command, LockStatus status, long value) {
+        if (status == LockStatus.OK) {
+            measure(command, value);
+        }
         LockMaster current = master;
         if (current != null && status == LockStatus.OK) {
             onDone(current, command, value);
@@ -451,6 +456,17 @@ final class LockClients implements ClientSide, LockObserver {
             onAcquired(current, call, acquire, status, value);
         } else {
             answers.send(call.connection, call.number, status, value);
+        }
+    }
+
+    /** Updates the measurements that every server makes. */
+    private void measure(LockCommand command, long value) {
+        if (command instanceof LockCommand.OpenSession) {
+            clock.onRenewed(value);
+        } else if (command instanceof LockCommand.Renew renew) {
+            clock.onRenewed(renew.session());
+        } else if (command instanceof LockCommand.EndDelay end) {
+            clock.onDelayEnded(end);
         }
     }
 
@@ -501,6 +517,7 @@ final class LockClients implements ClientSide, LockObserver {
                     ADD_KEY,
                     SET_STRETCH,
                     FENCED,
+                    RENEW,
                     END_CELL_DELAY -> {}
         }
     }
@@ -545,6 +562,7 @@ final class LockClients implements ClientSide, LockObserver {
 
     @Override
     public void onDelay(LockNode node, LockHold hold) {
+        clock.onDelay(LockMaster.endOfDelay(node, hold));
         if (master != null) {
             master.onDelay(node, hold, now);
         }
@@ -566,6 +584,7 @@ final class LockClients implements ClientSide, LockObserver {
 
     @Override
     public void onSessionEnded(LockSession session) {
+        clock.onSessionEnded(session.id());
         LockMaster current = master;
         SessionLease lease = current == null ? null : current.lease(session.id());
         if (current != null && lease != null) {
@@ -578,9 +597,14 @@ final class LockClients implements ClientSide, LockObserver {
     public void onServing(ServingMode mode) {}
 
     @Override
+    public void measureLeader(boolean isWorking) {
+        clock.onTick(now, isWorking, table.handover().delay());
+    }
+
+    @Override
     public void onTick(boolean isFollowed) {
         if (master != null) {
-            succession.onTick(now, duties);
+            succession.onTick(now, clock, duties);
             master.onTick(now, isFollowed);
         } else if (lacksMaster()) {
             takeOver();
@@ -615,7 +639,7 @@ final class LockClients implements ClientSide, LockObserver {
             long connection = lease.keepAlive.connection;
             long call = lease.keepAlive.call;
             long asked = now;
-            await(new LockCall(connection, call, () -> {
+            LockCall answer = new LockCall(connection, call, () -> {
                 if (current != null
                         && current == master
                         && lease.keepAlive.call == call
@@ -623,7 +647,13 @@ final class LockClients implements ClientSide, LockObserver {
                     answers.sendLease(lease, current.grant(lease, asked));
                     lease.onAnswered();
                 }
-            }));
+            });
+            if (clock.needsRenewal(lease.session)) {
+                // The command confirms the leadership too: a later one ends this master before the result arrives.
+                LockClients.this.submit(answer, new LockCommand.Renew(lease.session));
+            } else {
+                await(answer);
+            }
         }
 
         @Override

@@ -32,7 +32,7 @@ final class LockMaster {
     private static final int DRIFT_PART = 100;
 
     /** A lock delay that ends at some time. */
-    private record Delay(long instance, LockHold hold, long dueNanos) {}
+    private record Delay(LockCommand.EndDelay end, long dueNanos) {}
 
     /** Carries out the decisions of the master. */
     interface Actions {
@@ -50,6 +50,7 @@ final class LockMaster {
     }
 
     private final long epoch;
+    private final CellClock clock;
     private final Actions actions;
     private final LeaseStretch stretch;
     private final FrequentChanges changes;
@@ -76,14 +77,15 @@ final class LockMaster {
     private boolean isStalled;
 
     /**
-     * Takes over. The previous master may have granted a full lease to each session until now.
+     * Takes over. The previous master may have granted a full lease to each session until now, unless the clock knows better.
      *
      * @param epoch the leadership of the log
      * @param maxBytes the limit of the {@link MasterMemory}
      */
-    LockMaster(LockTable table, long epoch, long now, long maxBytes, Actions actions) {
+    LockMaster(LockTable table, CellClock clock, long epoch, long now, long maxBytes, Actions actions) {
         this.memory = new MasterMemory(maxBytes);
         this.epoch = epoch;
+        this.clock = clock;
         this.actions = actions;
         this.scanAt = now;
         this.changes = new FrequentChanges(now);
@@ -92,6 +94,7 @@ final class LockMaster {
         for (LockSession session : table.sessions()) {
             SessionLease lease = new SessionLease(session, now, memory);
             lease.extend(now, table.cell().stretch());
+            lease.deduct(now, clock.silentNanos(lease.session));
             lease.add(LockEventKind.FAILED_OVER, Bytes.EMPTY, null);
             leases.put(session.id(), lease);
             stretch.count(lease, 1);
@@ -169,7 +172,12 @@ final class LockMaster {
 
     /** A lock delay begins. */
     void onDelay(LockNode node, LockHold hold, long now) {
-        delays.add(new Delay(node.instance(), hold, now + withDrift(hold.delayMillis())));
+        LockCommand.EndDelay end = endOfDelay(node, hold);
+        delays.add(new Delay(end, now + withDrift(hold.delayMillis()) - clock.ageNanos(end)));
+    }
+
+    static LockCommand.EndDelay endOfDelay(LockNode node, LockHold hold) {
+        return new LockCommand.EndDelay(hold.session(), hold.handle(), node.instance());
     }
 
     /** Returns the nanoseconds after which a duration has passed on all clocks. */
@@ -245,6 +253,7 @@ final class LockMaster {
                 // The client does not know of this extension, and still expects its answer at the earlier time.
                 lease.keepAlive.isUrgent = true;
                 lease.extend(now, stretch.use(now));
+                lease.deduct(now, clock.silentNanos(lease.session));
             }
         }
         while (!checks.isEmpty() && checks.first().checkNanos <= now) {
@@ -254,8 +263,7 @@ final class LockMaster {
         delays.removeIf(delay -> {
             boolean isOver = now >= delay.dueNanos();
             if (isOver) {
-                actions.submit(new LockCommand.EndDelay(
-                        delay.hold().session(), delay.hold().handle(), delay.instance()));
+                actions.submit(delay.end());
             }
             return isOver;
         });

@@ -98,6 +98,16 @@ final class SessionLease {
         nanos = untilNanos - from;
     }
 
+    /**
+     * Shortens a lease that was just extended as a precaution, so that the session ends when it has been silent for two leases. One lease
+     * would be safe, but a live client needs time to find each new master.
+     *
+     * @param silentNanos the time in which no master has granted a lease to this session
+     */
+    void deduct(long now, long silentNanos) {
+        untilNanos = Math.min(untilNanos, now + Math.max(0, 2 * nanos - silentNanos));
+    }
+
     /** Returns the time to answer a KeepAlive: when a third of the lease is left. */
     long answerNanos() {
         return untilNanos - nanos / 3;

@@ -42,14 +42,14 @@ final class Succession {
         return handover.delay().isRunning() || isForeign();
     }
 
-    /** A master begins. It cannot know how long the former one has waited. */
+    /** A master begins. */
     void onMaster() {
         isAdopting = false;
         measured = 0;
         dueNanos = Long.MAX_VALUE;
     }
 
-    void onTick(long now, LockMaster.Actions actions) {
+    void onTick(long now, CellClock clock, LockMaster.Actions actions) {
         if (!isAdopting && isUnrecorded()) {
             isAdopting = true;
             actions.submit(new LockCommand.Adopt(ensemble.getAsLong()));
@@ -57,7 +57,7 @@ final class Succession {
         CellDelay delay = handover.delay();
         if (delay.isRunning() && delay.number() != measured) {
             measured = delay.number();
-            dueNanos = now + LockMaster.withDrift(delay.millis());
+            dueNanos = now + LockMaster.withDrift(delay.millis()) - clock.ageNanos(delay);
             actions.note(new CellDelayNote(delay.millis()));
         }
         if (now >= dueNanos) {

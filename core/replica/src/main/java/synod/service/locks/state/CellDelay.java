@@ -5,7 +5,7 @@ package synod.service.locks.state;
  * grants no lock and changes no node. Clients can create empty nodes, and wait for their locks.
  *
  * @param number counts the delays of the cell, so that the end of an earlier delay does not end this one
- * @param millis the duration, which each master measures from the time at which it learns of the delay; 0 after the end
+ * @param millis the duration, which each server measures from the time at which it learns of the delay; 0 after the end
  */
 public record CellDelay(long number, int millis) {
     /** The longest time for which a client can rely on a lock without an answer of its master. */

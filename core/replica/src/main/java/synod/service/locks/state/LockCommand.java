@@ -30,7 +30,8 @@ public sealed interface LockCommand {
         FENCED(13),
         ADOPT(14),
         END_CELL_DELAY(15),
-        MARK_CACHED(16);
+        MARK_CACHED(16),
+        RENEW(17);
 
         /** The number of this kind in the log. */
         final int code;
@@ -213,6 +214,17 @@ public sealed interface LockCommand {
         @Override
         public Kind kind() {
             return Kind.MARK_CACHED;
+        }
+    }
+
+    /**
+     * Shows all servers that the master grants leases to a session that it has inherited. It changes no state. Only the master sends this
+     * command, from feature level 3 on.
+     */
+    record Renew(long session) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.RENEW;
         }
     }
 

@@ -29,6 +29,7 @@ import synod.service.locks.state.LockHold.Mode;
  * adopt         = ensemble:8
  * end cell delay = number:8
  * mark cached   = session:8  path
+ * renew         = session:8
  * </pre>
  */
 public final class LockCommandCodec {
@@ -92,6 +93,7 @@ public final class LockCommandCodec {
             case ADOPT -> out.writeLong(((LockCommand.Adopt) command).ensemble());
             case END_CELL_DELAY -> out.writeLong(((LockCommand.EndCellDelay) command).number());
             case MARK_CACHED -> writeMarkCached(out, (LockCommand.MarkCached) command);
+            case RENEW -> out.writeLong(((LockCommand.Renew) command).session());
             case FENCED -> {
                 LockCommand.Fenced fenced = (LockCommand.Fenced) command;
                 out.writeSized(fenced.sequencer().encode());
@@ -215,6 +217,7 @@ public final class LockCommandCodec {
             case ADOPT -> new LockCommand.Adopt(in.readLong());
             case END_CELL_DELAY -> new LockCommand.EndCellDelay(in.readLong());
             case MARK_CACHED -> new LockCommand.MarkCached(in.readLong(), readString(in));
+            case RENEW -> new LockCommand.Renew(in.readLong());
         };
     }
 

@@ -116,7 +116,8 @@ public final class LockTable implements StateMachine {
                     FENCED,
                     ADOPT,
                     END_CELL_DELAY,
-                    MARK_CACHED -> false;
+                    MARK_CACHED,
+                    RENEW -> false;
         };
     }
 
@@ -150,6 +151,8 @@ public final class LockTable implements StateMachine {
             case ADOPT -> handover.adopt(((LockCommand.Adopt) command).ensemble(), timeMillis);
             case END_CELL_DELAY -> endCellDelay(((LockCommand.EndCellDelay) command).number());
             case MARK_CACHED -> markCached((LockCommand.MarkCached) command);
+            case RENEW ->
+                session(((LockCommand.Renew) command).session()) == null ? LockStatus.NO_SESSION : LockStatus.OK;
         };
     }
 

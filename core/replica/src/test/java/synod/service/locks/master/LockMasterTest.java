@@ -79,7 +79,7 @@ class LockMasterTest {
         assertThat(server.table.session(session)).isNotNull();
         server.tick(2 * SECOND);
         assertThat(server.table.session(session)).isNull();
-        LockMaster master = new LockMaster(server.table, 1, 0, 1, NOTHING);
+        LockMaster master = new LockMaster(server.table, new CellClock(), 1, 0, 1, NOTHING);
         assertThatThrownBy(() -> master.expire(new SessionLease(LAST, SECOND, master.memory), SECOND))
                 .isInstanceOf(InvariantViolationException.class)
                 .hasMessageContaining("rule LK8 ");

@@ -76,6 +76,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
         do {
             now = Math.min(end, now + SECOND / 10);
             clients.advance(now, 0);
+            clients.measureLeader(isFollowed);
             clients.onTick(isFollowed);
             settle();
         } while (now < end);
