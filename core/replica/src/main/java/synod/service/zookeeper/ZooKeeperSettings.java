@@ -10,7 +10,7 @@ import synod.replica.log.LogSettings;
  * @param reads the guarantee of a read
  * @param minSessionTimeoutMillis the shortest timeout that a session can have
  * @param maxSessionTimeoutMillis the longest timeout that a session can have
- * @param tickNanos ends of sessions are rounded up to multiples of this time
+ * @param tickNanos a silent session ends at most this time after its timeout
  * @param touchNanos the time between two reports to the leader about the sessions whose clients were heard
  * @param connectionRequests a connection is not read while it has this many unanswered requests
  * @param totalRequests a connection with unanswered requests is not read while all connections together have this many

@@ -3,7 +3,7 @@ package synod.server.config;
 /**
  * Durations of one server.
  *
- * @param tickMillis ZooKeeper's basic unit; session deadlines are rounded up to it
+ * @param tickMillis ZooKeeper's basic unit; a silent session ends at most this time after its timeout
  * @param minSessionMillis the minimum session timeout
  * @param maxSessionMillis the maximum session timeout
  * @param heartbeatMillis the interval between a leader's heartbeats

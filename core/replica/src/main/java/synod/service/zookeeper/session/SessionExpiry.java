@@ -3,6 +3,9 @@ package synod.service.zookeeper.session;
 /**
  * Ends silent sessions, on the leader. Time counts only while a quorum answers the leader. Only then can every client
  * that reaches a majority also be heard by the leader.
+ *
+ * <p>A server can answer a client just before its timeout, and reports that later. So each session gets the time of one report more.
+ * ZooKeeper rounds up to a tick instead, which gives some sessions no such time and keeps the locks of others for longer.
  */
 public final class SessionExpiry {
     /** Ends a session by a command. */
@@ -14,6 +17,9 @@ public final class SessionExpiry {
          */
         void expire(long session, long attachment, long silentMillis);
     }
+
+    /** The deadlines are multiples of this part of a tick. A report may also take that much longer than the one before it. */
+    private static final int PARTS_OF_TICK = 16;
 
     private final Sessions sessions;
     private final SessionTimers timers;
@@ -28,9 +34,11 @@ public final class SessionExpiry {
 
     private long leadingSinceNanos;
 
-    public SessionExpiry(Sessions sessions, long tickNanos, long longestStepNanos) {
+    /** @param reportNanos the time between two reports of a server about the clients that it has heard */
+    public SessionExpiry(Sessions sessions, long tickNanos, long reportNanos) {
+        long partNanos = Math.max(1, tickNanos / PARTS_OF_TICK);
         this.sessions = sessions;
-        this.timers = new SessionTimers(tickNanos, longestStepNanos);
+        this.timers = new SessionTimers(partNanos, tickNanos, reportNanos + partNanos);
         this.abandoned = new AbandonedSessions(sessions, tickNanos);
     }
 

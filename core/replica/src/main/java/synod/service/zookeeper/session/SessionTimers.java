@@ -38,6 +38,7 @@ public final class SessionTimers {
 
     private final long intervalNanos;
     private final long longestStepNanos;
+    private final long graceNanos;
 
     private SessionIndex slots = new SessionIndex();
     private final int[] heads = new int[BUCKETS];
@@ -65,12 +66,18 @@ public final class SessionTimers {
      * @throws IllegalArgumentException when an argument is out of range
      */
     public SessionTimers(long intervalNanos, long longestStepNanos) {
+        this(intervalNanos, longestStepNanos, 0);
+    }
+
+    /** @param graceNanos the time that each session gets in addition to its timeout */
+    SessionTimers(long intervalNanos, long longestStepNanos, long graceNanos) {
         if (intervalNanos <= 0 || longestStepNanos < intervalNanos) {
             throw new IllegalArgumentException("an interval of " + intervalNanos + " ns, at most " + longestStepNanos
                     + " ns at once: the first must be positive and not more than the second");
         }
         this.intervalNanos = intervalNanos;
         this.longestStepNanos = longestStepNanos;
+        this.graceNanos = graceNanos;
         Arrays.fill(heads, NONE);
     }
 
@@ -194,7 +201,7 @@ public final class SessionTimers {
     private void handOver(int[] due, int count, Expired expired) {
         long[][] order = new long[count][];
         for (int i = 0; i < count; i++) {
-            long heardMillis = deadlines[due[i]] * intervalNanos / NANOS_PER_MILLI - timeouts[due[i]];
+            long heardMillis = (deadlines[due[i]] * intervalNanos - graceNanos) / NANOS_PER_MILLI - timeouts[due[i]];
             order[i] = new long[] {deadlines[due[i]], slots.id(due[i]), elapsed / NANOS_PER_MILLI - heardMillis};
         }
         Arrays.sort(order, Arrays::compare);
@@ -225,7 +232,7 @@ public final class SessionTimers {
     }
 
     private long deadlineOf(int timeoutMillis) {
-        long at = elapsed + timeoutMillis * NANOS_PER_MILLI;
+        long at = elapsed + timeoutMillis * NANOS_PER_MILLI + graceNanos;
         return (at + intervalNanos - 1) / intervalNanos;
     }
 

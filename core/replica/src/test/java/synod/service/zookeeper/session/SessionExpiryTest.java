@@ -13,13 +13,26 @@ class SessionExpiryTest {
     private static final int TIMEOUT_MILLIS = 4_000;
 
     private final Sessions sessions = new Sessions(Bytes.EMPTY);
-    private final SessionExpiry expiry = new SessionExpiry(sessions, SECOND, SECOND);
+    private final SessionExpiry expiry = new SessionExpiry(sessions, SECOND, SECOND / 4);
     private final List<Long> expired = new ArrayList<>();
 
     private void run(long from, long to) {
         for (long now = from; now <= to; now += SECOND / 4) {
             expiry.onTick(now, true, (session, attachment, silentMillis) -> expired.add(session));
         }
+    }
+
+    /** The client gets an answer just before its timeout, and its server reports that a quarter of a tick later. */
+    @Test
+    void aSessionWaitsForTheReportOfItsLastAnswerAndNoLonger() {
+        long session = sessions.create(TIMEOUT_MILLIS, 1, 1);
+        expiry.onElected(SECOND);
+        run(SECOND, 5 * SECOND + SECOND / 4);
+        assertThat(expired).isEmpty();
+
+        expiry.onTouched(new long[] {session}, 5 * SECOND + SECOND / 4);
+        run(5 * SECOND + SECOND / 4, 9 * SECOND + 3 * SECOND / 4);
+        assertThat(expired).containsExactly(session);
     }
 
     @Test
