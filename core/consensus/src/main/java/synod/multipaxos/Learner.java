@@ -30,6 +30,9 @@ final class Learner {
     /** Peers that were asked since the last useful answer, by number. */
     private final BitSet asked = new BitSet();
 
+    /** The number of offers of a snapshot since the last useful answer. */
+    private int offers;
+
     /** Every slot up to this one is delivered. */
     private long chosenUpTo;
 
@@ -307,6 +310,7 @@ final class Learner {
         advance(out);
         if (chosenUpTo > before) {
             asked.clear();
+            offers = 0;
         }
         if (!isBehind() || memory.isFull()) {
             return;
@@ -315,14 +319,27 @@ final class Learner {
             // This peer may have more, and its next answer may be as large as this one.
             ask(now, from, weight, out);
         } else if (message.firstSlot() == chosenUpTo + 1 && message.firstKeptSlot() > chosenUpTo + 1) {
-            out.note(new ConsensusNote.NeedsSnapshot(from, message.firstKeptSlot() - 1));
-            timer.postpone(now + settings.electionTimeoutNanos());
+            onSnapshotOffered(now, from, message.firstKeptSlot() - 1, out);
         } else {
             out.note(Ignored.of(IgnoreReason.NOTHING_NEW));
             if (message.entries().isEmpty()) {
                 // The peer lacks the slots, so ask another one soon. A second copy of an answer is no such reason.
                 timer.hasten(now + settings.retransmitNanos() / 4);
             }
+        }
+    }
+
+    /** Takes a snapshot only after a question to each peer. The source of the last snapshot keeps the slots after it, but no other does. */
+    private void onSnapshotOffered(long now, NodeId from, long slot, Effects<Message, Record, Value> out) {
+        List<NodeId> connected =
+                sources().stream().filter(peer -> !isDown(peer)).toList();
+        asked.set(from.value());
+        if (offers < connected.size() - 1) {
+            offers++;
+            timer.hasten(now);
+        } else {
+            out.note(new ConsensusNote.NeedsSnapshot(from, slot));
+            timer.postpone(now + settings.electionTimeoutNanos());
         }
     }
 

@@ -10,19 +10,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.DiskFile;
 import synod.journal.JournalScan;
-import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
-import synod.kernel.MemoryBudget;
 import synod.kernel.Note;
-import synod.multipaxos.PaxosSettings;
 import synod.replica.catchup.CatchUpNote;
-import synod.replica.log.LogSettings;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.UpgradeSettings;
 import synod.replica.snapshot.SnapshotNote;
-import synod.replica.snapshot.SnapshotSettings;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests servers whose log is much longer than their memory for it, with the sizes of a server with 128 MB. */
@@ -37,25 +32,7 @@ final class CatchUpTest {
     private int written;
 
     private TestClient start() {
-        ensemble.journalSettings = new JournalSettings(1 << 20, 1 << 16, 1 << 20, 1);
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            ReplicaSettings tiny = node.settings;
-            node.settings = new ReplicaSettings(
-                            node.id,
-                            tiny.membership(),
-                            tiny.leaderlessNanos(),
-                            PaxosSettings.defaults(),
-                            LogSettings.DEFAULTS,
-                            upgrade,
-                            SnapshotSettings.DEFAULTS,
-                            tiny.members(),
-                            tiny.zookeeper(),
-                            tiny.flow())
-                    .withLogMemory(new MemoryBudget(128 << 20, 128 << 20));
-            node.start();
-        }
-        ensemble.runUntilServing();
+        RealSizes.restart(ensemble, 128 << 20, settings -> settings.withUpgrade(upgrade));
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), 8_000);
         writer.create("/n", "", 0);
         return writer;
@@ -106,13 +83,6 @@ final class CatchUpTest {
                 .count();
     }
 
-    private void takeSnapshots() {
-        ensemble.all().stream()
-                .filter(Ensemble.Node::isUp)
-                .forEach(node -> node.replica().onSnapshotWanted());
-        ensemble.run(50);
-    }
-
     private static void restart(Ensemble.Node node) {
         node.crash();
         node.start();
@@ -155,7 +125,8 @@ final class CatchUpTest {
         Ensemble.Node away = ensemble.follower();
         away.crash();
         write(writer, MANY);
-        takeSnapshots();
+        RealSizes.takeSnapshots(ensemble);
+        ensemble.run(50);
         ensemble.all().stream().filter(Ensemble.Node::isUp).forEach(CatchUpTest::restart);
 
         away.start();
@@ -170,7 +141,8 @@ final class CatchUpTest {
         Ensemble.Node away = ensemble.follower();
         away.crash();
         write(writer, 3 * MANY);
-        takeSnapshots();
+        RealSizes.takeSnapshots(ensemble);
+        ensemble.run(50);
 
         away.start();
 
@@ -236,7 +208,8 @@ final class CatchUpTest {
         MemoryDisk before = copyOf(late);
         ensemble.run(2_000);
         write(TestClient.connect(ensemble, ensemble.leader(), 8_000), 3 * MANY);
-        takeSnapshots();
+        RealSizes.takeSnapshots(ensemble);
+        ensemble.run(50);
         former.start();
         requireLastValue();
         assertThat(former.notes).anyMatch(SnapshotNote.SnapshotFetched.class::isInstance);

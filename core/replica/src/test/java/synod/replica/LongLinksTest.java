@@ -3,22 +3,18 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Membership;
-import synod.kernel.MemoryBudget;
 import synod.multipaxos.Message;
-import synod.multipaxos.PaxosSettings;
 import synod.replica.catchup.CatchUpNote;
-import synod.replica.log.LogSettings;
 import synod.replica.snapshot.SnapshotNote;
-import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -34,25 +30,7 @@ final class LongLinksTest {
             Membership.ofVoters(1, 2, 3), tiny -> ZooKeeperSettings.defaults(2_000), FlowSettings.DEFAULTS.with(false));
 
     private TestClient start(int dataBytes) {
-        ensemble.journalSettings = new JournalSettings(1 << 20, 1 << 16, 1 << 20, 1);
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            ReplicaSettings tiny = node.settings;
-            node.settings = new ReplicaSettings(
-                            node.id,
-                            tiny.membership(),
-                            3_000 * MILLISECOND,
-                            PaxosSettings.defaults(),
-                            LogSettings.DEFAULTS,
-                            tiny.upgrade(),
-                            SnapshotSettings.DEFAULTS,
-                            tiny.members(),
-                            tiny.zookeeper(),
-                            tiny.flow())
-                    .withLogMemory(new MemoryBudget(256 << 20, 256 << 20));
-            node.start();
-        }
-        ensemble.runUntilServing();
+        RealSizes.restart(ensemble, 256 << 20, settings -> settings);
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), 40_000);
         writer.create("/n", "", 0);
         for (int i = 0; i < dataBytes / (10 * VALUE.length()); i++) {
@@ -61,18 +39,12 @@ final class LongLinksTest {
         return writer;
     }
 
-    private void takeSnapshots() {
-        ensemble.all().stream()
-                .filter(Ensemble.Node::isUp)
-                .forEach(node -> node.replica().onSnapshotWanted());
-    }
-
     /** Returns a stopped follower that needs a snapshot. */
     private Ensemble.Node emptyFollower() {
         Ensemble.Node empty = ensemble.follower();
         empty.crash();
         empty.disk = new MemoryDisk();
-        takeSnapshots();
+        RealSizes.takeSnapshots(ensemble);
         ensemble.run(500);
         return empty;
     }
@@ -85,7 +57,7 @@ final class LongLinksTest {
                 writer.send(OpCode.SET_DATA, TestClient.setBody("/n", VALUE, -1));
             }
             if (millis % snapshotMillis == snapshotMillis - 1) {
-                takeSnapshots();
+                RealSizes.takeSnapshots(ensemble);
             }
             ensemble.run(1);
         }
@@ -105,6 +77,30 @@ final class LongLinksTest {
 
         assertThat(writeUntil(writer, bytesPerMilli, 8_000, () -> far.status().serving()))
                 .isLessThan(10_000);
+    }
+
+    /** Such a server delays each answer like a queue, but a smaller window does not help it. */
+    @Test
+    void aServerThatGetsLittleProcessorTimeCatchesUp() {
+        TestClient writer = start(0);
+        ensemble.keepsJournals = true;
+        Ensemble.Node busy = ensemble.follower();
+        busy.crash();
+        for (int i = 0; i < 200; i++) {
+            assertThat(writer.create("/" + i, VALUE.repeat(5), 0).error()).isZero();
+        }
+        ensemble.run(100);
+        ensemble.delayMillis = 20;
+        busy.start();
+        SplittableRandom random = new SplittableRandom(1);
+
+        assertThat(writeUntil(writer, 0, Integer.MAX_VALUE, () -> {
+                    if (ensemble.now() >= busy.pausedUntil && random.nextInt(40) == 0) {
+                        busy.pausedUntil = ensemble.now() + random.nextInt(300) * MILLISECOND;
+                    }
+                    return busy.status().serving();
+                }))
+                .isLessThan(2_500);
     }
 
     @Test

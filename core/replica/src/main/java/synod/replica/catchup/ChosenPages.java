@@ -27,7 +27,8 @@ public final class ChosenPages {
     /** A snapshot disconnects the clients of its receiver. So it must replace at least this many tails, and twice its own length. */
     private static final int TAILS_FOR_SNAPSHOT = 8;
 
-    private record Page(long lastSlot, long bytes, long sentAt, boolean isRepeated) {}
+    /** @param isFirst true if no other page was on its way when this one left */
+    private record Page(long lastSlot, long bytes, long sentAt, boolean isRepeated, boolean isFirst) {}
 
     /** The transfer to one peer. */
     private static final class Stream {
@@ -90,10 +91,12 @@ public final class ChosenPages {
 
     /** Handles a request. Returns false if the log can answer it with one page. */
     public boolean onRequest(long now, NodeId peer, Message.LearnRequest request) {
+        // A peer with the same heap has room for two tails that wait for its disk, and asks at once only below a
+        // quarter of one.
         Stream stream = streams.computeIfAbsent(
                 peer,
                 key -> new Stream(new TransferWindow(
-                        settings.retainedBytes(), settings.messageBytes(), settings.retransmitNanos())));
+                        settings.retainedBytes() / 4 * 7, settings.messageBytes(), settings.retransmitNanos())));
         long first = request.firstSlot();
         boolean isNew = stream.sent.isEmpty() && !stream.isReading;
         acknowledge(now, stream, first);
@@ -130,6 +133,9 @@ public final class ChosenPages {
             stream.sentBytes -= page.bytes;
             stream.progressAt = now;
             if (page.lastSlot == slot - 1 && !page.isRepeated) {
+                if (page.isFirst) {
+                    stream.window.onUnqueued(now - page.sentAt);
+                }
                 stream.window.onArrived(page.bytes, now - page.sentAt);
             }
         }
@@ -229,7 +235,8 @@ public final class ChosenPages {
         long first = stream.nextSlot;
         long bytes = entries.stream().mapToLong(Entry::weight).sum();
         stream.nextSlot += entries.size();
-        stream.sent.addLast(new Page(stream.nextSlot - 1, bytes, now, first <= stream.repeatedUpTo));
+        stream.sent.addLast(
+                new Page(stream.nextSlot - 1, bytes, now, first <= stream.repeatedUpTo, stream.sent.isEmpty()));
         stream.sentBytes += bytes;
         answer(peer, first, entries, first);
     }

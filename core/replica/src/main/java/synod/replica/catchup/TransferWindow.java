@@ -11,7 +11,16 @@ public final class TransferWindow {
     /** The time that a piece may wait in queues, besides a quarter of the round trip. */
     private static final long QUEUE_NANOS = 40_000_000L;
 
+    /** The limit of the delay that counts as noise. A queue may be twice as long, which is well below the silence that ends a leader. */
+    private static final long MAX_NOISE_NANOS = 200_000_000L;
+
+    /** The noise loses this part with each piece. */
+    private static final int NOISE_DECAY = 128;
+
     private static final int PIECES = 4;
+
+    /** In one round trip without a queue, the window grows by at most this multiple of itself. */
+    private static final int MAX_GROWTH = 3;
 
     /** A slow link carries this many bytes in one {@code retransmitNanos}. */
     private static final long SLOW_BYTES = 64 << 10;
@@ -27,6 +36,9 @@ public final class TransferWindow {
 
     /** The round trip without queues, as far as it is known. */
     private long emptyNanos = Long.MAX_VALUE;
+
+    /** The recent delay that was not due to this transfer, such as the pauses of a busy server. */
+    private long noiseNanos;
 
     /** The longest recent round trip. */
     private long longestNanos;
@@ -51,6 +63,11 @@ public final class TransferWindow {
         return (int) Math.max(1, Math.min(maxPieceBytes, bytes / PIECES));
     }
 
+    /** Notes the round trip of a piece that had no other one before it. A smaller window would not have shortened it. */
+    public void onUnqueued(long roundTripNanos) {
+        noiseNanos = Math.max(noiseNanos, Math.min(MAX_NOISE_NANOS, roundTripNanos - emptyNanos));
+    }
+
     /** Notes that a piece has arrived, and was sent only once. */
     public void onArrived(long pieceBytes, long roundTripNanos) {
         doublings = 0;
@@ -59,8 +76,9 @@ public final class TransferWindow {
             // The smallest window causes no queue. So a longer time is due to the path, or to other traffic.
             emptyNanos = roundTripNanos;
         }
-        double target = emptyNanos + emptyNanos / 4.0 + QUEUE_NANOS;
-        double growth = Math.max(-0.5, Math.min(1, 2 * (target / Math.max(1, roundTripNanos) - 1)));
+        double target = emptyNanos + emptyNanos / 4.0 + QUEUE_NANOS + 2 * noiseNanos;
+        noiseNanos -= noiseNanos / NOISE_DECAY;
+        double growth = Math.max(-0.5, Math.min(MAX_GROWTH, 2 * (target / Math.max(1, roundTripNanos) - 1)));
         bytes = Math.max(minBytes, Math.min(maxBytes, bytes + (long) (growth * Math.min(pieceBytes, bytes))));
     }
 

@@ -42,7 +42,7 @@ import synod.server.process.RateLimitedLog;
 
 /**
  * Connections of this server to the other servers, one for each pair. The server with the higher number dials. The other one
- * accepts, and dials only if there is no connection for some seconds. A new connection replaces the old one of the pair,
+ * accepts, and dials only at its start, or if there is no connection for a second. A new connection replaces the old one of the pair,
  * which is then broken. But a second process with the number of a running one is refused.
  *
  * <p>A process counts as a member only at the address of that member, see {@link MemberPlace}.
@@ -65,6 +65,7 @@ public final class PeerLinks implements ServerLinks {
     private static final int MAX_UNIDENTIFIED = 64;
     private static final int MAX_GUESTS = 64;
     private static final int LOWER_DIALS_MILLIS = 1_000;
+    private static final int LOWER_STARTS_MILLIS = 50;
 
     /** Behind NAT, the first connections of a process are refused until it has answered. That is no mistake. */
     private static final int QUIET_DOUBTS = 5;
@@ -178,7 +179,7 @@ public final class PeerLinks implements ServerLinks {
                     "cannot listen for peers at " + settings.listen() + ": " + Sockets.reason(bound), bound.cause());
         }
         listener = bound.channel();
-        sockets.loop().execute(() -> links.forEach(this::begin));
+        sockets.loop().execute(() -> links.forEach((peer, link) -> dialAfter(firstPauseMillis(peer), peer, link)));
         return port();
     }
 
@@ -242,6 +243,11 @@ public final class PeerLinks implements ServerLinks {
     /** Dials a peer, or gives it time to dial. */
     private void begin(NodeId peer, Link link) {
         dialAfter(isDialledByUs(peer) ? 0 : LOWER_DIALS_MILLIS, peer, link);
+    }
+
+    /** A higher server that has missed this one for long pauses up to a second between its attempts, so a start does not wait for it. */
+    private long firstPauseMillis(NodeId peer) {
+        return isDialledByUs(peer) ? 0 : LOWER_STARTS_MILLIS;
     }
 
     private void dialAfter(long millis, NodeId peer, Link link) {
@@ -383,7 +389,12 @@ public final class PeerLinks implements ServerLinks {
 
     private void onDialFailed(NodeId peer, Link link) {
         link.isDialling = false;
-        dialLater(peer, link);
+        if (isDialledByUs(peer)) {
+            dialLater(peer, link);
+        } else {
+            // That peer dials at its start. Two attempts that cross would cost one of the connections.
+            begin(peer, link);
+        }
     }
 
     private void dialLater(NodeId peer, Link link) {
