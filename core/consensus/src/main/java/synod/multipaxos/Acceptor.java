@@ -49,9 +49,9 @@ final class Acceptor {
     }
 
     /** Grants a lease: until it ends, this node promises no other node's ballot. */
-    void holdLease(Ballot ballot, long now) {
+    void holdLease(Ballot ballot, long now, long nanos) {
         leaseBallot = ballot.isAbove(leaseBallot) ? ballot : leaseBallot;
-        leaseUntil = Math.max(leaseUntil, now + settings.leaseNanos());
+        leaseUntil = Math.max(leaseUntil, now + nanos);
     }
 
     /** Ends the lease of this ballot. Its leader has given it up. */

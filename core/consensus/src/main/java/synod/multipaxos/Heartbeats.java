@@ -16,9 +16,6 @@ import synod.paxos.Ballot;
  * the round, and that no other node can be elected until the lease ends.
  */
 final class Heartbeats {
-    /** Answers to older rounds than this do not extend the lease. */
-    private static final int MAX_ROUNDS = 1024;
-
     /** Maximum number of waiting reads. The leader refuses more. */
     private static final int MAX_READS = 1 << 16;
 
@@ -32,8 +29,7 @@ final class Heartbeats {
     private final Ballot ballot;
     private final RecentContacts contacts;
 
-    /** Time at which each of the latest rounds was sent. */
-    private final long[] sentAt = new long[MAX_ROUNDS];
+    private final SentRounds sent;
 
     /** The highest round that each voter has answered, by index; 0 for none. */
     private final long[] ackedRound;
@@ -78,6 +74,7 @@ final class Heartbeats {
         this.settings = settings;
         this.acceptor = acceptor;
         this.ballot = ballot;
+        this.sent = new SentRounds(settings);
         this.contacts = new RecentContacts(members, settings, now);
         this.ackedRound = new long[members.voters().size()];
         this.ackedSentAt = new long[members.voters().size()];
@@ -198,13 +195,18 @@ final class Heartbeats {
     /** Starts a round. */
     void beat(long now, long chosenUpTo, Effects<Message, Record, Value> out) {
         round++;
-        sentAt[(int) (round % MAX_ROUNDS)] = now;
+        long leaseNanos = sent.add(now, confirmedRound == 0 ? settings.leaseNanos() : confirmedAt - confirmedSentAt);
         dueAt = now + settings.heartbeatNanos();
         if (!isReleased) {
             // This node grants the lease too, from the time of sending.
-            acceptor.holdLease(ballot, now);
+            acceptor.holdLease(ballot, now, settings.leaseNanos());
         }
-        Message.Heartbeat heartbeat = new Message.Heartbeat(ballot, round, chosenUpTo, contacts.recent(now));
+        Message.Heartbeat heartbeat = new Message.Heartbeat(
+                ballot,
+                round,
+                chosenUpTo,
+                contacts.recent(now),
+                leaseNanos < settings.leaseNanos() ? leaseNanos : Message.Heartbeat.FULL_LEASE);
         for (NodeId peer : members.others()) {
             // Safe before the disk: the ballot has been durable since before phase 1, and chosen slots stay chosen.
             out.sendAhead(peer, heartbeat);
@@ -239,9 +241,9 @@ final class Heartbeats {
         if (ack.round() > 0) {
             following.onFollowed(now, from);
         }
-        if (ack.round() > ackedRound[index] && round - ack.round() < MAX_ROUNDS) {
+        if (ack.round() > ackedRound[index] && sent.isKnown(ack.round())) {
             ackedRound[index] = ack.round();
-            ackedSentAt[index] = sentAt[(int) (ack.round() % MAX_ROUNDS)];
+            ackedSentAt[index] = sent.sentAt(ack.round());
             following.onRoundTrip(now, from, now - ackedSentAt[index]);
             count(now, out);
         }
@@ -290,12 +292,16 @@ final class Heartbeats {
 
     // ---- leases
 
+    void allowShortLeases() {
+        sent.allowShortLeases();
+    }
+
     /**
      * Returns true if no other ballot can have been prepared by {@code now}. The voters of an accept quorum, which has
      * a common member with every prepare quorum, have each granted a lease at {@link #confirmedSentAt} or later.
      */
     boolean isLeaseValid(long now) {
-        return !isReleased && hasLease && now - confirmedSentAt < settings.usableLeaseNanos();
+        return !isReleased && hasLease && now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound);
     }
 
     /**

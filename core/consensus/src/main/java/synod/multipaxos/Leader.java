@@ -105,6 +105,10 @@ final class Leader {
         return isEstablished && heartbeats.isLeaseValid(now);
     }
 
+    void allowShortLeases() {
+        heartbeats.allowShortLeases();
+    }
+
     boolean isFollowed(long now) {
         return isEstablished && heartbeats.isFollowed(now);
     }

@@ -233,8 +233,18 @@ public sealed interface Message {
      * @param chosenUpTo the leader knows that every slot up to this one is chosen
      * @param heard the members that have sent the leader a message recently. A follower that is missing here receives
      *     messages from the leader, but the leader receives none from it
+     * @param leaseNanos the lease that the leader asks for, or {@link #FULL_LEASE}
      */
-    record Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard) implements Message {
+    record Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard, long leaseNanos)
+            implements Message {
+        /** Stands for {@link PaxosSettings#leaseNanos}. */
+        public static final long FULL_LEASE = 0;
+
+        /** Creates a heartbeat that asks for the full lease. */
+        public Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard) {
+            this(ballot, round, chosenUpTo, heard, FULL_LEASE);
+        }
+
         /** Copies the list. */
         public Heartbeat {
             heard = List.copyOf(heard);

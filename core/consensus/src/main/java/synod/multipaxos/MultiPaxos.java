@@ -102,6 +102,13 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.isLeaseValid(now);
     }
 
+    /** Lets the present leadership of this node ask for leases that follow the round trip. All members must understand such heartbeats. */
+    public void allowShortLeases() {
+        if (leader != null) {
+            leader.allowShortLeases();
+        }
+    }
+
     /** Returns true if this node leads, and answers of a quorum keep arriving. Another leader may exist all the same. */
     public boolean isFollowed(long now) {
         return leader != null && leader.isFollowed(now);

@@ -8,8 +8,8 @@ package synod.multipaxos;
  *     duration of a round is added
  * @param silenceNanos minimum time without a heartbeat after which a follower asks for another leader, unless the
  *     connection breaks; at least the election timeout
- * @param leaseNanos after it answers a heartbeat, a voter promises no other ballot for this time; at most the election
- *     timeout
+ * @param leaseNanos after it answers a heartbeat, a voter promises no other ballot for this time, unless the leader asks for
+ *     less; at most the election timeout
  * @param driftPerMille maximum difference in speed between the clocks of two nodes, in thousandths; the leader's lease
  *     is shorter by this part
  * @param retransmitNanos time after which an unanswered message is repeated
@@ -158,7 +158,11 @@ public record PaxosSettings(
 
     /** Returns the duration of the leader's lease on its own clock, from the time when it sent the heartbeat. */
     public long usableLeaseNanos() {
-        return leaseNanos - leaseNanos / 1000 * driftPerMille;
+        return usableNanos(leaseNanos);
+    }
+
+    long usableNanos(long lease) {
+        return lease - lease / 1000 * driftPerMille;
     }
 
     /**

@@ -9,6 +9,7 @@ import static synod.multipaxos.TestReplica.entry;
 import static synod.multipaxos.TestReplica.messages;
 import static synod.multipaxos.TestReplica.only;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.kernel.FlexibleQuorums;
@@ -240,6 +241,40 @@ class MultiPaxosRulesTest {
         assertThat(replica.core.isLeaseValid(sent + usable)).isFalse();
         replica.step(new Event.ReadIndex(3, true));
         assertThat(replica.notes()).containsExactly(new ConsensusNote.ReadReady(3, 1));
+    }
+
+    @Test
+    void leaseKeptAsLongAsTheLeaderHasAsked() {
+        TestReplica replica = TestReplica.voter();
+        long end = replica.now + 80 * TestReplica.MILLISECOND;
+        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 0, List.of(), 80 * TestReplica.MILLISECOND));
+        Message prepare = new Message.Prepare(ballot(2, 3), 1, Ballot.ZERO);
+        assertThat(replica.at(end - 1).receive(3, prepare)).isEmpty();
+        assertThat(messages(Message.Promise.class, replica.at(end).receive(3, prepare)))
+                .hasSize(1);
+    }
+
+    @Test
+    void leaseFollowsTheRoundTripAndNeverEndsBeforeAnEarlierOne() {
+        TestReplica replica = TestReplica.voter();
+        Ballot ballot = replica.establish();
+        replica.core.allowShortLeases();
+        long sent = replica.now;
+        List<Long> millis = new ArrayList<>();
+        for (int roundTrip : new int[] {1, 1, 1, 1, 40, 1, 1, 1}) {
+            sent += replica.settings.heartbeatNanos();
+            Message.Heartbeat beat =
+                    messages(Message.Heartbeat.class, replica.at(sent).tick()).get(0);
+            replica.at(sent + roundTrip * TestReplica.MILLISECOND)
+                    .receive(2, new Message.HeartbeatAck(ballot, beat.round(), 1, NONE));
+            long lease = beat.leaseNanos() == Message.Heartbeat.FULL_LEASE
+                    ? replica.settings.leaseNanos()
+                    : beat.leaseNanos();
+            millis.add(lease / TestReplica.MILLISECOND);
+            assertThat(replica.core.isLeaseValid(sent + lease / 100 * 99 - 1)).isTrue();
+            assertThat(replica.core.isLeaseValid(sent + lease / 100 * 99)).isFalse();
+        }
+        assertThat(millis).containsExactly(200L, 150L, 100L, 77L, 77L, 155L, 105L, 77L);
     }
 
     @Test

@@ -3,12 +3,7 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import synod.journal.JournalSettings;
-import synod.kernel.MemoryBudget;
 import synod.multipaxos.ConsensusNote;
-import synod.multipaxos.PaxosSettings;
-import synod.replica.log.LogSettings;
-import synod.replica.snapshot.SnapshotSettings;
 
 /** Tests that large values, slow links and paused servers cause no repeated work, no elections and no lost connections. */
 final class SlowServersTest {
@@ -22,25 +17,7 @@ final class SlowServersTest {
 
     /** Restarts all nodes with the sizes of a server with 256 MB. */
     private TestClient withRealSizes() {
-        ensemble.journalSettings = new JournalSettings(1 << 20, 1 << 16, 1 << 20, 1);
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            ReplicaSettings tiny = node.settings;
-            node.settings = new ReplicaSettings(
-                            node.id,
-                            tiny.membership(),
-                            tiny.leaderlessNanos(),
-                            PaxosSettings.defaults(),
-                            LogSettings.DEFAULTS,
-                            tiny.upgrade(),
-                            SnapshotSettings.DEFAULTS,
-                            tiny.members(),
-                            tiny.zookeeper(),
-                            tiny.flow())
-                    .withLogMemory(new MemoryBudget(256 << 20, 256 << 20));
-            node.start();
-        }
-        ensemble.runUntilServing();
+        RealSizes.restart(ensemble, 256 << 20, settings -> settings);
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), 8_000);
         writer.create("/n", "", 0);
         return writer;
@@ -80,6 +57,20 @@ final class SlowServersTest {
         assertThat(TestClient.data(
                         TestClient.connect(ensemble, ensemble.follower(), 8_000).get("/n", false)))
                 .isEqualTo(LARGE);
+    }
+
+    /** ZooKeeper's election alone waits 200 ms. */
+    @Test
+    void theLeaseOfACrashedLeaderOnShortLinksEndsWithinTwoHeartbeats() {
+        withRealSizes();
+        ensemble.run(1_000);
+        Ensemble.Node follower = ensemble.follower();
+        TestClient writer = TestClient.connect(ensemble, follower, 8_000);
+        long crashedAt = ensemble.now();
+        ensemble.leader().crash();
+
+        assertThat(writer.set("/n", "", -1).error()).isZero();
+        assertThat(ensemble.now() - crashedAt).isLessThan(120 * MILLISECOND);
     }
 
     @Test

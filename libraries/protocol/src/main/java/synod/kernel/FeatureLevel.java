@@ -28,7 +28,7 @@ public final class FeatureLevel {
     /**
      * No result depends on the text that a configuration file gives to {@code /zookeeper/config}. Every session can own ephemeral
      * znodes, also one whose id looks like a time to live. A snapshot names its ensemble. A promoted part of a mirror cannot be
-     * replaced during the pause of a switch.
+     * replaced during the pause of a switch. A new master of the locks records the sessions whose leases it renews. A heartbeat can ask for a short lease.
      */
     public static final int THIRD = 3;
 

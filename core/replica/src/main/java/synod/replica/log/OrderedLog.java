@@ -144,6 +144,9 @@ public interface OrderedLog {
     /** Returns the time from a proposal until this server knows that it is chosen, in the slowest recent case. */
     long roundNanos();
 
+    /** Lets this leader ask for leases that follow the round trip. Only servers with feature level 3 understand that. */
+    void allowShortLeases();
+
     /** Returns true while this server applies the journal that it has found at its start. */
     boolean isReplaying();
 

@@ -142,6 +142,11 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
+    public void allowShortLeases() {
+        core.allowShortLeases();
+    }
+
+    @Override
     public boolean isReplaying() {
         return recall.isRunning();
     }

@@ -89,6 +89,9 @@ final class Proposer {
         checkedAt = now;
         switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(isHeld);
+        if (applier.featureLevel() >= FeatureLevel.THIRD) {
+            log.allowShortLeases();
+        }
         if (batches.leads() && !switcher.holdsProposals()) {
             proposeWhileRoom(now, wallMillis);
         }

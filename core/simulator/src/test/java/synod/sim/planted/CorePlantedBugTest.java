@@ -19,7 +19,7 @@ final class CorePlantedBugTest {
                         "a read is answered on an expired lease",
                         "LEASE:",
                         "Heartbeats",
-                        "        return !isReleased && hasLease && now - confirmedSentAt < settings.usableLeaseNanos();",
+                        "        return !isReleased && hasLease && now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound);",
                         "        return !isReleased && hasLease;"),
                 PlantedBug.of(
                         "a promise is not made durable",

@@ -125,7 +125,7 @@ final class ReplicaPlantedBugTest {
                         "a read is answered on an expired lease",
                         "linearizability",
                         "Heartbeats",
-                        "        return !isReleased && hasLease && now - confirmedSentAt < settings.usableLeaseNanos();",
+                        "        return !isReleased && hasLease && now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound);",
                         "        return hasLease;"),
                 PlantedBug.of(
                         "a sync is answered by whoever is asked",

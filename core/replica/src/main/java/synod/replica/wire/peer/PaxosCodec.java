@@ -35,6 +35,9 @@ final class PaxosCodec {
     private static final int GENERATION_REPLY = 20;
     private static final int MEMBERSHIP_STORED = 21;
 
+    /** Since feature level 3. */
+    private static final int HEARTBEAT_WITH_LEASE = 22;
+
     /** Minimum size of an entry: slot, ballot, and the kind of the value. */
     private static final int SMALLEST_ENTRY = 8 + 9 + 1;
 
@@ -90,11 +93,15 @@ final class PaxosCodec {
     }
 
     private static void write(Message.Heartbeat heartbeat, ByteWriter out) {
-        out.writeByte(HEARTBEAT);
+        boolean hasLease = heartbeat.leaseNanos() != Message.Heartbeat.FULL_LEASE;
+        out.writeByte(hasLease ? HEARTBEAT_WITH_LEASE : HEARTBEAT);
         Fields.writeBallot(heartbeat.ballot(), out);
         out.writeLong(heartbeat.round());
         out.writeLong(heartbeat.chosenUpTo());
         Fields.writeNodes(heartbeat.heard(), out);
+        if (hasLease) {
+            out.writeLong(heartbeat.leaseNanos());
+        }
     }
 
     private static void write(Message.HeartbeatAck ack, ByteWriter out) {
@@ -228,9 +235,8 @@ final class PaxosCodec {
             case ACCEPT -> decodeAccept(in);
             case ACCEPTED -> decodeAccepted(in);
             case REFUSED -> new Message.Refused(Fields.readBallot(in), Fields.readBallot(in));
-            case HEARTBEAT ->
-                new Message.Heartbeat(
-                        Fields.readBallot(in), Fields.readNatural(in), Fields.readSlot(in), Fields.readNodes(in));
+            case HEARTBEAT -> decodeHeartbeat(in, false);
+            case HEARTBEAT_WITH_LEASE -> decodeHeartbeat(in, true);
             case HEARTBEAT_ACK ->
                 new Message.HeartbeatAck(
                         Fields.readBallot(in),
@@ -304,6 +310,15 @@ final class PaxosCodec {
             values.add(ValueCodec.decode(in));
         }
         return new Message.Accept(ballot, firstSlot, values, Fields.readSlot(in));
+    }
+
+    private static Message decodeHeartbeat(ByteReader in, boolean hasLease) throws MalformedBytesException {
+        return new Message.Heartbeat(
+                Fields.readBallot(in),
+                Fields.readNatural(in),
+                Fields.readSlot(in),
+                Fields.readNodes(in),
+                hasLease ? Fields.readNatural(in) : Message.Heartbeat.FULL_LEASE);
     }
 
     private static Message decodeAccepted(ByteReader in) throws MalformedBytesException {

@@ -147,6 +147,7 @@ class PeerCodecTest {
         messages.add(new Message.Accepted(ballot(), first, first + random.nextInt(9), numbers()));
         messages.add(new Message.Refused(ballot(), ballot()));
         messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of()));
+        messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of(), 75_000_000));
         messages.add(new Message.HeartbeatAck(ballot(), slot(), slot(), numbers()));
         messages.add(new Message.Chosen(ballot(), slot()));
         messages.add(new Message.TimeoutNow(ballot(), slot()));
