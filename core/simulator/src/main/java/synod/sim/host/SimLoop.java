@@ -15,6 +15,9 @@ final class SimLoop implements LoopHost {
 
     boolean isTurnOpen;
 
+    /** True from a call of {@link #setTimer} for a deadline that has passed until the loop runs the timer, after the waiting inputs. */
+    boolean isTimerDue;
+
     private final SimServer server;
     private final Machine machine;
 
@@ -51,10 +54,14 @@ final class SimLoop implements LoopHost {
     @Override
     public void setTimer(long delayNanos) {
         long own = ++timer;
+        isTimerDue = delayNanos == 0 && machine.hasTimer();
         if (machine.hasTimer()) {
             server.timeline.after(machine.nanosUntil(server.clock() + delayNanos), () -> {
                 if (timer == own && !process.isOver()) {
-                    process.whenAwake(turns::onTimer);
+                    process.whenAwake(() -> {
+                        isTimerDue = false;
+                        turns.onTimer();
+                    });
                 }
             });
         }

@@ -156,6 +156,10 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         input.accept(Objects.requireNonNull(turns.forInput(), "the node has not started"));
     }
 
+    boolean isTimerDue() {
+        return loop.isTimerDue;
+    }
+
     /** Gives work to the loop. */
     final void whenAwake(Runnable work) {
         if (node() == null) {

@@ -127,6 +127,11 @@ public final class SimServer {
         return lastSwitch;
     }
 
+    /** Returns true if the loop will run its timer as soon as it has taken the inputs before it. */
+    public boolean isTimerDue() {
+        return process != null && process.isTimerDue();
+    }
+
     /** Returns the monotonic clock, in nanoseconds. */
     public long clock() {
         return machine.nanos();

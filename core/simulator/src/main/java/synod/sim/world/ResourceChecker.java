@@ -65,7 +65,9 @@ final class ResourceChecker {
         }
         // A node with work returns the present time. A deadline that stays in the past makes the event loop spin.
         long deadline = replica.deadline();
-        overdueTurns = deadline < node.clock() && deadline == overdue ? overdueTurns + 1 : 0;
+        // On a slow host, any number of inputs can wait before the timer.
+        int counted = node.isTimerDue() ? 0 : 1;
+        overdueTurns = deadline < node.clock() && deadline == overdue ? overdueTurns + counted : 0;
         overdue = deadline;
         if (overdueTurns > MAX_OVERDUE_TURNS) {
             throw new ViolationException("the deadline of " + node + " stays in the past after its tick");

@@ -221,7 +221,13 @@ public final class SessionTimers {
         if (!isRunning || slots.size() == 0) {
             return Long.MAX_VALUE;
         }
-        return lastNow + Math.max(0, (done + 1) * intervalNanos - elapsed);
+        // Empty buckets need no call, but the clock must not lose time by a step that is too long.
+        long last = done + longestStepNanos / intervalNanos / 2;
+        long next = done + 1;
+        while (next < last && heads[index(next)] == NONE) {
+            next++;
+        }
+        return lastNow + Math.max(0, next * intervalNanos - elapsed);
     }
 
     private void elapse(long now) {
