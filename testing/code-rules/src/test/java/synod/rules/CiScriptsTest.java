@@ -121,6 +121,13 @@ class CiScriptsTest {
     }
 
     @Test
+    void releaseRefusesATagOfAnotherVersionBeforeItBuilds() throws Exception {
+        Outcome outcome = run("release", "v0.0.0");
+        assertThat(outcome.code()).isEqualTo(2);
+        assertThat(outcome.output()).matches("the tag is v0.0.0, but pom.xml has the version \\d\\S+\n");
+    }
+
+    @Test
     void soakRefusesAnUnknownPartBeforeItRunsAnything() throws Exception {
         assertThat(run("soak", "nothing")).isEqualTo(new Outcome(2, ".ci/parts has no part nothing\n"));
     }
