@@ -4,26 +4,54 @@ confirm='s/--auth-file/--yes &/'
 
 for n in 1 2 3; do install_package $n; done
 step_on '1 2 3' super-user
+step 1 super-auth
 step 1 token
 step_on '1 2 3' configure 's/echo 1/echo @/'
 await_service 1 2 3
 step 1 first-write
 step 1 health
+step 1 login
 
 step 1 backup-save
 step 1 backup-verify
 
 step 1 acl
 if synod set --server 127.0.0.1:${CLIENT}1 /app refused; then exit 1; fi
-synod set --server 127.0.0.1:${CLIENT}1 --auth digest:super:PASSWORD /app second
+synod set --server 127.0.0.1:${CLIENT}1 --auth-file super.auth /app second
 step 1 close-root
 if synod acl --server 127.0.0.1:${CLIENT}1 / world:anyone:all; then exit 1; fi
 
-# The disk of server 3 is lost. The page's status may still show it without a vote, and then has the exit code 1.
+# A client dies, and its session expires.
+mkfifo typed
+synod shell --server 127.0.0.1:${CLIENT}1 --timeout 4000 < typed &
+client=$!
+exec 8> typed
+echo 'create --ephemeral /worker' >&8
+await synod stat --server 127.0.0.1:${CLIENT}1 /worker > worker.txt
+kill -9 $client
+exec 8>&-
+while synod stat --server 127.0.0.1:${CLIENT}1 /worker; do sleep 1; done
+step 1 session "s/0x[0-9a-f]+/$(grep ^type worker.txt | grep -o '0x[0-9a-f]*')/"
+
+mkdir fast
+step 2 journal-move "s#/mnt/fast#$PWD/fast#"
+await_service 2
+expect 2 /app second
+# The other pages assume that there is no dataLogDir.
+step 2 stop
+sed -i /^dataLogDir/d m2/zoo.cfg
+synod journal move m2/zoo.cfg
+step 2 start
+await_service 2
+
+# The disk of server 3 is lost. A copy of it starts a staging system.
 step 3 stop
-rm -r m3/synod
-step 3 replace-disk 's/^synod status/await &/'
-await_service 3
+mkdir copy
+mv m3/synod copy
+mkdir m6
+step 6 seed-copy "s#/mnt/copy-of-db1#$PWD/copy#"
+rm -r m6
+step 3 replace-disk 's/^synod status/await_service 3 > \/dev\/null; &/'
 expect 3 /app second
 
 for n in 1 2 3; do
@@ -53,7 +81,7 @@ step 3 recover-apply "s/5f0c91ab/$(sed -n 's/.*--accept-loss //p' plan.txt)/"
 step 3 move-away
 step_on '1 2 3' seed s/monday/saved/
 step_on '1 2 3' start
-step 3 recover-diff 's#/mnt/found#found#' | tee diff.txt
+step 3 recover-diff "s#/mnt/found#$PWD/found#" | tee diff.txt
 grep /app diff.txt
 await_service 1 2 3
 expect 2 /app first

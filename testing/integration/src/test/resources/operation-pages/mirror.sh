@@ -33,6 +33,21 @@ if write 2 refused 2> refusal.txt; then exit 1; fi
 grep 'mirrored or fenced' refusal.txt
 step 2 mirror-status
 
+# A delayed mirror stops before a mistake.
+step 2 mirror-delay
+write 1 good
+write 1 mistake
+has_mistake() { [ "$(synod mirror log east --path /app/config $west | grep -c /app/config)" -ge 2 ]; }
+await has_mistake
+step 2 mirror-log | tee changes.txt
+step 2 mirror-stop "s/[0-9a-f]{8}:0x[0-9a-f]+/$(grep -oE '[0-9a-f]+:0x[0-9a-f]+' changes.txt | tail -n 1)/"
+has_good_value() { [ "$(synod get --server 127.0.0.1:${CLIENT}2 /app/config)" = good ]; }
+await has_good_value
+step 2 mirror-export
+test -s app.json
+step 2 mirror-start
+expect 2 /app/config mistake
+
 step 2 mirror-switch
 write 2 three
 expect 1 /app/config three

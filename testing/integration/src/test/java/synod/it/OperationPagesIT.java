@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +23,8 @@ import synod.testkit.Ports;
 
 /**
  * Runs the commands of the task pages, such as {@code docs/operate/backup.md}. A comment before each block gives it a name. The
- * scripts in the resources stage the failures, and run the blocks on one machine with free ports.
+ * scripts in the resources stage the failures, and run the blocks on one machine with free ports. {@link ShownOutput} compares
+ * their output with the pages.
  */
 @Tag("full")
 class OperationPagesIT {
@@ -38,10 +39,10 @@ class OperationPagesIT {
     @TempDir
     Path folder;
 
-    /** Writes each block of the pages into a file, and returns their names. */
-    private List<String> writeSteps(List<String> pages) throws IOException {
+    /** Writes each block of the pages into a file, and returns the page of each name. */
+    private Map<String, String> writeSteps(String... pages) throws IOException {
         Path steps = Files.createDirectories(folder.resolve("steps"));
-        List<String> names = new ArrayList<>();
+        Map<String, String> names = new TreeMap<>();
         for (String page : pages) {
             for (MatchResult block : BLOCK.matcher(Files.readString(DOCS.resolve(page)))
                     .results()
@@ -51,16 +52,16 @@ class OperationPagesIT {
                             .as("the name of %s in %s", block.group(), page)
                             .isNotNull();
                     Files.writeString(steps.resolve(block.group(1)), block.group(3), StandardOpenOption.CREATE_NEW);
-                    names.add(block.group(1));
+                    names.put(block.group(1), page);
                 }
             }
         }
         return names;
     }
 
-    private void writeCommand() throws IOException {
-        Path command = Files.createDirectories(folder.resolve("bin")).resolve("synod");
-        String java = String.join("' '", JavaCommand.of("-Xmx256m", "synod.cli.Main"));
+    private void writeCommand(String name, List<String> words) throws IOException {
+        Path command = Files.createDirectories(folder.resolve("bin")).resolve(name);
+        String java = String.join("' '", words);
         Files.writeString(command, "#!/bin/sh\nexec '" + java + "' \"$@\"\n");
         assertThat(command.toFile().setExecutable(true)).isTrue();
     }
@@ -84,28 +85,58 @@ class OperationPagesIT {
     void allCommandsWork() throws Exception {
         run(
                 "ensemble.sh",
-                writeSteps(List.of(
+                writeSteps(
                         "install/production.md",
                         "operate/security.md",
                         "operate/monitoring.md",
+                        "operate/console.md",
                         "operate/members.md",
+                        "operate/data.md",
                         "operate/backup.md",
                         "operate/upgrade.md",
                         "operate/troubleshooting.md",
-                        "move/migrate.md")));
+                        "move/migrate.md"));
     }
 
     @Test
     void commandsForMirrorsWork() throws Exception {
-        writeSteps(List.of("operate/security.md", "operate/backup.md"));
-        run("mirror.sh", writeSteps(List.of("operate/mirrors.md")));
+        writeSteps("operate/security.md", "operate/backup.md");
+        run("mirror.sh", writeSteps("operate/mirrors.md"));
     }
 
-    /** Runs a script, which must use all these steps. */
-    private void run(String script, List<String> steps) throws Exception {
-        writeCommand();
+    @Test
+    void moveWithAMirrorWorks() throws Exception {
+        writeSteps("operate/security.md", "operate/backup.md");
+        run("from-zookeeper.sh", writeSteps("move/with-a-mirror.md"));
+    }
+
+    @Test
+    void quickStartAndLocksWork() throws Exception {
+        writeSteps("operate/security.md");
+        run("quick-start.sh", writeSteps("begin/quick-start.md", "develop/locks.md"));
+    }
+
+    private static void checkOutput(String page, Path step) {
+        assertThat(step).isDirectory();
+        StringBuilder runs = new StringBuilder();
+        try (Stream<Path> machines = Files.list(step)) {
+            for (Path machine : machines.sorted().toList()) {
+                runs.append(Files.readString(machine));
+            }
+            ShownOutput.check(page, String.valueOf(step.getFileName()), runs.toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs a script, which must use all these steps, and compares their output with the pages. */
+    private void run(String script, Map<String, String> steps) throws Exception {
+        writeCommand("synod", JavaCommand.of("-Xmx256m", "synod.cli.Main"));
+        writeCommand("zookeeper", JavaCommand.of("-Xmx128m", "org.apache.zookeeper.server.ZooKeeperServerMain"));
+        writeCommand(
+                "zkcli", List.of(Path.of("../benchmarks/zkcli").toAbsolutePath().toString()));
         Files.copy(SCRIPTS.resolve("machines.sh"), folder.resolve("machines.sh"));
-        Path done = Files.createDirectory(folder.resolve("done"));
+        Path printed = Files.createDirectory(folder.resolve("printed"));
         Path output = folder.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
                         "bash", "-x", SCRIPTS.resolve(script).toAbsolutePath().toString())
@@ -117,6 +148,7 @@ class OperationPagesIT {
             // These four digits make a free port with each number of a server.
             ports.put(kind, Integer.toString(Ports.rows(0) / 10));
         }
+        ports.put("ENSEMBLE", Integer.toString(EnsembleIT.basePort()));
         builder.environment().putAll(ports);
         builder.environment().put("PATH", folder.resolve("bin") + File.pathSeparator + System.getenv("PATH"));
         Process shell = builder.start();
@@ -125,9 +157,7 @@ class OperationPagesIT {
                     .as(Files.readString(output))
                     .isTrue();
             assertThat(shell.exitValue()).as(Files.readString(output)).isZero();
-            assertThat(steps)
-                    .isNotEmpty()
-                    .allSatisfy(step -> assertThat(done.resolve(step)).exists());
+            assertThat(steps).isNotEmpty().allSatisfy((step, page) -> checkOutput(page, printed.resolve(step)));
         } finally {
             shell.descendants().forEach(ProcessHandle::destroyForcibly);
             shell.destroyForcibly();
