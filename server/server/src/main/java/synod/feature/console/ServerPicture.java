@@ -102,10 +102,12 @@ final class ServerPicture {
         List<Integer> ids = state.servers().servers().stream()
                 .map(line -> line.id().value())
                 .toList();
+        List<NodeId> recovering = recoveringVoters(state, node.self());
         JsonObject ensemble = JsonObject.of("voters", node.membership().voters().size())
                 .with(
                         "silentVoters",
                         state.silentVoters().stream().map(NodeId::value).toList())
+                .with("recoveringVoters", recovering.stream().map(NodeId::value).toList())
                 .with("mayFail", state.mayFail())
                 .with("ids", ids.isEmpty() ? List.of(node.self().value()) : ids);
         feed.publish(JsonObject.of("timeMillis", wallMillis)
@@ -165,6 +167,8 @@ final class ServerPicture {
                 .with("behindSlots", Math.max(0, status.chosenSlot() - status.appliedSlot()))
                 .with("znodes", status.znodes())
                 .with("dataBytes", status.dataBytes())
+                .with("dataMemoryBytes", state.figures().get("synod_memory_data_bytes"))
+                .with("dataLimitBytes", state.figures().get("synod_memory_data_limit_bytes"))
                 .with("ephemerals", status.ephemerals())
                 .with("sessions", status.sessions() + status.localSessions())
                 .with("connections", status.connections())
@@ -185,8 +189,7 @@ final class ServerPicture {
                     "This server is not ready: " + problem.text() + ".",
                     advice));
         }
-        boolean isLast = node.membership().voters().size() >= 3 && Objects.equals(state.mayFail(), 0);
-        state.silentVoters().forEach(voter -> all.add(silent(voter, isLast)));
+        all.addAll(missingVoters(state, node.self()));
         Status status = state.status();
         // Only the leader of Multi-Paxos has a link to each observer.
         if (status != null && status.role() == Status.Role.LEADER && node.can(Capability.PEER_PROGRESS)) {
@@ -202,6 +205,35 @@ final class ServerPicture {
                     false,
                     "This server is overloaded.",
                     "Find the busiest clients with synod top, and limit them with synod limits."));
+        }
+        return all;
+    }
+
+    /** Returns an item for each voter that {@code synod_failures_tolerated} counts as failed. */
+    static List<JsonObject> missingVoters(PublishedState state, NodeId self) {
+        Status status = state.status();
+        boolean isLast = status != null && status.voters() >= 3 && Objects.equals(state.mayFail(), 0);
+        List<JsonObject> all = new ArrayList<>();
+        state.silentVoters().forEach(voter -> all.add(silent(voter, isLast)));
+        for (NodeId voter : recoveringVoters(state, self)) {
+            all.add(item(
+                    isLast ? "NoFailureTolerated" : null,
+                    isLast,
+                    "Server " + voter.value() + " recovers, and does not vote yet.",
+                    "Stop no other voter until it votes again."));
+        }
+        return all;
+    }
+
+    private static List<NodeId> recoveringVoters(PublishedState state, NodeId self) {
+        Status status = state.status();
+        // The voters of an ensemble that has not formed yet do not vote either.
+        if (status == null || status.leader() == null) {
+            return List.of();
+        }
+        List<NodeId> all = new ArrayList<>(state.recoveringPeers());
+        if (state.recoversItself() && state.servers().voters().contains(self)) {
+            all.add(self);
         }
         return all;
     }

@@ -71,11 +71,20 @@ public record PublishedState(
         if (status == null || !servers.groups().isEmpty()) {
             return null;
         }
-        long recovering = lags.stream()
+        int voting = status.voters() - silentVoters.size() - recoveringPeers().size() - (recoversItself() ? 1 : 0);
+        return Math.max(0, voting - (status.voters() / 2 + 1));
+    }
+
+    /** Returns the other voters that are connected, but do not vote yet. */
+    public List<NodeId> recoveringPeers() {
+        return lags.stream()
                 .filter(lag -> !lag.isVoting() && servers.voters().contains(lag.peer()))
-                .count();
-        boolean recoversItself = !status.voting() && status.role() != Status.Role.OBSERVER;
-        long voting = status.voters() - silentVoters.size() - recovering - (recoversItself ? 1 : 0);
-        return (int) Math.max(0, voting - (status.voters() / 2 + 1));
+                .map(PeerProgress.Lag::peer)
+                .toList();
+    }
+
+    /** Returns true if this server is no observer, and does not vote yet. */
+    public boolean recoversItself() {
+        return status != null && !status.voting() && status.role() != Status.Role.OBSERVER;
     }
 }

@@ -1,6 +1,6 @@
 // The first page: is the ensemble well, and what is the next step?
 import {h} from '../core/view.js';
-import {amount, bytes, count, millis, rate, serverList, span} from '../core/format.js';
+import {amount, bytes, count, millis, percent, rate, serverList, span} from '../core/format.js';
 import {live} from '../core/live.js';
 import {attentionOf, others} from '../core/others.js';
 import {href} from '../core/route.js';
@@ -23,6 +23,11 @@ function MemberCard({server, now}) {
             : server.behind >= NOTABLE_ENTRIES ? `${count(server.behind)} entries behind.` : server.behind != null && 'Up to date.'));
 }
 
+/** The limit applies to the memory of the data, which is more than the length of the paths and values. */
+const dataFigure = ({dataBytes, dataMemoryBytes, dataLimitBytes}) => dataLimitBytes > 0
+    ? ['Data in memory', bytes(dataMemoryBytes), `${percent(dataMemoryBytes / dataLimitBytes)} of the limit, ${bytes(dataLimitBytes)}`]
+    : ['Data', bytes(dataBytes), 'of the ensemble'];
+
 export function NowPage() {
     const {now, events} = live.use();
     const {server, current} = now;
@@ -43,7 +48,7 @@ export function NowPage() {
                 ['Sessions', count(server.sessions), 'of the ensemble'],
                 ['Watches', count(server.watches), here],
                 ['Znodes', count(server.znodes), 'of the ensemble'],
-                ['Data', bytes(server.dataBytes), 'of the ensemble'],
+                dataFigure(server),
             ],
         }),
         h('div.columns',

@@ -94,6 +94,7 @@ export function StoragePage({query}) {
                     storage.snapshotBytes > 0 && ['Its size', bytes(storage.snapshotBytes)],
                     ['Current zxid', h('span.mono', server.zxid)],
                     ['Data', `${bytes(server.dataBytes)} in ${count(server.znodes)} znodes`],
+                    server.dataLimitBytes > 0 && ['Its memory', `${bytes(server.dataMemoryBytes)} of at most ${bytes(server.dataLimitBytes)}`],
                 ],
             })),
             h(Card, {title: 'Backups', tools: !query.member && h('button', {onClick: () => setSaving(true)}, 'Take a backup')},

@@ -22,6 +22,12 @@ function columns(points, lines) {
     return [rows.map(row => row.timeMillis), ...lines.map(([, field]) => rows.map(row => row[field] ?? null))];
 }
 
+/** Returns the places of the values without a neighbour, such as the latency of a single request. No line reaches them. */
+function isolated(plot, series) {
+    const values = plot.data[series];
+    return values.flatMap((value, i) => value != null && values[i - 1] == null && values[i + 1] == null ? [i] : []);
+}
+
 function drawEvents(plot) {
     const {ctx, bbox} = plot;
     ctx.save();
@@ -62,7 +68,7 @@ function options({lines, format, withEvents}, onCursor) {
         ],
         series: [{}, ...lines.map((line, i) => ({
             stroke: colour(`series-${i}`), fill: i === 0 ? `${colour('series-0')}1a` : undefined, width: 1.75, dash: DASHES[i],
-            points: {show: false},
+            points: {show: false, filter: isolated, size: 6, fill: colour(`series-${i}`)},
         }))],
         hooks: {setCursor: [plot => onCursor(plot.cursor.idx)], draw: withEvents ? [drawEvents] : []},
     };

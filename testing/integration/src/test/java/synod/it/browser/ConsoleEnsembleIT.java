@@ -121,6 +121,43 @@ final class ConsoleEnsembleIT {
         }
     }
 
+    @Test
+    void firstPageShowsTheLimitASingleRequestAndARecoveringVoter() throws Exception {
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, 1)) {
+            servers.logIn(tab, servers.first());
+            tab.awaitText("% of the limit, ");
+            tab.go("storage");
+            tab.awaitText(" of at most ");
+            photograph(tab, "storage-with-limit");
+            tab.go("now");
+
+            // Points in the future stay the newest ones, so the stream adds none.
+            tab.value(withModule("core/live.js", """
+                    ({live}) => live.set({points: [null, 2, null, null].map((p99Millis, i) =>
+                        ({timeMillis: Date.now() + 600_000 + 5_000 * i, ops: p99Millis ? 0.2 : 0, p99Millis}))})"""));
+            tab.await("""
+                    (() => {
+                      const canvas = document.querySelector('.chart[aria-label^=Latency][aria-label*="p99 2 ms"] canvas');
+                      const pixels = canvas?.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data ?? [];
+                      // The grid and the labels are grey.
+                      return pixels.some((red, i) => i % 4 === 0 && pixels[i + 3] === 255 && Math.abs(red - pixels[i + 2]) > 80);
+                    })()""");
+            photograph(tab, "now-with-one-request");
+
+            // No real server stays in its recovery for long enough.
+            assertThat(tab.value(withModule("core/verdict.js", """
+                            ({verdict}) => verdict({now: {server: {id: 1, leader: 1}, attention: [],
+                                ensemble: {ids: [1, 2, 3], voters: 3, silentVoters: [], recoveringVoters: [3], mayFail: 0}}}, null, {}).text""")).asText())
+                    .isEqualTo("2 of 3 vote, none may fail. Server 1 leads.");
+        }
+    }
+
+    private static String withModule(String module, String function) {
+        return "import(new URL('" + module + "', document.querySelector('script[type=module]').src)).then(" + function
+                + ")";
+    }
+
     /** Returns the preview in the open dialog, in the words of the command. */
     private static String preview(ConsoleTab tab) {
         tab.await("document.querySelector('.effect')");

@@ -1,0 +1,93 @@
+package synod.feature.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import synod.kernel.FeatureLevel;
+import synod.kernel.NodeId;
+import synod.replica.Status;
+import synod.replica.members.list.ServerList;
+import synod.server.loop.notes.PeerProgress;
+import synod.server.state.MemberFigures;
+import synod.server.state.PublishedState;
+import synod.service.flow.LimitNames;
+
+class ServerPictureTest {
+    private static final NodeId SELF = NodeId.of(1);
+    private static final NodeId LEADER = NodeId.of(2);
+
+    @Test
+    void recoveringVoterRaisesTheAlertOfPrometheus() {
+        assertThat(items(3, 0, LEADER)).isEmpty();
+        assertThat(items(3, 3, LEADER))
+                .containsExactly("critical NoFailureTolerated Server 3 recovers, and does not vote yet.");
+        assertThat(items(3, 1, LEADER))
+                .containsExactly("critical NoFailureTolerated Server 1 recovers, and does not vote yet.");
+    }
+
+    @Test
+    void recoveringVoterIsOnlyAWarningWhileAnotherMayFail() {
+        assertThat(items(5, 3, LEADER)).containsExactly("warning null Server 3 recovers, and does not vote yet.");
+    }
+
+    @Test
+    void voterOfAnEnsembleWithoutALeaderIsNotCalledRecovering() {
+        assertThat(items(3, 1, null)).isEmpty();
+    }
+
+    /** Returns the items of server 1, which is connected to all voters. */
+    private static List<String> items(int voters, int withoutVote, @Nullable NodeId leader) {
+        List<PeerProgress.Lag> lags = IntStream.rangeClosed(2, voters)
+                .mapToObj(peer -> new PeerProgress.Lag(NodeId.of(peer), peer != withoutVote, 0, 0))
+                .toList();
+        boolean votes = withoutVote != 1;
+        Status status = new Status(
+                Status.Role.FOLLOWER,
+                leader,
+                1,
+                true,
+                false,
+                votes,
+                voters,
+                1,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                false);
+        PublishedState state = new PublishedState(
+                0,
+                status,
+                Set.of(),
+                Map.of(),
+                FeatureLevel.NONE,
+                ServerList.parse(IntStream.rangeClosed(1, voters)
+                        .mapToObj(id -> "server." + id + "=db" + id + ":1:2\n")
+                        .collect(Collectors.joining())),
+                new MemberFigures(0, 0, false, false),
+                lags.stream().map(PeerProgress.Lag::peer).toList(),
+                List.of(),
+                lags,
+                null,
+                LimitNames.NONE,
+                0);
+        return ServerPicture.missingVoters(state, SELF).stream()
+                .map(item -> item.get().get("level") + " " + item.get().get("alert") + " "
+                        + item.get().get("text"))
+                .toList();
+    }
+}
