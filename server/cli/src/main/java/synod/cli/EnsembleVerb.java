@@ -46,7 +46,7 @@ import synod.server.http.TokenFile;
             "Server N uses port P+N-1 for clients, P+100+N-1 for locks, P+200+N-1 for the",
             "web console and other HTTP requests, and P+1000+N-1 for the other servers.",
             "Only programs on this machine can connect, unless you set --listen.",
-            "While it runs, your other commands need no login for its admin ports.",
+            "While it runs, your other commands need no token for its admin ports.",
             "If you start the command again with the same directory, it keeps the data.",
             "To start a killed server again: synod server DIR/N/zoo.cfg",
             "",
@@ -198,7 +198,7 @@ final class EnsembleVerb implements Callable<Integer> {
                             listen.isLoopbackAddress())
                     .announce();
         } catch (IOException e) {
-            out.println("Other commands need --auth-file, because the login cannot be saved: " + e);
+            out.println("Other commands need --auth-file, because the token cannot be saved: " + e);
         }
     }
 

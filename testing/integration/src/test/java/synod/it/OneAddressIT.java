@@ -186,7 +186,7 @@ class OneAddressIT {
         Files.copy(
                 saved, Files.createDirectories(other.resolve("synod/ensembles")).resolve("copy"));
         Outcome refused = run(Map.of("XDG_STATE_HOME", other.toString()), "sessions");
-        assertThat(refused.err()).contains("a login is missing");
+        assertThat(refused.err()).contains("a token is missing");
 
         Files.writeString(folder.resolve("auth"), "digest:ann:secret\n" + done("token create ann --role viewer"));
         Map<String, String> login = Map.of("XDG_STATE_HOME", other.toString(), "SYNOD_AUTH_FILE", "auth");

@@ -236,7 +236,7 @@ public final class AdminClient {
 
     private static String reason(int status) {
         return switch (status) {
-            case 401 -> "a login is missing or wrong. Create one with synod token, and name it with --auth-file";
+            case 401 -> "a token is missing or wrong. Create one with synod token, and name it with --auth-file";
             case 403 -> "the login does not have the role operator, see synod token --help";
             case 429 -> "the last backup was too recent, see admin.rateLimiterIntervalInMS";
             case 503 -> "admin.snapshot.enabled is false";

@@ -23,7 +23,7 @@ import synod.server.http.TokenFile;
 /** Implements {@code synod token}, which manages the logins for the HTTP port of a server. */
 @Command(
         name = "token",
-        description = "Creates and deletes logins for the admin port of a server.",
+        description = "Creates and deletes tokens for the admin port of a server.",
         mixinStandardHelpOptions = true,
         footer = {
             "",

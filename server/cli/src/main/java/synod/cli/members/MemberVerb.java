@@ -33,7 +33,7 @@ import synod.replica.members.list.ServerLine;
             "that leaves. A new server must be running: its zoo.cfg lists itself and the",
             "ensemble. It copies the data before it votes.",
             "",
-            "Changes need a login with the role admin, see synod token --help.",
+            "Changes need a token with the role admin, see synod token --help.",
             "",
             "Exit codes: 0 success, 1 the change was refused or has failed, 2 invalid",
             "command line, 3 no answer from the server.",

@@ -127,7 +127,7 @@ public final class UpgradeVerb {
             name = "finish",
             mixinStandardHelpOptions = true,
             description = "Raises the feature level to the highest one that all servers support.",
-            footer = {"", "You need a login with the role operator, see synod token --help."})
+            footer = {"", "You need a token with the role operator, see synod token --help."})
     int finish(
             @Mixin AdminOptions server,
             @Option(

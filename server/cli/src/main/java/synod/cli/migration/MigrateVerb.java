@@ -62,7 +62,7 @@ import synod.server.files.TransferException;
 public final class MigrateVerb {
     private static final String CONFIG = "The zoo.cfg of a server. Repeat it for files that differ.";
     private static final String NEEDS_ADMIN =
-            "From another machine, you need a login with the role admin, see synod token.";
+            "From another machine, you need a token with the role admin, see synod token.";
     private static final int TAKEOVER_SECONDS = 600;
     private static final String EFFECTS_OF_FINISH = """
             After this step, Apache ZooKeeper can get the data back only with a stop, and all sessions end then.

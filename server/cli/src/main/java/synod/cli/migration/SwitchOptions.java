@@ -33,7 +33,7 @@ final class SwitchOptions {
             names = "--data-dir",
             paramLabel = "DIR",
             description =
-                    "dataDir of the server on this machine, in place of admin ports and a login. Default without a"
+                    "dataDir of the server on this machine, in place of admin ports and a token. Default without a"
                             + " login: that of synod migrate takeover.")
     private @Nullable Path dataDirectory;
 

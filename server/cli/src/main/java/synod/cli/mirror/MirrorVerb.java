@@ -29,7 +29,7 @@ import synod.service.mirror.state.Position;
             "wait for it. Run the commands against a server of the mirror, except fence and",
             "forget. See docs/operate/mirrors.md.",
             "",
-            "Changes need a login with the role admin; log and diff need the role operator.",
+            "Changes need a token with the role admin; log and diff need the role operator.",
             "See synod token --help.",
             "",
             "Exit codes: 0 success, 1 the command was refused, has failed or has found a",
