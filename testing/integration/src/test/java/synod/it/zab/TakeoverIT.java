@@ -3,6 +3,7 @@ package synod.it.zab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.testkit.Await.await;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
+import synod.it.ShownOutput;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Logins;
@@ -142,6 +144,7 @@ class TakeoverIT {
             assertThat(remote.run("", "migrate", "check", "--config=" + MigrationSteps.fileOf(first))
                             .out())
                     .contains("Problem: the servers offer SASL, and Synod would not");
+            shown("check", machines.replace(first, "check"));
             assertThat(machines.replace(second, "check").out())
                     .contains("-Xmx256m -Djava.security.auth.login.config ", "Synod can take over server 2");
             assertThat(second.folder().resolve("data/synod")).doesNotExist();
@@ -150,14 +153,18 @@ class TakeoverIT {
 
             for (ServerProcess server : cluster.servers()) {
                 // The session of the wrong login expires meanwhile.
-                done(machines.replace(server, "takeover", "--watch=0", "--tolerate=1"));
+                Commands.Outcome takeover = machines.replace(server, "takeover", "--watch=0", "--tolerate=1");
+                done(takeover);
+                if (server.equals(first)) {
+                    shown("takeover", takeover);
+                }
             }
-            done(machines.migrate(leader(), "switch"));
+            shown("switch", machines.migrate(leader(), "switch"));
             ServerProcess follower = cluster.servers().get(leader().id() % 3);
             assertThat(machines.migrate(follower, "finish").err()).contains("add --yes");
             assertThat(machines.migrate(follower, "finish", "--dry-run").out()).contains("Nothing was changed");
             assertThat(follower.folder().resolve("data/synod/migration")).exists();
-            done(machines.migrate(follower, "finish", "--yes"));
+            shown("finish", machines.migrate(follower, "finish", "--yes"));
             await("no folder selects ZAB")
                     .until(() -> cluster.servers().stream()
                             .noneMatch(server -> Files.exists(server.folder().resolve("data/synod/migration"))));
@@ -265,6 +272,11 @@ class TakeoverIT {
 
     private static void done(Commands.Outcome outcome) {
         assertThat(outcome.code()).as(outcome.out() + outcome.err()).isZero();
+    }
+
+    private static void shown(String command, Commands.Outcome outcome) throws IOException {
+        done(outcome);
+        ShownOutput.check("move/migrate.md", "migrate-" + command, outcome.out() + outcome.err());
     }
 
     private static String name(ServerProcess server) {
