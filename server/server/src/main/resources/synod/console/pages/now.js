@@ -25,7 +25,7 @@ function MemberCard({server, now}) {
 
 /** The limit applies to the memory of the data, which is more than the length of the paths and values. */
 const dataFigure = ({dataBytes, dataMemoryBytes, dataLimitBytes}) => dataLimitBytes > 0
-    ? ['Data in memory', bytes(dataMemoryBytes), `${percent(dataMemoryBytes / dataLimitBytes)} of the limit, ${bytes(dataLimitBytes)}`]
+    ? ['Data in memory', bytes(dataMemoryBytes), `${percent(dataMemoryBytes / dataLimitBytes)} of the limit, ${bytes(dataLimitBytes).replace(' ', '\u00a0')}`]
     : ['Data', bytes(dataBytes), 'of the ensemble'];
 
 export function NowPage() {
