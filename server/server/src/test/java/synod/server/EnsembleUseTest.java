@@ -21,7 +21,8 @@ final class EnsembleUseTest {
         Map<String, Long> figures =
                 Map.of("znode_count", znodes, "approximate_data_size", bytes, "watch_count", watches);
         EnsembleUse use = EnsembleUse.ofMove(
-                Collections.nCopies(3, new EnsembleUse.ServerUse("server", name -> figures.getOrDefault(name, 0L))));
+                Collections.nCopies(3, new EnsembleUse.ServerUse("server", name -> figures.getOrDefault(name, 0L))),
+                ZabMemory::clientLimits);
 
         long heap = use.advisedHeapMiB(FRAME) << 20;
 

@@ -3,6 +3,7 @@ package synod.feature.migration;
 import java.util.List;
 import java.util.Map;
 import synod.client.Servers;
+import synod.replica.zab.ZabMemory;
 import synod.server.state.EnsembleUse;
 
 /**
@@ -29,11 +30,14 @@ public record LiveServer(
 
     /** Returns the use of these servers, which form an ensemble that moves to Synod. */
     public static EnsembleUse useOf(List<LiveServer> servers) {
-        return EnsembleUse.ofMove(servers.stream()
-                .map(server -> new EnsembleUse.ServerUse(
-                        server.address.toString(),
-                        name -> server.figures.getOrDefault(name, name.equals("znode_count") ? server.znodes : 0L)))
-                .toList());
+        return EnsembleUse.ofMove(
+                servers.stream()
+                        .map(server -> new EnsembleUse.ServerUse(
+                                server.address.toString(),
+                                name -> server.figures.getOrDefault(
+                                        name, name.equals("znode_count") ? server.znodes : 0L)))
+                        .toList(),
+                ZabMemory::clientLimits);
     }
 
     /** Returns true if it serves as a member of an ensemble, and not alone or read-only. */

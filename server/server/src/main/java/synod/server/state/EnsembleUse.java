@@ -3,9 +3,10 @@ package synod.server.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.MemoryBudget;
-import synod.replica.zab.ZabMemory;
 import synod.server.net.ConnectionBudget;
 import synod.service.capacity.HeapUse;
 import synod.service.zookeeper.ClientLimits;
@@ -39,21 +40,27 @@ public final class EnsembleUse {
     }
 
     private final List<ServerUse> servers;
-    private final boolean isMove;
+    private final @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove;
 
     /** Describes an ensemble that keeps its protocol. */
     public EnsembleUse(List<ServerUse> servers) {
-        this(servers, false);
+        this(servers, null);
     }
 
-    private EnsembleUse(List<ServerUse> servers, boolean isMove) {
+    private EnsembleUse(
+            List<ServerUse> servers, @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove) {
         this.servers = List.copyOf(servers);
-        this.isMove = isMove;
+        this.duringMove = duringMove;
     }
 
-    /** Describes an ensemble that moves from Apache ZooKeeper. Its heap must be enough for the time with ZAB, and for the switch. */
-    public static EnsembleUse ofMove(List<ServerUse> servers) {
-        return new EnsembleUse(servers, true);
+    /**
+     * Describes an ensemble that moves from Apache ZooKeeper. Its heap must be enough for the time with ZAB, and for the switch.
+     *
+     * @param duringMove turns the usual limits into those of that time
+     */
+    public static EnsembleUse ofMove(
+            List<ServerUse> servers, BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove) {
+        return new EnsembleUse(servers, duringMove);
     }
 
     /** Returns the size of the tree, as the check before a switch of the protocol counts it. */
@@ -130,12 +137,12 @@ public final class EnsembleUse {
         // A reply may have the same part of the heap as a request.
         long forReplies = MemoryBudget.neededFor((int) Math.min(Integer.MAX_VALUE, longestReplyBytes()));
         long forUse = heapUse(haveTls).grown().neededHeapBytes(maxFrameBytes, heap -> limitsOf(heap, maxFrameBytes));
-        return Math.max(forUse / MIB, Math.max(forReplies, isMove ? switchBytes() : 0) / MIB * 5 / 4 + 1);
+        return Math.max(forUse / MIB, Math.max(forReplies, duringMove != null ? switchBytes() : 0) / MIB * 5 / 4 + 1);
     }
 
     private ClientLimits limitsOf(long heapBytes, int maxFrameBytes) {
         ClientLimits limits = HeapUse.limitsOf(heapBytes, maxFrameBytes);
-        return isMove ? ZabMemory.clientLimits(new MemoryBudget(heapBytes, heapBytes), limits) : limits;
+        return duringMove != null ? duringMove.apply(new MemoryBudget(heapBytes, heapBytes), limits) : limits;
     }
 
     /** Returns sentences with the use and the heap for it. */
@@ -144,7 +151,7 @@ public final class EnsembleUse {
         long withTls = advisedHeapMiB(maxFrameBytes, true);
         return "The ensemble has " + (dataBytes() + MIB - 1) / MIB + " MiB of data, and up to " + most("watch_count")
                 + " watches and " + most("num_alive_connections") + " connections on a server. For that, a quarter"
-                + " more, " + (isMove ? "a second copy of the data during the move, " : "")
+                + " more, " + (duringMove != null ? "a second copy of the data during the move, " : "")
                 + "and the clients of a failed server, each server needs -Xmx" + plain + "m or more"
                 + (withTls > plain + plain / 10 ? ", and -Xmx" + withTls + "m if the clients use TLS." : ".");
     }
