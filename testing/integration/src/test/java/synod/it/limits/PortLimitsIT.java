@@ -1,6 +1,7 @@
 package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static synod.testkit.Await.await;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +126,7 @@ final class PortLimitsIT {
 
     private String get(Socket socket, String path) throws IOException {
         try (socket) {
+            socket.setSoTimeout(Cluster.SESSION_MILLIS);
             return new String(ask(socket, path).getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -196,9 +199,12 @@ final class PortLimitsIT {
         byte[] value = value();
         create(client, "/big", value);
         assertThat(get(adminPort, "/api/v1/history/big?limit=1")).startsWith("HTTP/1.1 200");
-        for (int i = 0; i < 70; i++) {
-            create(client, "/big/" + i, value);
-        }
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 1_000; i++) {
+                        create(client, "/big/" + i, value);
+                    }
+                })
+                .isInstanceOf(KeeperException.QuotaExceededException.class);
         assertThat(get(adminPort, "/api/v1/history/big")).startsWith("HTTP/1.1 200");
         assertThat(get(adminPort, "/changes?from=start")).contains("raise -Xmx");
 
