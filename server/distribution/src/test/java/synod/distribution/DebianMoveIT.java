@@ -43,6 +43,17 @@ final class DebianMoveIT extends PodTestCase {
         awaitServing(machine);
         machine.succeed("synod create /kept value");
 
+        // The operator takes the steps in a wrong order first.
+        assertThat(machine.succeed("""
+                        systemctl stop zookeeper
+                        synod migrate adopt 2>&1 && exit 1
+                        systemctl start synod && exit 1
+                        test "$(systemctl show --value -p ExecMainStatus synod)" = 6
+                        HOME=/var/lib/synod setpriv --reuid synod --regid synod --clear-groups synod doctor /etc/synod/zoo.cfg && exit 1
+                        systemctl start zookeeper broker
+                        """)).contains("/var/lib/zookeeper was not moved", "would take port 2181");
+        awaitServing(machine);
+
         assertThat(machine.succeed("synod migrate adopt --dry-run; test -d /var/lib/zookeeper/version-2"))
                 .contains("/var/lib/zookeeper -> /var/lib/synod", "Nothing was changed");
         PageSection section = PageSection.of("packages.md", "If the machine runs Apache ZooKeeper");

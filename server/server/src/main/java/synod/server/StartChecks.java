@@ -23,9 +23,7 @@ final class StartChecks {
     static void run(ServerConfiguration configuration, Features features, HostEnvironment environment)
             throws IOException {
         DataProblem.refuse(DataChecks.firstProblem(configuration, features.all()));
-        if (configuration.ensemble() == null && !DataFolder.isOfZooKeeperAlone(configuration.dataDirectory())) {
-            DataProblem.refuse(ServiceMark.ofProcess().check(DataPaths.of(configuration)));
-        }
+        DataProblem.refuse(ServiceMark.ofProcess().check(configuration));
         ports(configuration, features, environment);
     }
 

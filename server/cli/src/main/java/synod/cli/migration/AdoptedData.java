@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import synod.cli.migration.AdoptionPlan.Move;
 import synod.cli.service.PackageLayout;
 import synod.feature.migration.StoppedException;
+import synod.server.data.ApacheInstallation;
 import synod.server.data.ApachePlaces;
 import synod.server.data.PrivateTmp;
 import synod.server.files.DurableFile;
@@ -71,6 +72,17 @@ final class AdoptedData {
             throw new StoppedException(own + " is not empty. Stop synod.service, and move that content away");
         }
         return new Move(real, own);
+    }
+
+    /** Fails if a stopped ZooKeeper has data besides that of the service. A success would invite the purge that deletes it. */
+    static void refuseLeftBehind(Path own) throws IOException {
+        for (ApacheInstallation apache : ApacheInstallation.besides(own, ApacheInstallation.USUAL_FILES)) {
+            Path data = apache.dataDirectory();
+            if (Files.exists(data.resolve("version-2")) && !isCopied(data)) {
+                throw new StoppedException("Apache ZooKeeper does not run, and its data in " + data
+                        + " was not moved. Keep its package, start it, and run this command again");
+            }
+        }
     }
 
     private static boolean hasContent(Path directory) throws IOException {

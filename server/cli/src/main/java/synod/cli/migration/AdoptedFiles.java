@@ -160,7 +160,7 @@ final class AdoptedFiles {
         DurableFile.of(PackageLayout.ENVIRONMENT)
                 .orNewWith("rw-r--r--")
                 .replace((own.contains(BEGIN) ? own.substring(0, own.indexOf(BEGIN)) : own + "\n") + BEGIN + "\n"
-                        + lines);
+                        + "# These lines replace those above, so change the heap here.\n" + lines);
     }
 
     private void writeDropIn() throws IOException {

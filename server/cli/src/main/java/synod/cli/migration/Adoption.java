@@ -198,6 +198,7 @@ final class Adoption {
                 && !Files.isSymbolicLink(plan.data().to().resolve("myid"))
                 && files.origins().entrySet().stream()
                         .allMatch(copy -> copy.getKey().equals(copy.getValue()))) {
+            AdoptedData.refuseLeftBehind(plan.data().to());
             out.println("No Apache ZooKeeper runs here, and " + PackageLayout.UNIT + " uses none of its files.");
             return false;
         }

@@ -61,7 +61,8 @@ import synod.server.config.AdminSettings;
             "  kubectl get sts,svc -l app=zk -o json | synod doctor --kubernetes -"
         })
 public final class DoctorVerb implements Callable<Integer> {
-    private static final List<String> USUAL_FILES = List.of("zoo.cfg", "conf/zoo.cfg", "/etc/synod/zoo.cfg");
+    private static final List<String> USUAL_FILES =
+            List.of("zoo.cfg", "conf/zoo.cfg", "/etc/synod/zoo.cfg", "/conf/zoo.cfg");
 
     // Picocli sets it before call().
     @Spec
@@ -72,7 +73,7 @@ public final class DoctorVerb implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "ZOO.CFG",
             description = "Configuration of the server on this machine. Without options, the default is zoo.cfg,"
-                    + " conf/zoo.cfg or /etc/synod/zoo.cfg.")
+                    + " conf/zoo.cfg, /etc/synod/zoo.cfg or /conf/zoo.cfg.")
     private @Nullable Path file;
 
     @Option(

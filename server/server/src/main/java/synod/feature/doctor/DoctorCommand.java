@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import synod.feature.DataChecks;
 import synod.feature.Feature;
 import synod.feature.doctor.ServerSetup.OwnPort;
+import synod.journal.DiskFailureException;
 import synod.kernel.HostPort;
 import synod.replica.Capability;
 import synod.replica.members.list.ServerList;
@@ -29,7 +30,9 @@ import synod.server.config.ZooConfig;
 import synod.server.data.ApacheBlock;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataProblem;
 import synod.server.data.DiskSpace;
+import synod.server.data.ServiceMark;
 import synod.server.data.Volume;
 import synod.server.files.TransferException;
 import synod.server.process.DataSize;
@@ -64,7 +67,7 @@ public final class DoctorCommand {
         } catch (IOException e) {
             return unreadable(file, e);
         }
-        return check(parser, features, text, javaOptions, machine);
+        return check(parser, features, text, javaOptions, machine, ServiceMark.ofConfiguration(file));
     }
 
     private static DoctorReport unreadable(@Nullable Path file, IOException e) {
@@ -80,6 +83,16 @@ public final class DoctorCommand {
 
     public static DoctorReport check(
             ZooConfig parser, List<Feature> features, String text, List<String> javaOptions, CheckedMachine machine) {
+        return check(parser, features, text, javaOptions, machine, ServiceMark.ofConfiguration(null));
+    }
+
+    private static DoctorReport check(
+            ZooConfig parser,
+            List<Feature> features,
+            String text,
+            List<String> javaOptions,
+            CheckedMachine machine,
+            ServiceMark mark) {
         SortedMap<String, String> lines = new TreeMap<>();
         ServerConfiguration configuration;
         try {
@@ -102,7 +115,19 @@ public final class DoctorCommand {
         }
         ProcessState process = process(configuration.dataDirectory(), javaOptions, machine);
         return Doctor.examine(setup(configuration, ServerList.EMPTY, features), process, machine, true)
-                .report();
+                .report()
+                .plus(new DoctorReport(List.of(), ofService(mark, configuration)));
+    }
+
+    private static List<DoctorFinding> ofService(ServiceMark mark, ServerConfiguration configuration) {
+        try {
+            DataProblem problem = mark.check(configuration);
+            return problem == null ? List.of() : List.of(FolderChecks.finding(FindingKind.DATA_NOT_WHOLE, problem));
+        } catch (IOException | DiskFailureException e) {
+            return List.of(FindingKind.FOLDER_NOT_WRITABLE.of(
+                    "The data of synod.service cannot be examined: " + e.getMessage() + ".",
+                    "Run this check as root."));
+        }
     }
 
     private static SortedMap<String, String> properties(List<String> javaOptions) {

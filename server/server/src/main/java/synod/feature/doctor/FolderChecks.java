@@ -65,7 +65,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
         }
     }
 
-    private static DoctorFinding finding(FindingKind kind, DataProblem problem, Fix... fix) {
+    static DoctorFinding finding(FindingKind kind, DataProblem problem, Fix... fix) {
         String cause = problem.cause();
         return kind.of(Character.toUpperCase(cause.charAt(0)) + cause.substring(1) + ".", problem.advice() + ".", fix);
     }

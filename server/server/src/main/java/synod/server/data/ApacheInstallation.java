@@ -1,0 +1,42 @@
+package synod.server.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import synod.server.config.PropertiesText;
+
+/**
+ * An Apache ZooKeeper that is configured on this machine. It need not run.
+ *
+ * @param clientPort empty if the file names none
+ */
+public record ApacheInstallation(Path config, Path dataDirectory, String clientPort) {
+    /** The script {@code postinst} of the package looks at the same files. */
+    public static final List<Path> USUAL_FILES = List.of(
+            Path.of("/etc/zookeeper/conf/zoo.cfg"),
+            Path.of("/etc/zookeeper/zoo.cfg"),
+            Path.of("/opt/zookeeper/conf/zoo.cfg"));
+
+    /** Returns those of the readable files that name another data directory than {@code own}. */
+    public static List<ApacheInstallation> besides(Path own, List<Path> files) throws IOException {
+        List<ApacheInstallation> found = new ArrayList<>();
+        for (Path file : files.stream().filter(Files::isReadable).toList()) {
+            Map<String, String> keys = new HashMap<>();
+            PropertiesText.parse(PropertiesText.read(file))
+                    .forEach(entry -> keys.put(entry.key(), entry.value().strip()));
+            Path data = Path.of(keys.getOrDefault("dataDir", ""));
+            if (data.isAbsolute() && !isSame(data, own)) {
+                found.add(new ApacheInstallation(file, data, keys.getOrDefault("clientPort", "")));
+            }
+        }
+        return found;
+    }
+
+    private static boolean isSame(Path one, Path other) throws IOException {
+        return one.equals(other) || (Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other));
+    }
+}
