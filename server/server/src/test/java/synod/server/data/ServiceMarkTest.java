@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +29,8 @@ final class ServiceMarkTest {
 
     @Test
     void emptyServiceDoesNotTakeThePortOfZooKeeper() throws IOException {
-        assertThat(mark.check(paths, 2181).cause()).contains("would take port 2181", apache.toString());
+        assertThat(Objects.requireNonNull(mark.check(paths, 2181)).cause())
+                .contains("would take port 2181", apache.toString());
         assertThat(mark.check(paths, 2182)).isNull();
     }
 
@@ -45,6 +47,6 @@ final class ServiceMarkTest {
     void serviceThatHasHadDataMissesIt() throws IOException {
         mark.write(paths);
 
-        assertThat(mark.check(paths, 2182).cause()).contains("all data is missing");
+        assertThat(Objects.requireNonNull(mark.check(paths, 2182)).cause()).contains("all data is missing");
     }
 }
