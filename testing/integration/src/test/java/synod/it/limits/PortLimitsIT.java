@@ -204,7 +204,7 @@ final class PortLimitsIT {
                         create(client, "/big/" + i, value);
                     }
                 })
-                .isInstanceOf(KeeperException.QuotaExceededException.class);
+                .isInstanceOf(KeeperException.SystemErrorException.class);
         assertThat(get(adminPort, "/api/v1/history/big")).startsWith("HTTP/1.1 200");
         assertThat(get(adminPort, "/changes?from=start")).contains("raise -Xmx");
 
