@@ -243,7 +243,9 @@ public final class HistoryWorkload implements Workload {
             return;
         }
         ChangePage.Cursor next = page.next();
-        for (Acknowledged write : ledger.between(next == null ? view.reach().zxid() : next.zxid(), view.zxid())) {
+        // After a restart, the state can be older than the start of the history.
+        long oldest = Math.min(view.reach().zxid(), view.zxid());
+        for (Acknowledged write : ledger.between(next == null ? oldest : next.zxid(), view.zxid())) {
             List<ChangeGroup> found = changes.stream()
                     .filter(entry -> entry.first().zxid() == write.zxid())
                     .toList();
