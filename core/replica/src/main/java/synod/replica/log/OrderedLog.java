@@ -37,6 +37,9 @@ public interface OrderedLog {
         /** This server leads from now on and takes commands, or it does not any more. */
         void onLeading(boolean isLeading);
 
+        /** This server has asked another voter to lead. Comes before {@link #onLeading}. */
+        void onHandedOver();
+
         /** Another leader is known, or none. */
         void onLeader(@Nullable NodeId leader);
 

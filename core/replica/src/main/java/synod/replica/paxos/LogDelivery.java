@@ -32,6 +32,7 @@ final class LogDelivery implements OrderedLog.Listener {
     private final SnapshotFetch fetch;
     private final MemberChanges members;
     private final Divergence divergence;
+    private final SessionHandover sessions;
     private final LongSupplier now;
 
     /** @param now supplies the time of the present input, in monotonic nanoseconds */
@@ -51,6 +52,7 @@ final class LogDelivery implements OrderedLog.Listener {
         this.fetch = parts.fetch();
         this.members = parts.members();
         this.divergence = parts.divergence();
+        this.sessions = parts.sessions();
         this.now = now;
     }
 
@@ -116,13 +118,20 @@ final class LogDelivery implements OrderedLog.Listener {
         proposer.onLeading(isLeading);
         sides.onLeading(isLeading);
         if (isLeading) {
+            sessions.onElected();
             contact.onLeaderReachable(now.getAsLong());
         }
     }
 
     @Override
+    public void onHandedOver() {
+        sessions.offer();
+    }
+
+    @Override
     public void onLeader(@Nullable NodeId leader) {
         if (leader != null && !leader.equals(self)) {
+            sessions.onLeader(leader);
             contact.onLeaderReachable(now.getAsLong());
         }
     }

@@ -344,7 +344,12 @@ public final class PaxosLog implements OrderedLog {
     private void report(ConsensusNote note) {
         switch (note.kind()) {
             case ELECTED -> listener().onLeading(true);
-            case STEPPED_DOWN -> listener().onLeading(false);
+            case STEPPED_DOWN -> {
+                if (((ConsensusNote.SteppedDown) note).reason() == ConsensusNote.StepDownReason.TRANSFERRED) {
+                    listener().onHandedOver();
+                }
+                listener().onLeading(false);
+            }
             case LEADER_CHANGED -> listener().onLeader(((ConsensusNote.LeaderChanged) note).leader());
             case READ_READY -> {
                 ConsensusNote.ReadReady ready = (ConsensusNote.ReadReady) note;

@@ -28,6 +28,7 @@ final class PeerRouter {
     private final MemberChanges members;
     private final ServerReports reports;
     private final Divergence divergence;
+    private final SessionHandover handover;
     private final LevelSchedule levels;
     private final LogSwitcher switcher;
     private final SilentLinks silentLinks;
@@ -47,6 +48,7 @@ final class PeerRouter {
         this.members = parts.members();
         this.reports = parts.reports();
         this.divergence = parts.divergence();
+        this.handover = parts.sessions();
         this.levels = parts.proposer().levels();
         this.switcher = parts.proposer().switcher();
         front.state().tree().work().onLongStep(this::showLife);
@@ -67,6 +69,7 @@ final class PeerRouter {
             }
             case FINISH_UPGRADE -> levels.request();
             case TOUCHES -> onTouches(now, from, ((PeerMessage.Touches) message).sessions());
+            case SILENT_SESSIONS -> handover.onOffered((PeerMessage.SilentSessions) message);
             case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token());
             case BARRIER_REPLY -> {
                 PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
@@ -116,6 +119,7 @@ final class PeerRouter {
         if (sessions.length == 0) {
             log.onReceiving(now, from);
         } else {
+            handover.onTouched(sessions);
             front.clients().onTouched(sessions);
         }
     }

@@ -29,4 +29,5 @@ record ReplicaParts(
         SnapshotFetch fetch,
         MemberChanges members,
         ServerReports reports,
-        Divergence divergence) {}
+        Divergence divergence,
+        SessionHandover sessions) {}

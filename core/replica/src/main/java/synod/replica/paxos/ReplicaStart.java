@@ -266,7 +266,8 @@ public final class ReplicaStart implements DiskReader {
                     fetch,
                     members,
                     new ServerReports(self, ports, ports::note, log, clients),
-                    divergence);
+                    divergence,
+                    new SessionHandover(self, ports, log, applier, clients));
         }
 
         /** Fills {@link #sides}, and returns the first of them. */

@@ -1,7 +1,11 @@
 package synod.sim.world;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import synod.kernel.NodeId;
+import synod.multipaxos.ConsensusNote;
 import synod.service.zookeeper.ClientNote;
 import synod.sim.host.ViolationException;
 
@@ -9,14 +13,38 @@ import synod.sim.host.ViolationException;
 final class ExpiryChecker {
     private static final long MILLISECOND = 1_000_000L;
 
+    private static final int SHORTEST_TIMEOUT_MILLIS = 2_000;
+
     private final World world;
     private final Map<Long, Long> answeredAt = new HashMap<>();
 
     /** The timeout of each session whose server has submitted its end, in milliseconds. */
     private final Map<Long, Integer> abandoned = new HashMap<>();
 
+    private boolean isHandedOver;
+
+    /** The servers whose last election followed a hand-over. */
+    private final Set<NodeId> successors = new HashSet<>();
+
     ExpiryChecker(World world) {
         this.world = world;
+    }
+
+    void onSteppedDown(ConsensusNote.SteppedDown note) {
+        isHandedOver |= note.reason() == ConsensusNote.StepDownReason.TRANSFERRED;
+    }
+
+    void onElected(NodeId leader) {
+        successors.remove(leader);
+        if (isHandedOver) {
+            successors.add(leader);
+        }
+        isHandedOver = false;
+    }
+
+    /** Returns the time after its election in which a leader ends no session: the shortest timeout, or a quarter of it after a hand-over. */
+    int graceMillis(NodeId leader) {
+        return successors.contains(leader) ? SHORTEST_TIMEOUT_MILLIS / 4 : SHORTEST_TIMEOUT_MILLIS;
     }
 
     void onAnswered(long session) {

@@ -261,15 +261,15 @@ public final class WorldChecker {
         electedAt.remove(leader);
     }
 
-    /** Checks that a new leader expires no session before the shortest timeout has passed since its election. */
-    void onExpired(NodeId node, int minTimeoutMillis) {
+    /** Checks that a new leader expires no session before this time has passed since its election. */
+    void onExpired(NodeId node, int graceMillis) {
         Long since = electedAt.get(node);
         if (since != null) {
             world.judge(Check.GRACE_AFTER_ELECTION);
         }
-        if (since != null && world.now() - since < minTimeoutMillis * 900_000L) {
+        if (since != null && world.now() - since < graceMillis * 900_000L) {
             throw new ViolationException(node + " expires a session " + (world.now() - since) / 1_000_000
-                    + " ms after its election, which is less than the shortest timeout");
+                    + " ms after its election, which is less than " + graceMillis + " ms");
         }
     }
 

@@ -245,7 +245,7 @@ final class WorldOwner implements ServerOwner {
         } else if (note instanceof ClientNote.SessionExpired expired) {
             count("session expired");
             if (!expiries.onExpired(expired.session())) {
-                checker(node).onExpired(node.id, 2_000);
+                checker(node).onExpired(node.id, expiries.graceMillis(node.id));
             }
         } else if (note instanceof SnapshotNote.SnapshotFetched snapshot) {
             count("snapshot fetched");
@@ -261,8 +261,12 @@ final class WorldOwner implements ServerOwner {
                 }
                 count("election");
                 checker(node).onElected(node.id);
+                expiries.onElected(node.id);
             }
-            case STEPPED_DOWN -> checker(node).onSteppedDown(node.id);
+            case STEPPED_DOWN -> {
+                checker(node).onSteppedDown(node.id);
+                expiries.onSteppedDown((ConsensusNote.SteppedDown) note);
+            }
             case RECOVERED -> count("recovered from a lost disk");
             case SLOT_REPAIRED -> count("slot repaired");
             case CAMPAIGNING,

@@ -116,7 +116,7 @@ final class ReplicaPlantedBugTest {
                         .and("ReplayedRecords", "promised = max(promised, accepted.ballot());", ""),
                 PlantedBug.of(
                                 "a session is ended by what was decided while there was no leader",
-                                "less than the shortest timeout",
+                                "after its election, which is less than",
                                 "SessionClosing",
                                 "        if (in.readLong() == turn.leadership()) {",
                                 "        if (in.readLong() >= 0) {")

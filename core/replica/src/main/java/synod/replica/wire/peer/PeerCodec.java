@@ -32,6 +32,7 @@ public final class PeerCodec {
     private static final int SWITCH_REPORT = 117;
     private static final int DIGEST_REQUEST = 118;
     private static final int DIGEST_REPLY = 119;
+    private static final int SILENT_SESSIONS = 120;
 
     /** The position is the code. */
     private static final List<ChangeMode> CHANGE_MODES =
@@ -69,6 +70,7 @@ public final class PeerCodec {
             case LIMITS -> write((PeerMessage.Limits) message, out);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
+            case SILENT_SESSIONS -> write((PeerMessage.SilentSessions) message, out);
             case DIGEST_REQUEST -> out.writeByte(DIGEST_REQUEST);
             case DIGEST_REPLY -> write((PeerMessage.DigestReply) message, out);
             case CHANGE_MEMBERS -> write((PeerMessage.ChangeMembers) message, out);
@@ -154,6 +156,17 @@ public final class PeerCodec {
         }
     }
 
+    private static void write(PeerMessage.SilentSessions silent, ByteWriter out) {
+        out.writeByte(SILENT_SESSIONS);
+        out.writeLong(silent.leadership());
+        out.writeInt(silent.entries().size());
+        for (PeerMessage.SilentSessions.Silence entry : silent.entries()) {
+            out.writeLong(entry.session());
+            out.writeLong(entry.attachment());
+            out.writeLong(entry.silentMillis());
+        }
+    }
+
     private static void write(PeerMessage.Limits limits, ByteWriter out) {
         out.writeByte(LIMITS);
         out.writeBoolean(limits.isAnswer());
@@ -205,6 +218,7 @@ public final class PeerCodec {
             case LIMITS -> decodeLimits(in);
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();
+            case SILENT_SESSIONS -> decodeSilentSessions(in);
             case DIGEST_REQUEST -> new PeerMessage.DigestRequest();
             case DIGEST_REPLY -> new PeerMessage.DigestReply(in.readLong(), in.readLong());
             case CHANGE_MEMBERS ->
@@ -238,6 +252,19 @@ public final class PeerCodec {
             sessions[i] = in.readLong();
         }
         return new PeerMessage.Touches(sessions);
+    }
+
+    private static PeerMessage decodeSilentSessions(ByteReader in) throws MalformedBytesException {
+        long leadership = Fields.readNatural(in);
+        int count = in.readCount(3 * Long.BYTES);
+        if (count > PeerMessage.SilentSessions.MAX_ENTRIES) {
+            throw new MalformedBytesException(count + " silent sessions in one message");
+        }
+        List<PeerMessage.SilentSessions.Silence> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            entries.add(new PeerMessage.SilentSessions.Silence(in.readLong(), in.readLong(), Fields.readNatural(in)));
+        }
+        return new PeerMessage.SilentSessions(leadership, entries);
     }
 
     private static PeerMessage decodeLimits(ByteReader in) throws MalformedBytesException {

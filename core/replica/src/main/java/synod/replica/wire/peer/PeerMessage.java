@@ -37,7 +37,8 @@ public sealed interface PeerMessage {
         TRANSFER,
         SERVER_REPORT,
         PROGRESS,
-        SWITCH_REPORT
+        SWITCH_REPORT,
+        SILENT_SESSIONS
     }
 
     /**
@@ -327,6 +328,25 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.SWITCH_REPORT;
+        }
+    }
+
+    /**
+     * The sessions that a leader had not heard for a long time when it handed over. Only from the third feature level on.
+     *
+     * @param leadership the number of the sender's leadership
+     * @param entries at most {@value #MAX_ENTRIES}
+     */
+    record SilentSessions(long leadership, List<Silence> entries) implements PeerMessage {
+        /** Further sessions get a whole timeout, so that the message does not delay the election. */
+        public static final int MAX_ENTRIES = 4_096;
+
+        /** One session, with the attachment that was silent. */
+        public record Silence(long session, long attachment, long silentMillis) {}
+
+        @Override
+        public Kind kind() {
+            return Kind.SILENT_SESSIONS;
         }
     }
 

@@ -25,6 +25,7 @@ import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.LocalSessions;
+import synod.service.zookeeper.session.SessionExpiry;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.tree.Identity;
 import synod.wire.zookeeper.ConnectRequest;
@@ -318,6 +319,11 @@ public final class ZooKeeperClients implements ClientSide {
             clients.closeAbove((int) Math.ceil(leaving * (double) left / drainNanos), CloseReason.NOT_SERVING);
         }
         lifetimes.report();
+    }
+
+    /** Returns the timers of the sessions of the ensemble. */
+    public SessionExpiry sessionTimers() {
+        return lifetimes.expiry();
     }
 
     /** Clients of these sessions were heard; for the leader. */

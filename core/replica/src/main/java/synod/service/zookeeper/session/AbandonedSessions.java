@@ -1,7 +1,9 @@
 package synod.service.zookeeper.session;
 
+import java.util.Arrays;
+
 /**
- * Ends the sessions of dead clients while leaders keep changing. Each new leader must give every session a whole timeout, because it
+ * Ends the sessions of dead clients while leaders keep changing. After a failure, a leader must give each session a whole timeout, because it
  * does not know when the client got its last answer. The server of the present attachment knows that, so it measures the silence too.
  *
  * <p>Its time counts only while it follows a leader that chooses slots, because only then could the client have attached elsewhere. It
@@ -14,9 +16,9 @@ public final class AbandonedSessions {
     private final SessionTimers timers;
     private final int tickMillis;
 
-    AbandonedSessions(Sessions sessions, long tickNanos) {
+    AbandonedSessions(Sessions sessions, long intervalNanos, long tickNanos) {
         this.sessions = sessions;
-        this.timers = new SessionTimers(tickNanos, tickNanos);
+        this.timers = new SessionTimers(intervalNanos, tickNanos);
         this.tickMillis = (int) Math.max(1, tickNanos / MILLISECOND);
     }
 
@@ -26,6 +28,13 @@ public final class AbandonedSessions {
             long millis = 2L * sessions.timeoutMillis(session) + tickMillis;
             timers.add(session, (int) Math.min(Integer.MAX_VALUE, millis), now);
         }
+    }
+
+    /** Returns the sessions that this server has heard within half their timeout. */
+    public long[] recentlyHeard() {
+        return Arrays.stream(sessions.ids())
+                .filter(session -> timers.silentMillis(session) <= sessions.timeoutMillis(session) / 2)
+                .toArray();
     }
 
     /** Forgets a session that has ended or has a new attachment. */

@@ -39,7 +39,7 @@ public final class SessionExpiry {
         long partNanos = Math.max(1, tickNanos / PARTS_OF_TICK);
         this.sessions = sessions;
         this.timers = new SessionTimers(partNanos, tickNanos, reportNanos + partNanos);
-        this.abandoned = new AbandonedSessions(sessions, tickNanos);
+        this.abandoned = new AbandonedSessions(sessions, partNanos, tickNanos);
     }
 
     /** Returns the timers that every server has for its own sessions. */
@@ -62,6 +62,28 @@ public final class SessionExpiry {
         leading = true;
         leadingSinceNanos = now;
         timers.start(sessions, time(now));
+    }
+
+    /** Visits the sessions that this leader has not heard for half their timeout. A living client is heard after a third. */
+    public void eachSilent(Expiry visitor) {
+        if (leading) {
+            for (long session : sessions.ids()) {
+                long silentMillis = Math.min(timers.silentMillis(session), sessions.timeoutMillis(session));
+                if (2 * silentMillis >= sessions.timeoutMillis(session)) {
+                    visitor.expire(session, sessions.attachment(session), silentMillis);
+                }
+            }
+        }
+    }
+
+    /**
+     * Continues the timer of the last leader, right after the election. The session keeps a quarter of its timeout, in which the servers
+     * report the clients that they have heard during the election.
+     */
+    public void continueSilence(long session, long attachment, long silentMillis) {
+        if (leading && sessions.contains(session) && sessions.attachment(session) == attachment) {
+            timers.backdate(session, Math.min(silentMillis, sessions.timeoutMillis(session) / 4 * 3L));
+        }
     }
 
     public void onSteppedDown() {

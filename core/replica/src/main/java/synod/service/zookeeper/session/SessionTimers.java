@@ -148,6 +148,27 @@ public final class SessionTimers {
         return true;
     }
 
+    /** Lets a session expire as if it had been silent for this time. */
+    void backdate(long id, long silentMillis) {
+        int slot = slots.find(id);
+        if (slot >= 0) {
+            unlink(slot);
+            deadlines[slot] = deadlineOf((int) (timeouts[slot] - silentMillis));
+            link(slot);
+        }
+    }
+
+    /** Returns a lower bound of the time since the last sign of a session, or {@link Long#MAX_VALUE} if it has no timer. */
+    long silentMillis(long id) {
+        int slot = slots.find(id);
+        return slot < 0 ? Long.MAX_VALUE : silentMillisOf(slot);
+    }
+
+    private long silentMillisOf(int slot) {
+        long heardMillis = (deadlines[slot] * intervalNanos - graceNanos) / NANOS_PER_MILLI - timeouts[slot];
+        return elapsed / NANOS_PER_MILLI - heardMillis;
+    }
+
     /** Visits every session, ordered by deadline and then by id. */
     public void eachByDeadline(Visitor visitor) {
         long[][] order = new long[slots.size()][];
@@ -201,8 +222,7 @@ public final class SessionTimers {
     private void handOver(int[] due, int count, Expired expired) {
         long[][] order = new long[count][];
         for (int i = 0; i < count; i++) {
-            long heardMillis = (deadlines[due[i]] * intervalNanos - graceNanos) / NANOS_PER_MILLI - timeouts[due[i]];
-            order[i] = new long[] {deadlines[due[i]], slots.id(due[i]), elapsed / NANOS_PER_MILLI - heardMillis};
+            order[i] = new long[] {deadlines[due[i]], slots.id(due[i]), silentMillisOf(due[i])};
         }
         Arrays.sort(order, Arrays::compare);
         for (long[] each : order) {

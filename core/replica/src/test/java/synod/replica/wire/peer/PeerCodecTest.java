@@ -176,6 +176,8 @@ class PeerCodecTest {
                 random.nextBoolean(), List.of(new PeerMessage.Limits.Entry(bytes(), random.nextInt(1_000)))));
         all.add(new PeerMessage.SendAgain());
         all.add(new PeerMessage.FinishUpgrade());
+        all.add(new PeerMessage.SilentSessions(
+                slot(), List.of(new PeerMessage.SilentSessions.Silence(random.nextLong(), random.nextLong(), slot()))));
         all.add(new PeerMessage.DigestRequest());
         all.add(new PeerMessage.DigestReply(slot(), random.nextLong()));
         all.add(new PeerMessage.ChangeMembers(

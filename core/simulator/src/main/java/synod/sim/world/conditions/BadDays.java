@@ -74,6 +74,7 @@ public final class BadDays implements Workload {
             holdFollower(world);
             killLeader(world);
             pauseLeader(world);
+            loseClientBeforeHandOver(world);
             loseClientWhileLeadersChange(world);
             begin(world, "the time after all events").end(15 * SECOND, 0, writeNanos);
         }
@@ -130,19 +131,36 @@ public final class BadDays implements Workload {
         settle(world);
     }
 
-    /** No leadership lasts as long as a session. */
+    private void loseClientBeforeHandOver(World world) {
+        SteadyClient dead = deadClient(world);
+        Event event = begin(world, "a hand-over after the death of a client");
+        world.runUntil(world.now() + SESSION_NANOS * 4 / 5);
+        handOver(world);
+        await(
+                world,
+                "the end of a dead session after a hand-over",
+                SESSION_NANOS / 4 + ROUNDING_NANOS + 2 * writeNanos,
+                dead::isForgotten);
+        event.end(0, 1, electionNanos + 2 * writeNanos);
+    }
+
+    private void handOver(World world) {
+        SimServer leader = leader(world);
+        leader.input(replica -> replica.members().transferLeadership(leader.clock(), null));
+        await(world, "a transfer", 2 * SECOND + electionNanos, () -> isLed(world) && !leader.isLeading());
+    }
+
+    /** The leaderships are so short that most end before the session is silent enough to be handed over. */
     private void loseClientWhileLeadersChange(World world) {
         SteadyClient dead = deadClient(world);
         Event event = begin(world, "leaders that keep changing");
         int changes = 0;
         while (!dead.isForgotten()) {
-            if (++changes > 12) {
+            if (++changes > 16) {
                 throw violation("a dead session has outlived " + changes + " leaders");
             }
-            SimServer leader = leader(world);
-            leader.input(replica -> replica.members().transferLeadership(leader.clock(), null));
-            await(world, "a transfer", 2 * SECOND + electionNanos, () -> isLed(world) && !leader.isLeading());
-            world.runUntil(world.now() + 4 * SECOND);
+            handOver(world);
+            world.runUntil(world.now() + 3 * SECOND);
         }
         event.end(0, changes, electionNanos + 2 * writeNanos);
     }
