@@ -59,11 +59,12 @@ public final class BenchCommand {
                    bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
 
             compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about two hours, or 20 minutes with --quick.
-                      Scenarios of load: set, set-64, set-8, set-large, get, mix, one, far, peek, create, create-64,
+                      Scenarios of load: set, set-64, set-8, set-large, get, mix, crowd, one, far, peek, create, create-64,
                       and the two workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
                       Trials: heap, restart, snapshot, stalls, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
-                      then SIGCONT).
+                      then SIGCONT). Further trials: cold (the first minute), tls, hand-over (a lock of Curator),
+                      data-center (1 ms for a round trip and for an fsync), footprint (memory, and an idle server).
                       Without names it runs all of them.
               --baseline DIR      also measure another build of Synod; DIR is the root folder of its checkout
               --rounds N          interleaved rounds (5, of trials 3; quick 1)
@@ -115,7 +116,7 @@ public final class BenchCommand {
                       compress. undo: the time to undo 1,000 deletes in two trees. Without a name both; about 3 minutes.
                       --baseline DIR     also measure the writes of that build, with its history
                       --znodes N         size of the larger tree (1000000)
-                      Also --rounds (4), --seconds (2), --warm-up (6), --java-options and --folder.
+                      Also --rounds (4), --seconds (2), --warm-up (16), --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
                       slow, stopped or gone, and without one. They take about 3 and 7 minutes.
                       --rate N           writes per second (20000)
@@ -323,7 +324,7 @@ public final class BenchCommand {
         HistoryCost cost =
                 new HistoryCost(settings(options, systems, List.of(), options.count("--rounds", 4), javaOptions), out);
         if (!part.equals("undo")) {
-            cost.writes(options.count("--warm-up", 6), options.count("--seconds", 2));
+            cost.writes(options.count("--warm-up", 16), options.count("--seconds", 2));
             out.println();
         }
         if (!part.equals("writes")) {

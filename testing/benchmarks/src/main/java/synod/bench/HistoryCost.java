@@ -66,7 +66,10 @@ final class HistoryCost {
                 sides.add(new Side(system.equals(synod) ? "history" : "baseline", start(system, List.of())));
             }
             for (Side side : sides) {
-                load(side, LOADS.get(0), warmUpSeconds * MILLIS);
+                // Java compiles a part of the server again for each new kind of values.
+                for (Values values : LOADS) {
+                    load(side, values, warmUpSeconds * MILLIS / LOADS.size());
+                }
             }
             out.println(
                     "| setData, 256 at a time | Server | Writes per second | Against no history | Server CPU, s per 100,000 |");

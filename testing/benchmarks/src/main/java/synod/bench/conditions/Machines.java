@@ -2,14 +2,9 @@ package synod.bench.conditions;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -17,13 +12,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.bench.conditions.Condition.Trait;
 import synod.bench.system.Surroundings;
+import synod.bench.system.TlsStores;
+import synod.bench.system.Tool;
 
 /** The disks, routes and names that each server sees. The library from {@code preload.c} reads them from one folder for each server. */
 final class Machines implements Surroundings {
     /** The library lets no server listen here. */
     private static final String LOST_ADDRESS = "127.0.0.99";
-
-    private static final String PASSWORD = "benchmark";
 
     private final Condition row;
     private final PeerNetwork network;
@@ -42,9 +37,9 @@ final class Machines implements Surroundings {
         try (InputStream source = Objects.requireNonNull(Machines.class.getResourceAsStream("preload.c"))) {
             Files.copy(source, file("preload.c"));
         }
-        run("cc", "-shared -fPIC -O1 -o preload.so preload.c -ldl");
+        Tool.run(folder, "cc", "-shared -fPIC -O1 -o preload.so preload.c -ldl");
         if (row.has(Trait.TLS)) {
-            createStores();
+            new TlsStores(folder).create();
         }
         if (row.links() != null) {
             network.changeAll(row.links());
@@ -63,15 +58,7 @@ final class Machines implements Surroundings {
 
     @Override
     public List<String> settings() {
-        List<String> lines = new ArrayList<>();
-        if (row.has(Trait.TLS)) {
-            lines.add("sslQuorum=true");
-            for (String store : List.of("keyStore", "trustStore")) {
-                lines.add("ssl.quorum." + store + ".location=" + file(store + ".p12"));
-                lines.add("ssl.quorum." + store + ".password=" + PASSWORD);
-            }
-        }
-        return lines;
+        return row.has(Trait.TLS) ? new TlsStores(file("")).peerSettings() : List.of();
     }
 
     @Override
@@ -131,23 +118,6 @@ final class Machines implements Surroundings {
         }
     }
 
-    /** All servers share one key, and trust its certificate. */
-    private void createStores() throws IOException, InterruptedException {
-        run(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair -alias peer -keyalg EC -dname CN=localhost -ext san=ip:127.0.0.1,dns:localhost"
-                        + " -keystore keyStore.p12 -storepass " + PASSWORD);
-        try (OutputStream out = Files.newOutputStream(file("trustStore.p12"))) {
-            KeyStore keys = KeyStore.getInstance(file("keyStore.p12").toFile(), PASSWORD.toCharArray());
-            KeyStore trusted = KeyStore.getInstance("PKCS12");
-            trusted.load(null, null);
-            trusted.setCertificateEntry("peer", keys.getCertificate("peer"));
-            trusted.store(out, PASSWORD.toCharArray());
-        } catch (GeneralSecurityException e) {
-            throw new IOException("cannot create the trust store: " + e.getMessage(), e);
-        }
-    }
-
     private void writeRoutes() throws IOException {
         for (int i = 0; i < row.servers(); i++) {
             write(i, "routes", network.routesOf(i, stopped));
@@ -166,19 +136,5 @@ final class Machines implements Surroundings {
 
     private Path file(String name) {
         return Objects.requireNonNull(root).resolve(name).toAbsolutePath();
-    }
-
-    private void run(String program, String arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(program));
-        command.addAll(List.of(arguments.split(" ", -1)));
-        Process process = new ProcessBuilder(command)
-                .directory(file("").toFile())
-                .redirectErrorStream(true)
-                .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(program + " failed: " + output.strip());
-        }
     }
 }

@@ -9,6 +9,7 @@ public enum LoadScenario {
     SET("set", "setData, 256 outstanding", 12, 256, 0, 1),
     GET("get", "getData, 256 outstanding", 12, 256, 100, 1),
     MIX("mix", "90 % getData, 10 % setData, 256 outstanding", 12, 256, 90, 1),
+    CROWD("crowd", "90 % getData, 10 % setData, 1,000 connections with one request each", 1_000, 1_000, 90, 1),
     SET_64("set-64", "setData, 64 outstanding", 12, 64, 0, 1),
     SET_8("set-8", "setData, 8 outstanding", 8, 8, 0, 1),
     /** Runs after the reads, which expect the usual length of the values. */

@@ -88,6 +88,11 @@ public final class ProcessUsage {
         return value(read(Path.of("/proc", String.valueOf(pid), "status")), "VmRSS:") * KIBIBYTE;
     }
 
+    /** Returns the highest resident memory of a process since its start, in bytes. */
+    public static long peakResidentBytes(long pid) {
+        return value(read(Path.of("/proc", String.valueOf(pid), "status")), "VmHWM:") * KIBIBYTE;
+    }
+
     private static String read(Path file) {
         try {
             return Files.readString(file, StandardCharsets.UTF_8);

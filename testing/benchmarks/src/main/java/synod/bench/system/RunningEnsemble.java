@@ -331,6 +331,7 @@ public final class RunningEnsemble implements AutoCloseable {
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+        surroundings.release();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {

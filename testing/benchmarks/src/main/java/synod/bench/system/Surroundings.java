@@ -28,4 +28,7 @@ public interface Surroundings {
 
     /** Adapts the process of a server before each of its starts. */
     default void onLaunch(int index, ProcessBuilder process) throws IOException {}
+
+    /** Runs when the servers have ended. */
+    default void release() throws IOException {}
 }

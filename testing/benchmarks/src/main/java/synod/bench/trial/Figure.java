@@ -1,6 +1,7 @@
 package synod.bench.trial;
 
 import java.util.Locale;
+import synod.bench.load.LoadResult;
 
 /**
  * Result of a trial.
@@ -13,6 +14,16 @@ public record Figure(Trial trial, String name, String unit, double value, boolea
     /** Returns a result for which the report compares the systems. */
     static Figure compared(Trial trial, String name, String unit, double value) {
         return new Figure(trial, name, unit, value, true);
+    }
+
+    /** Returns the inverse of a rate, because lower figures are better. */
+    static Figure perOperation(Trial trial, String name, LoadResult load) {
+        return compared(trial, name, "us", 1e6 / load.operationsPerSecond());
+    }
+
+    /** Returns the processor time of all servers for one request. */
+    static Figure cpuPerOperation(Trial trial, String name, LoadResult load) {
+        return compared(trial, name, "us", 1e6 * load.serverCpuSeconds() / load.operations());
     }
 
     /** Returns additional information, which the report does not compare. */

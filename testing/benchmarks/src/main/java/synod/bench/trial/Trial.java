@@ -15,7 +15,12 @@ public enum Trial {
     KILL("kill", "SIGKILL of the leader"),
     TERMINATE("terminate", "SIGTERM of the leader, a clean stop"),
     STOP("stop", "SIGSTOP of the leader"),
-    MEMBERS("members", "Changes of the members");
+    MEMBERS("members", "Changes of the members"),
+    COLD("cold", "The first minute"),
+    TLS("tls", "TLS for clients and peers"),
+    HAND_OVER("hand-over", "A lock of Curator"),
+    DATA_CENTER("data-center", "A round trip of 1 ms and an fsync of 1 ms"),
+    FOOTPRINT("footprint", "Memory at an equal rate, and an idle server");
 
     /** Name on the command line. */
     public final String id;

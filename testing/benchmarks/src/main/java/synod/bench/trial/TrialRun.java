@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import synod.bench.system.Contender;
 import synod.bench.system.RunningEnsemble;
+import synod.bench.system.Surroundings;
 
 /** Runs one or more trials on new servers of one system. */
 interface TrialRun {
@@ -22,6 +23,17 @@ interface TrialRun {
     /** Returns further lines for the configuration of the servers. */
     default List<String> settings() {
         return List.of();
+    }
+
+    /** Returns the surroundings of the next servers. */
+    default Surroundings newSurroundings() {
+        List<String> lines = settings();
+        return new Surroundings() {
+            @Override
+            public List<String> settings() {
+                return lines;
+            }
+        };
     }
 
     /** Returns the time after which {@link #run} is interrupted. */

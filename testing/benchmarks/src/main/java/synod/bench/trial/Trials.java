@@ -128,7 +128,12 @@ public final class Trials {
                         new LeaderLossRun(settings, Trial.KILL),
                         new LeaderLossRun(settings, Trial.TERMINATE),
                         new LeaderLossRun(settings, Trial.STOP),
-                        new MembersRun(settings))
+                        new MembersRun(settings),
+                        new ColdRun(settings),
+                        new TlsRun(settings),
+                        new HandOverRun(settings),
+                        new DataCenterRun(settings),
+                        new FootprintRun(settings))
                 .stream()
                 .filter(run -> run.trials().stream().anyMatch(settings.trials()::contains))
                 .toList();
@@ -137,8 +142,8 @@ public final class Trials {
     private void turn(TrialRun run, Contender contender, int place, int round) throws InterruptedException {
         Set<Trial> wanted = EnumSet.copyOf(run.trials());
         wanted.retainAll(settings.trials());
-        try (RunningEnsemble ensemble = RunningEnsemble.start(
-                contender, run.servers(), settings.folder(), run.javaOptions(contender), run.settings())) {
+        try (RunningEnsemble ensemble = RunningEnsemble.startIn(
+                run.newSurroundings(), contender, run.servers(), settings.folder(), run.javaOptions(contender))) {
             runWithin(run.limit(), ensemble, () -> {
                 run.run(ensemble, wanted, round, figure -> {
                     entries.add(new Entry(place, round, figure));

@@ -1,7 +1,6 @@
 package synod.bench.trial;
 
 import java.io.IOException;
-import java.util.List;
 import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadScenario;
@@ -15,16 +14,21 @@ final class WarmUp {
     private WarmUp() {}
 
     static void run(RunningEnsemble ensemble) throws IOException {
-        LoadGenerator.run(new LoadPlan(
+        LoadGenerator.run(plan(ensemble, LoadScenario.SET, MILLIS, 1));
+    }
+
+    /** Returns the plan for a scenario on the znodes of the warm-up. */
+    static LoadPlan plan(RunningEnsemble ensemble, LoadScenario scenario, long warmUpMillis, long measureMillis) {
+        return new LoadPlan(
                 ensemble.servers(),
-                LoadScenario.SET,
-                "warm-up",
+                scenario,
+                "trial",
                 KEYS,
                 0,
                 LargeTree.DATA_BYTES,
-                MILLIS,
-                1,
-                List.of(),
-                ""));
+                warmUpMillis,
+                measureMillis,
+                ensemble.pids(),
+                "");
     }
 }
