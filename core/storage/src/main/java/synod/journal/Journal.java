@@ -1,6 +1,7 @@
 package synod.journal;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -220,26 +221,46 @@ public final class Journal implements AutoCloseable {
     }
 
     private void makeRoom(int size) {
-        if (buffered + size > buffer.capacity()) {
-            int capacity = Math.max(buffered + size, Math.min(settings.bufferBytes(), 2 * buffer.capacity()));
+        int needed = buffered + size + PAGE_BYTES;
+        if (needed > buffer.capacity()) {
+            int capacity = Math.max(needed, Math.min(keptBufferBytes(), 2 * buffer.capacity()));
             ByteBuffer larger = ByteBuffer.allocate(capacity);
             larger.put(0, buffer, 0, buffered);
             buffer = larger;
         }
     }
 
+    private int keptBufferBytes() {
+        return settings.bufferBytes() + PAGE_BYTES;
+    }
+
     private void write() {
         if (buffered == 0) {
             return;
         }
-        segment.file().write(written, buffer.clear().limit(buffered));
+        int length = paddedLength();
+        Arrays.fill(buffer.array(), buffered, length, (byte) 0);
+        segment.file().write(written, buffer.clear().limit(length));
         buffer.clear();
         written += buffered;
         buffered = 0;
-        if (buffer.capacity() > settings.bufferBytes()) {
+        if (buffer.capacity() > keptBufferBytes()) {
             // Release the large buffer after a large record.
-            buffer = ByteBuffer.allocate(settings.bufferBytes());
+            buffer = ByteBuffer.allocate(keptBufferBytes());
         }
+    }
+
+    /**
+     * Returns the length of the buffered records, with zeros up to the end of a page that they enter. Before it changes a part of a page
+     * that is not in its cache, the system reads that page from the disk, and the write would wait for that.
+     */
+    private int paddedLength() {
+        long end = Math.min(segment.length(), wholePages(written + buffered));
+        return end == wholePages(written) ? buffered : (int) (end - written);
+    }
+
+    private static long wholePages(long bytes) {
+        return (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
     }
 
     private void fsyncSegment() {
@@ -252,7 +273,7 @@ public final class Journal implements AutoCloseable {
 
     /** Completes the next segment, with room for a record of this size. */
     private NextSegment prepareFor(int size) {
-        long needed = (Segment.DATA_BEGINS + size + PAGE_BYTES - 1L) / PAGE_BYTES * PAGE_BYTES;
+        long needed = wholePages((long) Segment.DATA_BEGINS + size);
         try {
             NextSegment next = spare();
             next.prepareAll(needed);
