@@ -123,6 +123,12 @@ public final class ByteWriter {
         }
     }
 
+    /** Counts further bytes as written. Their content is undefined. */
+    public void skip(int count) {
+        reserve(count);
+        length += count;
+    }
+
     /** Reserves space for an int and returns its position, for {@link #setInt}. */
     public int reserveInt() {
         int at = length;

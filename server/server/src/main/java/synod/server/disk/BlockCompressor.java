@@ -11,14 +11,17 @@ import synod.service.zookeeper.history.HistoryRecorder;
 
 /** Compresses the blocks of the history with LZ4, if that is worth the time. The Java code of the library needs no native files. */
 final class BlockCompressor implements Compressor {
-    /** After a block that saves less than a quarter, this many stay as they are. */
-    private static final int SKIPPED_BLOCKS = 15;
+    /** After a block that saves less than a quarter, some stay as they are. Their number doubles with each such block in a row. */
+    private static final int MIN_SKIPPED_BLOCKS = 8;
+
+    private static final int MAX_SKIPPED_BLOCKS = 128;
 
     private static final int MIN_BYTES = 256;
     private static final int KEPT_BUFFER_BYTES = 2 * HistoryRecorder.BLOCK_BYTES;
 
     private final BooleanSupplier isBehind;
     private final byte[] buffer = new byte[KEPT_BUFFER_BYTES];
+    private int pause;
     private int skipped;
 
     /** @param isBehind returns true if there is no time to compress */
@@ -39,7 +42,9 @@ final class BlockCompressor implements Compressor {
         int room = compressor.maxCompressedLength(plain.length());
         byte[] out = room <= buffer.length ? buffer : new byte[room];
         int length = compressor.compress(plain.array(), plain.offset(), plain.length(), out, 0, room);
-        skipped = length > plain.length() / 4 * 3 ? SKIPPED_BLOCKS : 0;
+        boolean hasPaid = length <= plain.length() / 4 * 3;
+        pause = hasPaid ? 0 : Math.min(MAX_SKIPPED_BLOCKS, Math.max(MIN_SKIPPED_BLOCKS, 2 * pause));
+        skipped = pause;
         return length < plain.length() ? Bytes.wrap(out, 0, length) : plain;
     }
 

@@ -97,7 +97,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     @Override
     public boolean append(HistoryBlock block) {
         byte[] array = block.changes().array();
-        int size = Math.min(queueBytes, array.length + BLOCK_OVERHEAD_BYTES);
+        int size = Math.min(queueBytes, array.length + block.values().heldBytes() + BLOCK_OVERHEAD_BYTES);
         if (room.availablePermits() - size < queueBytes / 4 * 3) {
             LockSupport.unpark(thread);
         }

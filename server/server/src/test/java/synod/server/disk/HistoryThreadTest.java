@@ -14,6 +14,7 @@ import synod.kernel.MalformedBytesException;
 import synod.service.zookeeper.history.Compressor;
 import synod.service.zookeeper.history.HistoryBlock;
 import synod.service.zookeeper.history.HistoryLog;
+import synod.service.zookeeper.history.LongValues;
 import synod.service.zookeeper.history.Reach;
 
 /** Tests of the queue and the compression of the history. */
@@ -22,7 +23,7 @@ final class HistoryThreadTest {
     private final HistoryLog log = new HistoryLog(new HistoryLog.Folder(disk, disk::open, Compressor.NONE), 1, 1 << 20);
 
     private static HistoryBlock block(long zxid) {
-        return new HistoryBlock(Bytes.wrap(new byte[1_000]), 0, 0, zxid, OptionalLong.empty());
+        return new HistoryBlock(Bytes.wrap(new byte[1_000]), new LongValues(), 0, 0, zxid, OptionalLong.empty());
     }
 
     @Test
@@ -61,7 +62,7 @@ final class HistoryThreadTest {
             CompletableFuture<Boolean> blocked = thread.submit(files -> hang.join());
             byte[] array = thread.arrayOf(1_000);
 
-            thread.append(new HistoryBlock(Bytes.wrap(array), 0, 0, 1, OptionalLong.empty()));
+            thread.append(new HistoryBlock(Bytes.wrap(array), new LongValues(), 0, 0, 1, OptionalLong.empty()));
             byte[] meanwhile = thread.arrayOf(1_000);
             // An idle thread would drop its spare arrays, so the next task asks for them.
             CompletableFuture<List<byte[]>> later =

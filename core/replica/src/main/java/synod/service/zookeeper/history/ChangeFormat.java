@@ -64,19 +64,20 @@ public final class ChangeFormat {
     }
 
     /** Appends the fields of a change from its path on. */
-    static void writeZnode(TreeRows.Op op, Bytes path, byte[] record, int newLength, ByteWriter out) {
+    static void writeZnode(
+            TreeRows.Op op, Bytes path, byte[] record, int newLength, ByteWriter out, LongValues values) {
         writeNumber(path.length(), out);
         out.write(path);
         writeNumber(ZnodeRecord.owner(record), out);
         writeNumber(ZnodeRecord.version(record), out);
         writeNumber(ZnodeRecord.creates(record), out);
         writeNumber(newLength, out);
-        if (op == TreeRows.Op.CREATE || !ZnodeRecord.hasData(record)) {
+        Bytes data = op == TreeRows.Op.CREATE ? null : ZnodeRecord.data(record);
+        if (data == null) {
             writeNumber(0, out);
         } else {
-            int length = ZnodeRecord.dataLength(record);
-            writeNumber(length + 1L, out);
-            out.write(record, record.length - length, length);
+            writeNumber(data.length() + 1L, out);
+            values.write(data, out);
         }
     }
 

@@ -16,6 +16,9 @@ import synod.kernel.Bytes;
  * <p>A write needs no fsync. A start cuts the log at the checkpoint of the loaded snapshot, and the replay of the journal records the
  * rest again. Without that checkpoint, the changes do not lead to the state of the server, and the history begins anew.
  *
+ * <p>At the size limit, the oldest file becomes the newest one, because to overwrite a file costs the system much less than to grow one.
+ * Only the newest file can have such old content after its blocks.
+ *
  * <p>After a {@link DiskFailureException}, the caller must {@link #restart} the log.
  */
 public final class HistoryLog implements AutoCloseable {
@@ -43,6 +46,11 @@ public final class HistoryLog implements AutoCloseable {
         long bytes;
         long lastMillis;
         boolean isDurable = true;
+
+        /** The length of the file that this one overwrites, and the time of its first change; 0 if no old content is left. */
+        long oldBytes;
+
+        long oldMillis;
 
         Segment(BlockHeader first) {
             this.name =
@@ -167,7 +175,11 @@ public final class HistoryLog implements AutoCloseable {
         }
         try (DiskFile file = disk.open(segment.name)) {
             long end = 0;
-            for (BlockHeader block = segment.first; block != null; block = BlockHeader.at(file, end)) {
+            long number = segment.first.number();
+            // Old content can follow the blocks.
+            for (BlockHeader block = segment.first;
+                    block != null && block.number() == number++;
+                    block = BlockHeader.at(file, end)) {
                 end += block.frameBytes();
                 boolean isState = block.lastZxid() == zxid
                         && block.checkpoint().isPresent()
@@ -177,6 +189,7 @@ public final class HistoryLog implements AutoCloseable {
                     file.fsync();
                     bytes -= segment.bytes - end;
                     segment.bytes = end;
+                    segment.oldBytes = 0;
                     segment.lastMillis = Math.min(nowMillis, block.lastMillis());
                     continueAfter(block);
                     return true;
@@ -218,6 +231,7 @@ public final class HistoryLog implements AutoCloseable {
             lastMillis = block.firstMillis();
             reach = new Reach(reach.zxid(), lastMillis, reach.limit());
         }
+        block.values().fill(block.changes());
         Bytes stored = folder.compressor().compress(block.changes());
         BlockHeader header = new BlockHeader(
                 nextNumber,
@@ -230,8 +244,7 @@ public final class HistoryLog implements AutoCloseable {
                 stored.length(),
                 BlockHeader.checksum(stored));
         if (segments.isEmpty() || isFull(segments.getLast(), header)) {
-            close();
-            segments.addLast(new Segment(header));
+            beginFile(new Segment(header));
         }
         Segment segment = segments.getLast();
         DiskFile file = open == null ? disk.open(segment.name) : open;
@@ -246,8 +259,36 @@ public final class HistoryLog implements AutoCloseable {
         prune(maxBytes, nowMillis);
     }
 
+    private void beginFile(Segment next) {
+        cutOldContent();
+        close();
+        if (segments.size() > 1 && bytes + fileBytes() > maxBytes) {
+            Segment oldest = removeOldest();
+            disk.rename(oldest.name, next.name);
+            next.oldBytes = oldest.bytes;
+            next.oldMillis = Math.min(oldest.first.lastMillis(), oldest.lastMillis);
+        }
+        segments.addLast(next);
+    }
+
+    private void cutOldContent() {
+        Segment newest = segments.peekLast();
+        if (newest != null && newest.oldBytes > newest.bytes) {
+            close();
+            try (DiskFile file = disk.open(newest.name)) {
+                file.truncate(newest.bytes);
+            }
+            newest.oldBytes = 0;
+            newest.isDurable = false;
+        }
+    }
+
+    private long fileBytes() {
+        return Math.min(MAX_FILE_BYTES, maxBytes / FILES_IN_SIZE);
+    }
+
     private boolean isFull(Segment segment, BlockHeader next) {
-        return segment.bytes >= Math.min(MAX_FILE_BYTES, maxBytes / FILES_IN_SIZE)
+        return segment.bytes >= fileBytes()
                 || Math.abs(next.lastMillis() - segment.first.lastMillis())
                         > Math.max(FILE_MILLIS, keepMillis / FILES_IN_TIME);
     }
@@ -255,18 +296,28 @@ public final class HistoryLog implements AutoCloseable {
     /** Sets the limit for all files, and deletes those that are too old or have no room. */
     public void prune(long limitBytes, long nowMillis) {
         maxBytes = limitBytes;
+        Segment newest = segments.peekLast();
+        if (newest != null && (bytes() > maxBytes || newest.oldMillis < nowMillis - keepMillis)) {
+            cutOldContent();
+        }
         while (isResumed
                 && !segments.isEmpty()
                 && (bytes > maxBytes || segments.getFirst().lastMillis < nowMillis - keepMillis)) {
             if (segments.size() == 1) {
                 restart(new Reach(lastZxid, Math.min(nowMillis, lastMillis), Reach.Limit.SIZE));
             } else {
-                delete(segments.removeFirst());
-                BlockHeader oldest = segments.getFirst().first;
-                reach = new Reach(
-                        Math.max(reach.zxid(), oldest.previousZxid()), oldest.previousMillis(), Reach.Limit.SIZE);
+                disk.delete(removeOldest().name);
             }
         }
+    }
+
+    /** Takes the oldest of several files out of the log. */
+    private Segment removeOldest() {
+        Segment removed = segments.removeFirst();
+        bytes -= removed.bytes;
+        BlockHeader oldest = segments.getFirst().first;
+        reach = new Reach(Math.max(reach.zxid(), oldest.previousZxid()), oldest.previousMillis(), Reach.Limit.SIZE);
+        return removed;
     }
 
     private void delete(Segment segment) {
@@ -313,7 +364,8 @@ public final class HistoryLog implements AutoCloseable {
 
     /** Returns the length of all files. */
     public long bytes() {
-        return bytes;
+        Segment newest = segments.peekLast();
+        return newest == null ? bytes : bytes + Math.max(0, newest.oldBytes - newest.bytes);
     }
 
     /**

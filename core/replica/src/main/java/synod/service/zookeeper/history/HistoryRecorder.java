@@ -25,6 +25,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
     private final HistorySink sink;
     private final int blockBytes;
     private ByteWriter out;
+    private LongValues values = new LongValues();
 
     /** The changes up to this zxid are not recorded. So the replay of the journal does not bring back what was purged. */
     private long floorZxid;
@@ -36,13 +37,16 @@ public final class HistoryRecorder implements TreeRows.Observer {
 
     // The running transaction.
     private long millis;
-    private ZnodeChange.Cause cause = ZnodeChange.Cause.MIRROR;
+
+    /** The code of the cause. It changes three times for each request, and a number needs no barrier of the garbage collector. */
+    private int cause = codeOf(ZnodeChange.Cause.MIRROR);
+
     private long session;
     private List<Identity> identities = List.of();
 
     // The last change in the open block.
     private long writtenZxid;
-    private ZnodeChange.Cause writtenCause = cause;
+    private int writtenCause;
     private long writtenSession;
     private @Nullable List<Identity> writtenIdentities;
 
@@ -74,14 +78,22 @@ public final class HistoryRecorder implements TreeRows.Observer {
      * @param timeMillis 0 if the transaction has no time
      */
     public void onTransaction(ZnodeChange.Cause nextCause, long nextSession, long timeMillis) {
-        cause = nextCause;
+        cause = codeOf(nextCause);
         session = nextSession;
         millis = timeMillis == 0 ? millis : timeMillis;
     }
 
+    @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+    private static int codeOf(ZnodeChange.Cause cause) {
+        return cause.ordinal();
+    }
+
     /** Sets the identities for the changes of a request. */
+    @SuppressWarnings("ReferenceEquality") // The comparison only saves a barrier of the garbage collector.
     public void onRequest(List<Identity> callers) {
-        identities = callers;
+        if (identities != callers) {
+            identities = callers;
+        }
     }
 
     @Override
@@ -100,7 +112,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
             return;
         }
         writeOrigin(op, acl);
-        ChangeFormat.writeZnode(op, path, record, newLength, out);
+        ChangeFormat.writeZnode(op, path, record, newLength, out, values);
         if (out.length() >= blockBytes) {
             flush();
         }
@@ -111,7 +123,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
     @SuppressWarnings({"ReferenceEquality", "EnumOrdinal"})
     private void writeOrigin(TreeRows.Op op, List<Acl> acl) {
         boolean isFirst = out.length() == 0;
-        List<Identity> callers = cause == ZnodeChange.Cause.REQUEST ? identities : List.of();
+        List<Identity> callers = cause == codeOf(ZnodeChange.Cause.REQUEST) ? identities : List.of();
         boolean hasSession = isFirst || cause != writtenCause || session != writtenSession;
         boolean hasIdentities = isFirst || callers != writtenIdentities;
         boolean hasAcl = isFirst || acl != writtenAcl;
@@ -126,7 +138,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
         firstMillis = isFirst ? millis : firstMillis;
         lastMillis = millis;
         if (hasSession) {
-            out.writeConstant(cause);
+            out.writeByte(cause);
             out.writeLong(session);
             writtenCause = cause;
             writtenSession = session;
@@ -158,14 +170,16 @@ public final class HistoryRecorder implements TreeRows.Observer {
         boolean isShort = out.length() < blockBytes;
         Bytes changes = isShort ? out.toBytes() : Bytes.wrap(out.array(), 0, out.length());
         out = isShort ? out : newBlock();
+        HistoryBlock block = new HistoryBlock(changes, values, firstMillis, lastMillis, zxid, checkpoint);
         clear();
-        if (!sink.append(new HistoryBlock(changes, firstMillis, lastMillis, zxid, checkpoint))) {
+        if (!sink.append(block)) {
             restart(new Reach(Math.max(zxid, lastZxid), millis, Reach.Limit.OVERLOAD));
         }
     }
 
     private void clear() {
         out.reset();
+        values = new LongValues();
         writtenIdentities = null;
         writtenAcl = null;
     }

@@ -30,7 +30,8 @@ public final class TreeRows {
     /** Receives each change of a znode that a client can see, except those of counters. */
     public interface Observer {
         /**
-         * Takes a change at the last zxid of the tree. The arguments are valid during the call only.
+         * Takes a change at the last zxid of the tree. Apart from the data in the record, the arguments are valid during the call
+         * only.
          *
          * @param record the znode before the change, or the new one of a create
          * @param acl the access list of that record

@@ -210,6 +210,45 @@ final class HistoryLogTest {
         assertThat(view.reach().zxid()).isEqualTo(2_000);
     }
 
+    /** Writes until the newest file overwrites the first one, whose end has a deleted secret. */
+    private void overwriteSecret() {
+        server.maxBytes = 64 << 10;
+        server.load(new Tree(), RecordedTree.JOURNAL);
+        server.create("/n", "x".repeat(3_000), CreateMode.PERSISTENT);
+        server.set("/n", "");
+        server.create("/secret", "gold".repeat(500), CreateMode.PERSISTENT);
+        server.delete("/secret");
+        server.millis += 60_000;
+        for (int i = 0; server.log.reach().zxid() == 0; i++) {
+            server.create("/n" + i);
+        }
+        assertThat(content()).contains("gold");
+    }
+
+    @Test
+    void atTheLimitTheOldestFileIsOverwrittenAndAStartIgnoresItsOldContent() {
+        overwriteSecret();
+        server.recorder.checkpoint(server.zxid());
+        List<String> paths = server.paths(server.view());
+        assertThat(paths).doesNotContain("/secret").hasSize((int)
+                (server.zxid() - server.log.reach().zxid()));
+        assertThat(server.log.bytes()).isLessThanOrEqualTo(server.maxBytes);
+
+        server.load(server.tree, RecordedTree.JOURNAL);
+
+        assertThat(server.paths(server.view())).isEqualTo(paths);
+        assertThat(content()).doesNotContain("gold");
+    }
+
+    @Test
+    void oldContentOfAnOverwrittenFileExpiresInItsOwnTime() {
+        overwriteSecret();
+
+        server.log.prune(server.maxBytes, server.millis + RecordedTree.KEEP_MILLIS - 30_000);
+
+        assertThat(content()).doesNotContain("gold").contains("/n100");
+    }
+
     @Test
     void timeNamesTheLastChangeUpToIt() {
         long start = server.millis;
