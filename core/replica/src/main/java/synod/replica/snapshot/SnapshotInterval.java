@@ -13,6 +13,9 @@ final class SnapshotInterval {
 
     private static final long MIN_NANOS = 1_000_000_000L;
 
+    /** A snapshot slows the writes, so a pause of this many times its duration follows it. */
+    private static final int PAUSE_TO_SNAPSHOT = 4;
+
     /** An earlier release takes a snapshot when its log has about this many times the memory of the present one. */
     private static final int EARLIER_LOG = 5;
 
@@ -25,6 +28,7 @@ final class SnapshotInterval {
     private long logBytes;
     private long snapshotBytes;
     private long deliveredAtLast;
+    private long begunAt;
     private long notBefore = Long.MIN_VALUE;
 
     /**
@@ -46,7 +50,13 @@ final class SnapshotInterval {
         requestsAtLast = requests;
         logBytes = 0;
         snapshotBytes = 0;
+        begunAt = now;
         notBefore = now + MIN_NANOS;
+    }
+
+    /** Notes that the last snapshot is still being written. */
+    void onRunning(long now) {
+        notBefore = Math.max(notBefore, now + PAUSE_TO_SNAPSHOT * (now - begunAt));
     }
 
     void onWritten(int blockBytes) {

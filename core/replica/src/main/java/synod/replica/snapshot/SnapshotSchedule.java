@@ -170,7 +170,9 @@ public final class SnapshotSchedule {
         if (now >= retryAt || isElected) {
             retryAt = Long.MAX_VALUE;
         }
-        if (snapshot == null && !saving && isDue(now, isDelayed) && applier.end() == null) {
+        if (isRunning()) {
+            interval.onRunning(now);
+        } else if (isDue(now, isDelayed) && applier.end() == null) {
             begin(now);
         }
         boolean isUrgent =

@@ -35,6 +35,15 @@ class SnapshotIntervalTest {
     }
 
     @Test
+    void aSlowSnapshotIsFollowedByFourTimesItsDuration() {
+        SnapshotInterval interval = afterSnapshot(100_000, 800 * MIB);
+        interval.onRunning(8 * SECOND);
+        interval.onApplied(300 * MIB);
+        assertThat(interval.isOver(40 * SECOND - 1, 2_000_000, false)).isFalse();
+        assertThat(interval.isOver(40 * SECOND, 2_000_000, false)).isTrue();
+    }
+
+    @Test
     void aLongLogIsEnough() {
         SnapshotInterval interval = afterSnapshot(100_000, MIB);
         interval.onApplied(127 * MIB);

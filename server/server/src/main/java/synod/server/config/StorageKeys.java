@@ -25,8 +25,8 @@ final class StorageKeys {
             100_000,
             2,
             "approximate number of requests between two snapshots. Large writes or a small disk"
-                    + " cause them earlier. From 100000 on, a snapshot also waits for a second, and for a log of an"
-                    + " eighth of its length");
+                    + " cause them earlier. From 100000 on, a snapshot also waits for a second, for four times the"
+                    + " duration of the last one, and for a log of an eighth of its length");
     static final Key<Integer> FSYNC_WARNING =
             Key.number("fsync.warningthresholdms", 1000, 1, "logs a warning if an fsync takes longer");
 
