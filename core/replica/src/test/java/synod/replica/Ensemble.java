@@ -243,6 +243,8 @@ final class Ensemble {
         /** True if all messages of this node are lost. It still receives messages. */
         boolean mute;
 
+        int earlyFlushes;
+
         /** Peers for which this node asked for a new connection. */
         final List<NodeId> relinked = new ArrayList<>();
 
@@ -436,6 +438,11 @@ final class Ensemble {
             pending.add(() -> replica().onLinkUp(peer, at(peer).levels()));
             at(peer).pending.add(() -> at(peer).replica().onLinkDown(id));
             at(peer).pending.add(() -> at(peer).replica().onLinkUp(id, levels()));
+        }
+
+        @Override
+        public void flushReplies() {
+            earlyFlushes++;
         }
 
         @Override

@@ -13,6 +13,9 @@ public interface ClientPort {
      */
     void reply(long connection, byte[] buffer, int offset, int length);
 
+    /** Sends the replies so far without waiting for the end of the turn. A port may ignore this. */
+    default void flushReplies() {}
+
     /**
      * Closes a connection after everything that was written to it before. The service has forgotten it already.
      * With {@link CloseReason#NOT_READING}, the bytes that wait are dropped.

@@ -106,6 +106,11 @@ public final class HeldReplies implements ClientPort {
     }
 
     @Override
+    public void flushReplies() {
+        port.flushReplies();
+    }
+
+    @Override
     public void close(long connection, CloseReason reason) {
         Waiting held = waiting.get(connection);
         if (held == null || reason == CloseReason.NOT_READING) {

@@ -237,6 +237,11 @@ public final class ClientGateway implements Clients {
     }
 
     @Override
+    public void flushReplies() {
+        flushes.flush();
+    }
+
+    @Override
     public void flush() {
         flushes.flush();
         requests.endOfTurn(events.now());

@@ -31,4 +31,7 @@ public interface Clients {
 
     /** Sends the replies of this turn, with one system call for each connection that has any. */
     void flush();
+
+    /** Sends the replies so far, in the middle of a turn. */
+    default void flushReplies() {}
 }

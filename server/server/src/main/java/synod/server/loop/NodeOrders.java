@@ -298,6 +298,13 @@ final class NodeOrders implements Ports, ZabPorts {
     }
 
     @Override
+    public void flushReplies() {
+        if (clients != null) {
+            clients.flushReplies();
+        }
+    }
+
+    @Override
     public void relink(NodeId peer) {
         record("relink", peer, 0, 0);
         if (peers != null) {

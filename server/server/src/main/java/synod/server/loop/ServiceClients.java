@@ -91,6 +91,11 @@ final class ServiceClients implements Clients {
     }
 
     @Override
+    public void flushReplies() {
+        zookeeper.flushReplies();
+    }
+
+    @Override
     public void flush() {
         zookeeper.flush();
         for (Clients clients : others.values()) {

@@ -41,7 +41,10 @@ public final class EventRing {
     public void record(long now, String kind, @Nullable Object subject, long a, long b) {
         int slot = (int) count & (times.length - 1);
         times[slot] = now;
-        kinds[slot] = kind;
+        // Most events have the same kind, and to store a reference costs a memory barrier of the garbage collector.
+        if (!kind.equals(kinds[slot])) {
+            kinds[slot] = kind;
+        }
         subjects[slot] = subject;
         first[slot] = a;
         second[slot] = b;

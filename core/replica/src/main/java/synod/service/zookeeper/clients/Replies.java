@@ -22,6 +22,9 @@ final class Replies {
     /** Replies are written before the next one is added if this many connections have one. */
     private static final int ANSWERED_TOGETHER = 128;
 
+    /** After this many answers to writes, the clients get them while the loop applies the next writes. */
+    private static final int WRITES_TOGETHER = 48;
+
     /** Watch events are written before the next change is handled if this many connections have one. */
     private static final int TOLD_TOGETHER = 64;
 
@@ -38,6 +41,7 @@ final class Replies {
     private final ArrayDeque<ByteWriter> buffers = new ArrayDeque<>();
     private int keptBytes;
     private long longBytes;
+    private int writeAnswers;
     private Runnable written = () -> {};
 
     Replies(ClientPort ports) {
@@ -64,6 +68,16 @@ final class Replies {
             dirty.add(connection);
         }
         return withRoom(connection, out);
+    }
+
+    /** Returns the buffer for the answer to a write. It sends many earlier answers first, so that their clients need not wait for the rest. */
+    ByteWriter forWrite(ClientState connection) {
+        if (writeAnswers >= WRITES_TOGETHER && connection.out == null) {
+            handOut();
+            ports.flushReplies();
+        }
+        writeAnswers++;
+        return to(connection);
     }
 
     /** Returns the buffer for a watch event. */
@@ -173,6 +187,7 @@ final class Replies {
             handOut(dirty.get(i));
         }
         dirty.clear();
+        writeAnswers = 0;
     }
 
     /** Writes the frames of one connection. */

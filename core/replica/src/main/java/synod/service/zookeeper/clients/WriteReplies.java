@@ -95,7 +95,7 @@ final class WriteReplies implements WriteResults {
                 answerWithMembers(connection, xid, zxid);
             } else {
                 Reply shown = isDataFull ? connection.codes.atOwnLimit(reply) : connection.codes.shown(reply);
-                ReplyEncoder.written(replies.to(connection), xid, zxid, shown);
+                ReplyEncoder.written(replies.forWrite(connection), xid, zxid, shown);
             }
             router.onAnswered(connection);
             audit(connection, reply);

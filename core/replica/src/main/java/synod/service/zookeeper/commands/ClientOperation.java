@@ -1,5 +1,6 @@
 package synod.service.zookeeper.commands;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -22,8 +23,6 @@ import synod.wire.zookeeper.RequestDecoder;
 
 /** A write of a client. It takes a zxid also if it fails. */
 final class ClientOperation extends TreeTransaction {
-    private static final Reply NO_REPLY = Reply.Failed.of(ErrorCode.SYSTEM_ERROR);
-
     private final Tree tree;
     private final Sessions sessions;
     private final TreeGrowth growth;
@@ -33,9 +32,9 @@ final class ClientOperation extends TreeTransaction {
     private long attachment;
     private boolean isBounded;
     private int featureLevel;
-    private Bytes encodedIdentities = Bytes.EMPTY;
-    private Bytes body = Bytes.EMPTY;
-    private Reply reply = NO_REPLY;
+    private @Nullable Bytes encodedIdentities;
+    private @Nullable Bytes body;
+    private @Nullable Reply reply;
 
     ClientOperation(ZooKeeperState state) {
         super(state, Cause.WRITE);
@@ -56,9 +55,9 @@ final class ClientOperation extends TreeTransaction {
         featureLevel = turn.featureLevel();
         state.transaction(this, turn.timeMillis());
         // These would keep a whole entry of the log in memory.
-        encodedIdentities = Bytes.EMPTY;
-        body = Bytes.EMPTY;
-        reply = NO_REPLY;
+        encodedIdentities = null;
+        body = null;
+        reply = null;
     }
 
     @Override
@@ -74,9 +73,10 @@ final class ClientOperation extends TreeTransaction {
             return false;
         }
         try {
-            Request request = RequestDecoder.write(type, body);
+            Request request = RequestDecoder.write(type, Objects.requireNonNull(body));
             results.onDecoded(request);
-            Caller caller = new Caller(session, identities.decode(encodedIdentities), isBounded, featureLevel);
+            Caller caller = new Caller(
+                    session, identities.decode(Objects.requireNonNull(encodedIdentities)), isBounded, featureLevel);
             HistoryRecorder recorder = state.recorder();
             if (recorder != null) {
                 recorder.onRequest(caller.identities());
@@ -121,6 +121,6 @@ final class ClientOperation extends TreeTransaction {
 
     @Override
     void report(long zxid, Changes changes) {
-        state.results().onOperation(xid, type, zxid, reply, changes);
+        state.results().onOperation(xid, type, zxid, Objects.requireNonNull(reply), changes);
     }
 }

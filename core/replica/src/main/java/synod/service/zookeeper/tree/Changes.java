@@ -2,8 +2,11 @@ package synod.service.zookeeper.tree;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.storage.References;
 import synod.tree.Acl;
 import synod.tree.EventType;
 
@@ -15,7 +18,7 @@ public final class Changes {
     private static final int FIRST_CAPACITY = 16;
 
     private EventType[] types = new EventType[FIRST_CAPACITY];
-    private Bytes[] paths = new Bytes[FIRST_CAPACITY];
+    private @Nullable Bytes[] paths = new @Nullable Bytes[FIRST_CAPACITY];
     private long[] zxids = new long[FIRST_CAPACITY];
 
     @SuppressWarnings({"rawtypes", "unchecked"})
@@ -41,12 +44,12 @@ public final class Changes {
 
     /** Returns the path of the changed znode. */
     public Bytes path(int index) {
-        return paths[index];
+        return Objects.requireNonNull(paths[index]);
     }
 
     /** Returns the paths of all changes, in order. */
     public List<Bytes> paths() {
-        return List.of(Arrays.copyOf(paths, size));
+        return IntStream.range(0, size).mapToObj(this::path).toList();
     }
 
     /** Returns the zxid of a change. */
@@ -67,7 +70,7 @@ public final class Changes {
     /** Removes all changes. */
     public void clear() {
         for (int i = 0; i < size; i++) {
-            paths[i] = Bytes.EMPTY;
+            paths[i] = null;
         }
         size = 0;
     }
@@ -81,11 +84,11 @@ public final class Changes {
             acls = Arrays.copyOf(acls, capacity);
             parentAcls = Arrays.copyOf(parentAcls, capacity);
         }
-        types[size] = type;
+        References.put(types, size, type);
         paths[size] = path;
         zxids[size] = zxid;
-        acls[size] = acl;
-        parentAcls[size] = parentAcl;
+        References.put(acls, size, acl);
+        References.put(parentAcls, size, parentAcl);
         size++;
     }
 }

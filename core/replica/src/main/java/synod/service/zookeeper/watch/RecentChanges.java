@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.storage.References;
 import synod.tree.Acl;
 import synod.tree.EventType;
 
@@ -111,8 +112,8 @@ public final class RecentChanges {
             zxids[at] = zxid;
             starts[at] = end;
             typesAndLengths[at] = changes.type(i).code() << LENGTH_BITS | path.length();
-            acls[at] = changes.acl(i);
-            parentAcls[at] = changes.parentAcl(i);
+            References.put(acls, at, changes.acl(i));
+            References.put(parentAcls, at, changes.parentAcl(i));
             System.arraycopy(path.array(), path.offset(), paths, end, path.length());
             end += path.length();
             size++;

@@ -47,24 +47,35 @@ public final class Directory {
 
     /** Finds the place of a name and stores it in {@code spot}. Returns true if the name exists. */
     public boolean find(int hash, byte[] array, int offset, int length, Spot spot) {
-        int pageIndex = 0;
-        int least = Integer.MIN_VALUE;
-        int most = Integer.MAX_VALUE;
-        if (pages != null) {
-            int[] bounds = firsts();
-            pageIndex = pageOf(pages, bounds, hash, array, offset, length);
-            least = pageIndex == 0 ? Integer.MIN_VALUE : bounds[pageIndex];
-            most = pageIndex == pageCount - 1 ? Integer.MAX_VALUE : bounds[pageIndex + 1];
-        }
+        int pageIndex = pages == null ? 0 : pageOf(pages, firsts(), hash, array, offset, length);
         Page candidate = page(pageIndex);
-        int index = candidate.search(hash, array, offset, length, least, most);
-        spot.directory = this;
+        int index = search(pageIndex, hash, array, offset, length);
+        // Storing a reference costs a memory barrier of the garbage collector.
+        if (spot.directory != this) {
+            spot.directory = this;
+        }
+        if (spot.page != candidate) {
+            spot.page = candidate;
+        }
         spot.pageIndex = pageIndex;
-        spot.page = candidate;
         spot.hash = hash;
         spot.isFound = index >= 0;
         spot.index = index >= 0 ? index : -1 - index;
         return index >= 0;
+    }
+
+    /** Returns the entry with this name, or null. It is faster than {@link #find}, because it stores nothing. */
+    @Nullable
+    Object entryOf(int hash, byte[] array, int offset, int length) {
+        int pageIndex = pages == null ? 0 : pageOf(pages, firsts(), hash, array, offset, length);
+        int index = search(pageIndex, hash, array, offset, length);
+        return index < 0 ? null : page(pageIndex).entries[index];
+    }
+
+    private int search(int pageIndex, int hash, byte[] array, int offset, int length) {
+        int least = pageIndex == 0 ? Integer.MIN_VALUE : firsts()[pageIndex];
+        int most = pages == null || pageIndex == pageCount - 1 ? Integer.MAX_VALUE : firsts()[pageIndex + 1];
+        return page(pageIndex).search(hash, array, offset, length, least, most);
     }
 
     /** Returns the last page whose first entry is not greater than the name; the first page if there is none. */

@@ -62,16 +62,15 @@ public final class PathCursor {
                 hash = Paths.hashStep(hash, array[next]);
                 next++;
             }
-            if (!(at instanceof Directory directory)
-                    || !directory.find(Paths.spread(hash), array, start, next - start, spot)) {
+            if (!(at instanceof Directory directory)) {
                 return false;
             }
             push(directory);
-            at = spot.entry();
             if (next == end) {
-                entry = at;
-                return true;
+                entry = directory.find(Paths.spread(hash), array, start, next - start, spot) ? spot.entry() : null;
+                return entry != null;
             }
+            at = directory.entryOf(Paths.spread(hash), array, start, next - start);
             start = next + 1;
         }
     }
@@ -186,6 +185,6 @@ public final class PathCursor {
         if (depth == ancestors.length) {
             ancestors = Arrays.copyOf(ancestors, 2 * depth);
         }
-        ancestors[depth++] = directory;
+        References.put(ancestors, depth++, directory);
     }
 }
