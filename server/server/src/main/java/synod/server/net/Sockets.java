@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -28,8 +27,6 @@ import synod.kernel.HostPort;
 
 /** Event loop and the type of the sockets that run on it. */
 public final class Sockets implements AutoCloseable {
-    private static final int ACCEPTS_PER_TURN = 512;
-
     /** Interface to the operating system's sockets. */
     public enum Kind {
         /** Epoll if its native library loads, otherwise NIO. */
@@ -122,13 +119,7 @@ public final class Sockets implements AutoCloseable {
                 .childHandler(accepted);
         if (accepting != null) {
             bootstrap.handler(accepting);
-            // Netty's epoll listener accepts one connection per turn. With long turns, a new client would wait for many
-            // seconds.
-            bootstrap.option(
-                    ChannelOption.RECVBUF_ALLOCATOR,
-                    new ServerChannelRecvByteBufAllocator()
-                            .respectMaybeMoreData(false)
-                            .maxMessagesPerRead(ACCEPTS_PER_TURN));
+            bootstrap.option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptPace(System::nanoTime));
         }
         if (backlog > 0) {
             bootstrap.option(ChannelOption.SO_BACKLOG, backlog);
