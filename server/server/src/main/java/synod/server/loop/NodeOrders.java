@@ -299,7 +299,8 @@ final class NodeOrders implements Ports, ZabPorts {
 
     @Override
     public void flushReplies() {
-        if (clients != null) {
+        // In an ensemble, the messages to the peers would wait for these writes, and that costs as much as it gains.
+        if (clients != null && peers == null) {
             clients.flushReplies();
         }
     }
