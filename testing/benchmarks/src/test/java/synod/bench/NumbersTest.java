@@ -67,7 +67,7 @@ class NumbersTest {
                 .hasMessageContaining("key=5")
                 .hasMessageContaining("keys");
         assertThatThrownBy(() -> LoadPlan.parse("scenario=read"))
-                .hasMessageContaining("set, get, mix, set-64, set-8, set-large, one, far, peek");
+                .hasMessageContaining("set, get, mix, crowd, set-64, set-8, set-large, one, far, peek");
     }
 
     @Test

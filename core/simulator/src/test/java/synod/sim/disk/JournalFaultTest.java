@@ -247,7 +247,8 @@ class JournalFaultTest {
         assertThat(used.fsyncs()).isEqualTo(1);
         // One run of records, and the watermark, which is not forced.
         assertThat(used.writes()).isEqualTo(2);
-        assertThat(used.writtenBytes()).isLessThan(100 * 160 + 1024);
+        // The run ends with a whole page.
+        assertThat(used.writtenBytes()).isLessThan(100 * 160 + 1024 + 4096);
     }
 
     private Journal open() {
