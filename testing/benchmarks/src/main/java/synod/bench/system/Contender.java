@@ -70,6 +70,8 @@ public record Contender(Kind kind, Path home) {
     /** The line of {@code bin/synod} that names the class whose run creates the class archive of a server. */
     private static final Pattern TRAINING_RUN = Pattern.compile("=(synod\\.server\\.(?!Main\\b)\\w+)");
 
+    private static final Pattern COMPILER_OPTIONS = Pattern.compile("compiler=\"(-XX:[^\"]*)\"");
+
     /**
      * Returns the order in which systems run in a round: A B C, then C B A. Each system follows the others equally often,
      * because a system can change the state of the machine for the next one.
@@ -108,9 +110,13 @@ public record Contender(Kind kind, Path home) {
         return kind.main;
     }
 
-    /** Java options that only this system needs. */
-    List<String> ownOptions() {
-        return kind.ownOption.isEmpty() ? List.of() : List.of(kind.ownOption);
+    /** Java options that only this system needs. A build of Synod gets the options for the compiler from its own start script. */
+    List<String> ownOptions() throws IOException {
+        if (!kind.ownOption.isEmpty()) {
+            return List.of(kind.ownOption);
+        }
+        Matcher line = COMPILER_OPTIONS.matcher(Files.readString(home.resolve("bin/synod"), StandardCharsets.UTF_8));
+        return line.find() ? List.of(line.group(1).split(" ", -1)) : List.of();
     }
 
     /**
