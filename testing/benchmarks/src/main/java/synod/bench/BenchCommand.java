@@ -63,9 +63,9 @@ public final class BenchCommand {
                       and the two workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
                       Trials: heap, restart, snapshot, stalls, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
-                      then SIGCONT). Further trials: cold (the first minute), tls, hand-over (a lock of Curator),
-                      data-center (1 ms for a round trip and for an fsync), footprint (memory, and an idle server).
-                      Without names it runs all of them.
+                      then SIGCONT). Without names it runs all of them.
+                      These trials run only by name: cold (the first minute), tls, hand-over (a lock of Curator), footprint
+                      (memory, and an idle server), data-center (1 ms for a round trip and for an fsync; needs cc).
               --baseline DIR      also measure another build of Synod; DIR is the root folder of its checkout
               --rounds N          interleaved rounds (5, of trials 3; quick 1)
               --seconds N         measured time of each scenario and round (6; quick 3)
@@ -694,7 +694,9 @@ public final class BenchCommand {
         boolean isQuick = options.has("--quick");
         return new TrialSettings(
                 Stream.of(Trial.values())
-                        .filter(each -> isNamed(options, each.id))
+                        .filter(each -> each.isDefault()
+                                ? isNamed(options, each.id)
+                                : options.words().contains(each.id))
                         .toList(),
                 options.count("--rounds", isQuick ? 1 : 3),
                 options.count("--znodes", isQuick ? 100_000 : 1_000_000),

@@ -33,6 +33,14 @@ public enum Trial {
         this.title = title;
     }
 
+    /** Returns true if a comparison without names runs this trial. */
+    public boolean isDefault() {
+        return switch (this) {
+            case COLD, TLS, HAND_OVER, DATA_CENTER, FOOTPRINT -> false;
+            default -> true;
+        };
+    }
+
     /** Returns the trial with this name. */
     public static Optional<Trial> of(String id) {
         return Arrays.stream(values()).filter(each -> each.id.equals(id)).findFirst();
