@@ -4,4 +4,4 @@ description: A coordination service for the clients of Apache ZooKeeper
 type: application
 version: 0.1.0
 # The tag of the image that the build makes.
-appVersion: 0.1.0-SNAPSHOT
+appVersion: 0.1.0

@@ -15,6 +15,9 @@ import java.util.Map;
 record FormerRelease(Path files) {
     private static final String COMMIT = "3cfc6202164e6e2ed827c0c618cd5be7c6ab9017";
 
+    /** It has two parts, so that the command which sets the version of a release leaves it alone. */
+    private static final String VERSION = "0.1.0" + "-SNAPSHOT";
+
     private static final String BUILD = """
             draft=$1.draft
             rm -rf "$draft"
@@ -50,7 +53,7 @@ record FormerRelease(Path files) {
         Path root = BuiltRelease.FOLDER.resolve("former-image");
         Path settings = root.resolveSibling("former-image.json");
         if (!Files.exists(settings)) {
-            Path tar = files.resolve("synod-0.1.0-SNAPSHOT-image.tar");
+            Path tar = files.resolve("synod-" + VERSION + "-image.tar");
             Files.writeString(settings, BuiltRelease.unpackImage(tar, root.resolveSibling("former-layout"), root));
         }
         Pod pod = test.pod(host, root);
