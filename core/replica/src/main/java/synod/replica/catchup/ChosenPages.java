@@ -27,6 +27,9 @@ public final class ChosenPages {
     /** A snapshot disconnects the clients of its receiver. So it must replace at least this many tails, and twice its own length. */
     private static final int TAILS_FOR_SNAPSHOT = 8;
 
+    /** An array of half a MiB gets a region of the collector G1 for itself, and can start a marking of the whole heap. */
+    private static final long MAX_PAGE_BYTES = 480 << 10;
+
     /** @param isFirst true if no other page was on its way when this one left */
     private record Page(long lastSlot, long bytes, long sentAt, boolean isRepeated, boolean isFirst) {}
 
@@ -96,7 +99,9 @@ public final class ChosenPages {
         Stream stream = streams.computeIfAbsent(
                 peer,
                 key -> new Stream(new TransferWindow(
-                        settings.retainedBytes() / 4 * 7, settings.messageBytes(), settings.retransmitNanos())));
+                        settings.retainedBytes() / 4 * 7,
+                        Math.min(settings.messageBytes(), MAX_PAGE_BYTES),
+                        settings.retransmitNanos())));
         long first = request.firstSlot();
         boolean isNew = stream.sent.isEmpty() && !stream.isReading;
         acknowledge(now, stream, first);
