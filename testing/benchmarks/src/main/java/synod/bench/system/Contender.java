@@ -70,7 +70,7 @@ public record Contender(Kind kind, Path home) {
     /** The line of {@code bin/synod} that names the class whose run creates the class archive of a server. */
     private static final Pattern TRAINING_RUN = Pattern.compile("=(synod\\.server\\.(?!Main\\b)\\w+)");
 
-    private static final Pattern COMPILER_OPTIONS = Pattern.compile("compiler=\"(?:\\$compiler )?(-XX:[^\"]*)\"");
+    private static final Pattern COMPILER_OPTIONS = Pattern.compile("compiler=\"(-XX:[^\"]*)\"");
 
     /**
      * Returns the order in which systems run in a round: A B C, then C B A. Each system follows the others equally often,
@@ -115,11 +115,8 @@ public record Contender(Kind kind, Path home) {
         if (!kind.ownOption.isEmpty()) {
             return List.of(kind.ownOption);
         }
-        return COMPILER_OPTIONS
-                .matcher(Files.readString(home.resolve("bin/synod"), StandardCharsets.UTF_8))
-                .results()
-                .flatMap(line -> Arrays.stream(line.group(1).split(" ", -1)))
-                .toList();
+        Matcher line = COMPILER_OPTIONS.matcher(Files.readString(home.resolve("bin/synod"), StandardCharsets.UTF_8));
+        return line.find() ? List.of(line.group(1).split(" ", -1)) : List.of();
     }
 
     /**
