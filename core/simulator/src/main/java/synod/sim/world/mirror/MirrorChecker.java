@@ -45,9 +45,12 @@ final class MirrorChecker {
     /** For each promoted mirror whose ensemble has the only copy of its writes, a slot at which it was promoted. */
     private final TreeMap<String, Long> soleCopies = new TreeMap<>();
 
+    /** For each server, the highest slot that it has applied in any incarnation. A start applies the slots up to there again. */
+    private final TreeMap<String, Long> highestSlots = new TreeMap<>();
+
     private int longestCommandBytes;
 
-    /** Returns the length of the longest change entry or copy of an outcome registry that a source has sent. */
+    /** Returns the length of the longest change entry, chunk or copy of an outcome registry that a source has sent. */
     int longestCommandBytes() {
         return longestCommandBytes;
     }
@@ -71,6 +74,9 @@ final class MirrorChecker {
         if (message instanceof MirrorMessage.Fenced fenced) {
             longestCommandBytes =
                     Math.max(longestCommandBytes, fenced.registry().length());
+        } else if (message instanceof MirrorMessage.Chunk sent) {
+            int bytes = sent.chunk().rows().stream().mapToInt(ZnodeRow::bytes).sum();
+            longestCommandBytes = Math.max(longestCommandBytes, bytes);
         } else if (comparesStates && message instanceof MirrorMessage.Batch sent) {
             for (ChangeEntry entry : sent.batch().entries()) {
                 int bytes = ChangeBatch.of(sent.batch().from(), entry.position(), List.of(entry))
@@ -118,6 +124,7 @@ final class MirrorChecker {
                 onFollowing(server, mirror);
             }
         }
+        highestSlots.merge(server.toString(), server.replica().appliedSlot(), Math::max);
     }
 
     /** A promoted mirror must not begin a new copy, until its ensemble is fenced or the operator has removed it. */
@@ -158,7 +165,8 @@ final class MirrorChecker {
         if (before != null && comparesStates && now.position.isBefore(before.position)) {
             throw new ViolationException(server + " goes back from " + before.position + " to " + now.position);
         }
-        if (before != null && before.isCopying && !now.isCopying) {
+        boolean isReplay = server.replica().appliedSlot() <= highestSlots.getOrDefault(server.toString(), 0L);
+        if (before != null && before.isCopying && !now.isCopying && !isReplay) {
             server.site.world.count("copy completed");
         }
         TreeView source = stateAt(now.position);
