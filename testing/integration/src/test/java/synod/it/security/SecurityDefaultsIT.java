@@ -3,6 +3,7 @@ package synod.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,7 @@ import synod.it.cluster.CertificateAuthority;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Http;
+import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.Shape;
@@ -90,7 +92,8 @@ class SecurityDefaultsIT {
         defaults.put(prefix + "ciphersuites", "");
     }
 
-    private static Map<String, String> ofApache() {
+    /** Prints the defaults. ZooKeeper keeps some of them in static fields, which other tests of this process change. */
+    public static void main(String[] args) {
         Map<String, Object> defaults = new TreeMap<>();
         try (X509Util clients = new ClientX509Util();
                 X509Util servers = new QuorumX509Util()) {
@@ -113,9 +116,18 @@ class SecurityDefaultsIT {
         defaults.put("admin.snapshot.enabled", true);
         // ZooKeeper has only srvr. The word sess is Synod's own.
         defaults.put("4lw.commands.whitelist", "srvr,sess");
-        Map<String, String> texts = new TreeMap<>();
-        defaults.forEach((key, value) -> texts.put(key, value.toString()));
-        return texts;
+        defaults.forEach((key, value) -> System.out.println(key + "=" + value));
+    }
+
+    private static Map<String, String> ofApache() throws Exception {
+        Process process = new ProcessBuilder(JavaCommand.of(SecurityDefaultsIT.class.getName()))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        Map<String, String> defaults = new TreeMap<>();
+        SETTING.matcher(output).results().forEach(line -> defaults.put(line.group(1), line.group(2)));
+        return defaults;
     }
 
     @Test
