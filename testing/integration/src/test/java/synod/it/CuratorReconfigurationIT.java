@@ -1,5 +1,7 @@
 package synod.it;
 
+import static synod.testkit.Await.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +59,14 @@ class CuratorReconfigurationIT {
         // Curator numbers the servers that the tests add with a counter, which must be above these.
         InstanceSpec.reset();
         specs.forEach(spec -> InstanceSpec.newInstanceSpec().getDataDirectory().deleteOnExit());
+        if (shape.product() == Product.APACHE) {
+            // The tests remove one of the first servers. If that is ZooKeeper's leader, the answer can get lost, and
+            // Curator's
+            // repetition fails with BadVersion. The highest number wins an election in which it takes part.
+            ServerProcess last = cluster.servers().get(shape.size() - 1);
+            last.start();
+            await("the last server").until(() -> last.ask("ruok").isPresent());
+        }
         cluster.startAndWait();
         return new TestingCluster(specs) {
             @Override
