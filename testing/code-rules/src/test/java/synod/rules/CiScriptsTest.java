@@ -178,13 +178,15 @@ class CiScriptsTest {
         List<Path> sources = testSources();
 
         assertThat(names).allSatisfy(name -> {
-            String[] parts = name.split("#", -1);
+            String[] parts = name.split("[#$]", -1);
             List<Path> found = sources.stream()
                     .filter(path -> path.endsWith(parts[0] + ".java"))
                     .toList();
             assertThat(found).as(name).hasSize(1);
             if (parts.length > 1) {
-                assertThat(Files.readString(found.get(0)).contains("void " + parts[1] + "("))
+                // A nested class can inherit its tests from a library.
+                String declaration = name.contains("$") ? "class " + parts[1] + " " : "void " + parts[1] + "(";
+                assertThat(Files.readString(found.get(0)).contains(declaration))
                         .as(name)
                         .isTrue();
             }
