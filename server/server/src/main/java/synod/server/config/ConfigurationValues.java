@@ -91,6 +91,8 @@ public final class ConfigurationValues {
                     String nearest = known.nearest(name);
                     warnings.add(origin + " has no effect: unknown key"
                             + (nearest == null ? "" : "; did you mean -Dzookeeper." + nearest + "?"));
+                } else if (name.startsWith(Key.OWN_PREFIX) || key.scope() == Key.Scope.BARE) {
+                    warnings.add(origin + " has no effect: write -D" + name);
                 } else if (key.scope() != Key.Scope.PREFIXED) {
                     warnings.add(origin + " has no effect: " + name + " is read from the file only");
                 } else if (!values.containsKey(name)) {

@@ -404,6 +404,18 @@ final class ZooConfigTest {
     }
 
     @Test
+    void propertyWithANeedlessPrefixGetsItsRightName() throws Exception {
+        assertThat(parse(
+                                ALONE,
+                                Map.of("zookeeper.synod.history.keepHours", "0", "zookeeper.jute.maxbuffer", "4096"),
+                                "")
+                        .warnings())
+                .containsExactly(
+                        "-Dzookeeper.jute.maxbuffer has no effect: write -Djute.maxbuffer",
+                        "-Dzookeeper.synod.history.keepHours has no effect: write -Dsynod.history.keepHours");
+    }
+
+    @Test
     void readsBarePropertiesFromTheFileToo() {
         assertThat(parse(ALONE + "jute.maxbuffer=5000\n").gateway().maxFrameBytes())
                 .isEqualTo(5000);
