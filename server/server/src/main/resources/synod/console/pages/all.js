@@ -17,7 +17,7 @@ export const PAGES = [
     {name: 'members', key: 'm', view: MembersPage, showsMember: true, purpose: 'Servers, their roles, and changes'},
     {name: 'traffic', key: 't', view: TrafficPage, showsMember: true, purpose: 'The load of this server, and its sources'},
     {name: 'data', key: 'd', view: DataPage, worksAlone: true, purpose: 'The znodes that you may read'},
-    {name: 'history', key: 'h', view: HistoryPage, worksAlone: true, purpose: 'Changes and their authors, from the journal'},
+    {name: 'history', key: 'h', view: HistoryPage, worksAlone: true, purpose: 'Changes and their authors'},
     {name: 'sessions', key: 's', view: SessionsPage, showsMember: true, purpose: 'Clients of this server, and why sessions ended'},
     {name: 'locks', key: 'l', view: LocksPage, purpose: 'Locks and elections of the ensemble'},
     {name: 'mirrors', key: 'r', view: MirrorsPage, purpose: 'Copies from and to other ensembles'},
