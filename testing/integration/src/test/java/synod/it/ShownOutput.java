@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * Compares the output that a page shows with the real one. The page has it in a block after the comment {@code <!-- output: NAME -->}.
  * Each of its lines must occur, and three dots stand for lines that it leaves out. Addresses, sites, paths, numbers, the choice of the leader and the
- * momentary state of a mirror may differ.
+ * momentary state of a mirror may differ, and a busy server may add its pauses.
  */
 public final class ShownOutput {
     private static final Path DOCS = Path.of("../../docs");
@@ -39,6 +39,7 @@ public final class ShownOutput {
     private static List<String> masked(String text) {
         return text.lines()
                 .map(line -> line.replaceAll("\\d+\\.\\d+\\.\\d+(-\\w+)+", "N")
+                        .replaceAll("; in the minute before, .*", "")
                         .replaceAll("old epoch|\\S+(?= pid )|(?<=code=)[\\w-]+", "N")
                         .replaceAll("[\\w.]+(:\\d{4,5})+", "ADDRESS")
                         .replaceAll("(?<![\\w/])(/[\\w.-]+){2,}", "PATH")

@@ -293,7 +293,7 @@ final class ConsoleDataIT {
                 for (String page : List.of(
                         "data?path=/acl/open",
                         "data?find=needle",
-                        "history?path=/acl&subtree=true",
+                        "history?path=/acl&subtree=true&each=true",
                         "sessions?id=0x" + Long.toHexString(owner.getSessionId()))) {
                     tab.go(page);
                     tab.await("document.querySelector('main a[href$=\"/acl/open\"], [data-path=\"/acl/open\"]')");

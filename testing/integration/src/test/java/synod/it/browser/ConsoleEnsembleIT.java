@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
 import synod.server.http.AdminRole;
+import synod.testkit.Await;
 import synod.testkit.ServerProcess;
 
 /** Stops servers and changes the members of an ensemble, and reads the console in Chromium. */
@@ -65,6 +66,8 @@ final class ConsoleEnsembleIT {
             photograph(tab, "now-without-leader");
             tab.go("data?path=/zookeeper");
             assertThat(tab.text()).contains("has no leader", "Details");
+            // A server keeps its clients for a while without a leader, and the page reads the history only once.
+            Await.text(() -> shown.ask("srvr").orElse(""), "not currently serving");
             tab.go("history?path=/zookeeper");
             tab.awaitText("its history can lack the newest changes");
 
