@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import synod.testkit.ServerProcess;
 
-/** What a server uses at one moment, according to Linux and {@code jcmd}. */
+/** The resources that a server uses at one moment, according to Linux and {@code jcmd}. */
 record Usage(long heapKiB, long residentKiB, long descriptors, long threads, long diskKiB) {
     static Usage of(ServerProcess server) throws IOException, InterruptedException {
         // The histogram begins with a full collection.
