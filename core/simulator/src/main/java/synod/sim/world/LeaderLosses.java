@@ -90,7 +90,7 @@ final class LeaderLosses {
         List<Waiting> waiting = new ArrayList<>();
         for (SimClient client : world.clients()) {
             SimServer server = client.waitsFor();
-            if (server != null && core.contains(server) && server.isServing()) {
+            if (server != null && core.contains(server) && server.isServing() && !world.workloads.delays(client)) {
                 waiting.add(new Waiting(client, client.connection(), client.answers()));
             }
         }

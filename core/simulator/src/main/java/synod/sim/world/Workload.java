@@ -143,4 +143,9 @@ public interface Workload {
 
     /** The run is over. */
     default void onFinished(World world) {}
+
+    /** Returns true if a limit that this workload has set may delay the requests of a client now. */
+    default boolean delays(SimClient client) {
+        return false;
+    }
 }

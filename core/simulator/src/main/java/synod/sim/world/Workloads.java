@@ -50,6 +50,11 @@ public final class Workloads {
         return longest;
     }
 
+    /** Returns true if a limit of any workload may delay the requests of a client now. */
+    boolean delays(SimClient client) {
+        return all.stream().anyMatch(workload -> workload.delays(client));
+    }
+
     /** Returns true if the ensemble begins with ZAB. */
     boolean migrates() {
         return all.stream().anyMatch(Workload::migrates);

@@ -1,5 +1,6 @@
 package synod.sim.world.zookeeper;
 
+import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.Bytes;
 import synod.sim.host.ViolationException;
@@ -28,6 +29,10 @@ public final class RateLimitWorkload implements Workload {
     private static final Bytes LIMITED = SimRequests.bytes("/limited");
     private static final String LIMIT = "/synod/limits/subtree/limited";
 
+    /** A series of limited reads. It ends with its last reply, or with its connection. */
+    private record Series(SimClient client, long connection) {}
+
+    private final List<Series> running = new ArrayList<>();
     private boolean isOver;
 
     @Override
@@ -76,18 +81,27 @@ public final class RateLimitWorkload implements Workload {
         }
     }
 
-    private static void read(World world, SimClient client) {
+    private void read(World world, SimClient client) {
+        Series series = new Series(client, client.connection());
+        running.add(series);
         long begun = world.now();
         for (int i = 1; i < READS; i++) {
             client.send(new ClientRequest.Exists(LIMITED, false), ReplyHandler.NONE);
         }
         client.send(new ClientRequest.Exists(LIMITED, false), reply -> {
+            running.remove(series);
             world.judge(Check.RATE_LIMIT);
             if (reply.error() == ErrorCode.NO_NODE.code() && world.now() - begun < SHORTEST_NANOS) {
                 throw new ViolationException(client + " gets " + READS + " replies within " + (world.now() - begun)
                         + " ns, with a limit of " + RATE + " in a second");
             }
         });
+    }
+
+    /** A server without recent demand has only a small part of the rate, so a series can outlast the faults by seconds. */
+    @Override
+    public boolean delays(SimClient client) {
+        return running.contains(new Series(client, client.connection()));
     }
 
     /** The healthy phase expects replies sooner than a limit allows. */
