@@ -117,7 +117,8 @@ public final class LogSwitcher implements Switcher {
             if (!report.isInSync()) {
                 return "server " + member.value() + " is not in sync yet: wait for it";
             }
-            if (!report.knowsMembers()) {
+            // The members may have changed since the reports.
+            if (!report.knowsMembers() || (member.equals(self) && !knowsMembers())) {
                 return "the file of server " + member.value()
                         + " lists other members: correct it, and restart the server";
             }
@@ -298,11 +299,10 @@ public final class LogSwitcher implements Switcher {
 
     private void report(WayBack back) {
         Membership members = log.membership();
-        Membership fixed = back.fixedMembers();
         PeerMessage.SwitchReport own = new PeerMessage.SwitchReport(
                 diskId,
                 host.isSteady.getAsBoolean() && (log.isVoting() || members.indexOf(self) < 0),
-                fixed == null || areSame(fixed, members),
+                knowsMembers(),
                 log.durableUpTo() >= storedAt);
         reports.put(self, own);
         for (NodeId member : members.all()) {
@@ -317,6 +317,12 @@ public final class LogSwitcher implements Switcher {
                 back.port().sendToElection(member, new ElectionMessage.Switched(back.since()));
             }
         }
+    }
+
+    /** Returns true if ZAB would begin here with the present members of the log. */
+    private boolean knowsMembers() {
+        Membership fixed = way == null ? null : way.fixedMembers();
+        return fixed == null || areSame(fixed, log.membership());
     }
 
     private static boolean areSame(Membership inFile, Membership inLog) {

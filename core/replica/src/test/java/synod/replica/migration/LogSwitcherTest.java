@@ -6,6 +6,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,8 @@ class LogSwitcherTest {
             new ZooKeeperState(new Tree(), new Sessions(Sessions.ZOOKEEPER_SECRET), 0, 0).copyForSwitch(1);
     private final ZooKeeperCommands commands = new ZooKeeperCommands(state);
     private final ByteWriter submitted = new ByteWriter(64);
+    private final Map<String, Object> log = new TreeMap<>(
+            Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L, "ensembleId", 9L));
     private int appliedBytes;
 
     /** Applies the commands that were submitted since the last call. */
@@ -115,19 +118,7 @@ class LogSwitcherTest {
                 5,
                 new WayBack(since, inFile, stub(SwitchPort.class, Map.of())),
                 stub(PeerPort.class, Map.of()),
-                stub(
-                        OrderedLog.class,
-                        Map.of(
-                                "isLeading",
-                                true,
-                                "isVoting",
-                                true,
-                                "membership",
-                                MEMBERS,
-                                "durableUpTo",
-                                0L,
-                                "ensembleId",
-                                9L)),
+                stub(OrderedLog.class, log),
                 new LogApplier(StateMachines.of(commands), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
                 new LogSwitcher.Host(state, stub(CommandLog.class, Map.of("begin", submitted)), obstacles, () -> true));
         switcher.endOfBatch(0, true);
@@ -153,6 +144,18 @@ class LogSwitcherTest {
                 .startsWith("the file of server 1 lists other members");
         assertThat(leader(members("a", "moved")).obstacle(Set.of())).contains("lists other members");
         assertThat(leader(members("0.0.0.0", "b")).obstacle(Set.of())).isNull();
+    }
+
+    @Test
+    void changeOfTheMembersSinceTheLastReportsIsNoticed() {
+        LogSwitcher switcher = leader(MEMBERS);
+        assertThat(switcher.obstacle(Set.of())).isNull();
+
+        log.put(
+                "membership",
+                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer").membership());
+
+        assertThat(switcher.obstacle(Set.of())).startsWith("the file of server 1 lists other members");
     }
 
     @Test
