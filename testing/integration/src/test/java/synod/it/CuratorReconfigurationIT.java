@@ -61,8 +61,7 @@ class CuratorReconfigurationIT {
         specs.forEach(spec -> InstanceSpec.newInstanceSpec().getDataDirectory().deleteOnExit());
         if (shape.product() == Product.APACHE) {
             // The tests remove one of the first servers. If that is ZooKeeper's leader, the answer can get lost, and
-            // Curator's
-            // repetition fails with BadVersion. The highest number wins an election in which it takes part.
+            // Curator's repetition fails with BadVersion. The highest number wins an election in which it takes part.
             ServerProcess last = cluster.servers().get(shape.size() - 1);
             last.start();
             await("the last server").until(() -> last.ask("ruok").isPresent());
