@@ -66,7 +66,8 @@ class CuratorReconfigurationIT {
             last.start();
             await("the last server").until(() -> last.ask("ruok").isPresent());
         }
-        cluster.startAndWait();
+        cluster.startAll();
+        cluster.awaitServing();
         return new TestingCluster(specs) {
             @Override
             public void close() throws IOException {
