@@ -100,3 +100,6 @@ step 1 member-replace "$confirm"
 step 1 member-remove "$confirm"
 step_on '3 4' stop
 expect 5 /app first
+
+step 1 limits
+step 1 overload

@@ -89,6 +89,7 @@ class OperationPagesIT {
                         "install/production.md",
                         "operate/security.md",
                         "operate/monitoring.md",
+                        "operate/limits.md",
                         "operate/console.md",
                         "operate/members.md",
                         "operate/data.md",

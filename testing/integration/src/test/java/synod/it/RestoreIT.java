@@ -80,8 +80,8 @@ class RestoreIT {
         assertThat(block.find()).as(name).isTrue();
         Commands.Outcome last = null;
         for (String line : block.group(1).lines().toList()) {
-            String typed = line.replace("0x9", moment)
-                    .replace("--at 0x8 --seen 0xa", moment)
+            String typed = line.replace("0x17", moment)
+                    .replace("--at 0x16 --seen 0x1e", moment)
                     .replace("10 minutes", "0 seconds")
                     .replace("/backups", scratch.toString());
             last = commands.run(
@@ -94,7 +94,9 @@ class RestoreIT {
                             .toArray(String[]::new));
             assertThat(last.code()).as("%s: %s", line, last).isZero();
         }
-        return Objects.requireNonNull(last);
+        Objects.requireNonNull(last);
+        ShownOutput.check("operate/undo.md", name, last.out() + last.err());
+        return last;
     }
 
     private static String enqueue(ZooKeeper zk) throws Exception {

@@ -199,6 +199,10 @@ final class LiveComparison {
     String summary() {
         return equal + " znodes are equal on " + sources.size() + " servers"
                 + (changing == 0 ? "" : "; " + changing + " changed too often to be compared")
-                + (unreadable == 0 ? "" : "; " + unreadable + " subtrees are not readable, see --auth") + ".";
+                + (unreadable == 0
+                        ? ""
+                        : "; " + unreadable + (unreadable == 1 ? " subtree is" : " subtrees are")
+                                + " not readable, see --auth")
+                + ".";
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import synod.it.ShownOutput;
 
 /** Runs the commands of {@code docs/develop/transactions.md} that follow a comment for this test. */
 @Tag("full")
@@ -51,7 +52,9 @@ final class TransactionExamplesIT {
                 machines.postgres,
                 "MARIADB",
                 machines.mariadb);
-        return new Program(folder.resolve("output"), environment, List.of("sh", "-ec", script)).finish();
+        String printed = new Program(folder.resolve("output"), environment, List.of("sh", "-ec", script)).finish();
+        ShownOutput.check("develop/transactions.md", name, printed);
+        return printed;
     }
 
     @Test

@@ -108,12 +108,17 @@ class TakeoverIT {
                         .filteredOn(line -> line.contains("=127.0.0.1:"))
                         .hasSize(3);
                 assertThat(machines.migrate(first, "takeover", "--back").err()).contains("switch --to zab first");
-                step("switch --to zab", () -> machines.migrate(leader(), "switch", "--to=zab"), writers);
+                shown(
+                        "to-zab",
+                        step("switch --to zab", () -> machines.migrate(leader(), "switch", "--to=zab"), writers));
                 for (ServerProcess server : cluster.servers()) {
-                    step(
+                    Commands.Outcome back = step(
                             "takeover --back of " + name(server),
                             () -> machines.migrate(server, "takeover", "--back", "--watch=0"),
                             writers);
+                    if (server.equals(first)) {
+                        shown("back", back);
+                    }
                     assertThat(server.ask("srvr").orElseThrow()).contains("version: 3.8.4");
                 }
 
@@ -284,7 +289,8 @@ class TakeoverIT {
     }
 
     /** Runs a command, and records its time and the pauses of the clients. */
-    private void step(String name, Callable<Commands.Outcome> command, SteadyWriters writers) throws Exception {
+    private Commands.Outcome step(String name, Callable<Commands.Outcome> command, SteadyWriters writers)
+            throws Exception {
         long start = System.nanoTime();
         Commands.Outcome outcome = command.call();
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
@@ -294,5 +300,6 @@ class TakeoverIT {
         String line = name + ": " + millis + " ms, longest pauses in ms: " + pauses;
         steps.add(line);
         System.out.println(outcome.out() + line);
+        return outcome;
     }
 }
