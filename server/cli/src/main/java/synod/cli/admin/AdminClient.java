@@ -173,8 +173,7 @@ public final class AdminClient {
                     + "). Check that the port uses TLS, that --tls-trust has the issuer of its certificate,"
                     + " and that the certificate names this host. With admin.needClientAuth, add --tls-key";
         } else if (cause instanceof ConnectException || cause instanceof HttpTimeoutException) {
-            advice = cause
-                    + "). Name the port with --admin HOST:PORT. The server's zoo.cfg sets it with admin.serverPort";
+            advice = cause + "). If the server runs, name its admin.serverPort with --admin HOST:PORT";
         } else {
             advice = cause + "). Check that this is the admin.serverPort of a running server. "
                     + (isSecure ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");

@@ -41,7 +41,7 @@ record AdminFinder(TlsOptions tls) {
         throw new AdminException(
                 AdminException.NOT_CONNECTED,
                 "cannot find the admin port (" + String.join("; ", reasons)
-                        + "). Name a client port with --server, or the admin port with --admin HOST:PORT");
+                        + "). If the server runs, name its client port with --server, or the admin port with --admin HOST:PORT");
     }
 
     private String of(Servers.Address server) throws IOException {

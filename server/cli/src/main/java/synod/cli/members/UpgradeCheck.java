@@ -150,7 +150,8 @@ final class UpgradeCheck {
         }
         for (long member : members) {
             if (servers.stream().noneMatch(server -> server.info("member").equals(Long.toString(member)))) {
-                problems.add("server " + member + " was not asked: start it, and name it with --server or --admin");
+                problems.add("server " + member
+                        + " has not answered: stop no other server. Start it, or name it with --server or --admin");
             }
         }
         if (problems.isEmpty()
@@ -175,8 +176,12 @@ final class UpgradeCheck {
         return Stream.concat(problems.stream(), shortages.stream()).toList();
     }
 
-    /** Returns the servers, the findings, and the order if a server may be stopped. */
-    List<String> lines() {
+    /**
+     * Returns the servers, the findings, and the order if a server may be stopped.
+     *
+     * @param release the release to which the servers are upgraded
+     */
+    List<String> lines(String release) {
         String row = "%-8s%-12s%-9s%s";
         List<String> lines = new ArrayList<>(List.of(row.formatted("SERVER", "ROLE", "DISK", "RELEASE")));
         for (Scrape server : servers) {
@@ -187,14 +192,25 @@ final class UpgradeCheck {
         lines.addAll(notes);
         problems().forEach(problem -> lines.add("Problem: " + problem));
         if (problems.isEmpty()) {
-            lines.add(servers.stream()
-                    .map(server -> server.info("member"))
-                    .collect(Collectors.joining(
-                            ", ",
-                            (shortages.isEmpty() ? "Upgrade" : "Restart") + " the servers in this order: ",
-                            ".")));
+            lines.add(order(release));
         }
         return lines;
+    }
+
+    private String order(String release) {
+        if (!shortages.isEmpty()) {
+            return "Restart the servers in this order: " + numbers(servers) + ".";
+        }
+        List<Scrape> waiting = servers.stream()
+                .filter(server -> !server.release().equals(release))
+                .toList();
+        return waiting.isEmpty()
+                ? "All servers run this release already. The order for a restart is " + numbers(servers) + "."
+                : "Upgrade the servers in this order: " + numbers(waiting) + ".";
+    }
+
+    private static String numbers(List<Scrape> some) {
+        return some.stream().map(server -> server.info("member")).collect(Collectors.joining(", "));
     }
 
     /** Notes the members whose own file has another address. Before feature level 3, such a member was accepted from anywhere. */

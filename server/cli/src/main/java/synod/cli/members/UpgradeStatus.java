@@ -17,12 +17,16 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
      * A member.
      *
      * @param supported the levels that its release supports, such as {@code 1 to 2}; null if it is not connected
+     * @param highest the highest of those levels; 0 if it is not connected
      */
-    record Server(long id, @Nullable String supported) {}
+    record Server(long id, @Nullable String supported, long highest) {}
 
     static UpgradeStatus of(JsonPart answer) {
         List<Server> servers = answer.at("members").list().stream()
-                .map(member -> new Server(required(member, "id"), supported(member)))
+                .map(member -> new Server(
+                        required(member, "id"),
+                        supported(member),
+                        member.at("highest_level").number(0)))
                 .toList();
         return new UpgradeStatus(required(answer, "feature_level"), answer.numberOrNull("common_level"), servers);
     }
@@ -49,18 +53,36 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
         return common != null && common > level;
     }
 
+    /** Returns the connected servers that support fewer levels than another one. */
+    private List<Server> older() {
+        long newest = servers.stream().mapToLong(Server::highest).max().orElse(0);
+        return servers.stream()
+                .filter(server -> server.supported() != null && server.highest() < newest)
+                .toList();
+    }
+
+    /** Returns true if no step of an upgrade is left. */
+    boolean isFinished() {
+        return common != null && common <= level && older().isEmpty();
+    }
+
+    private static String numbers(List<Server> some) {
+        return String.join(
+                ", ", some.stream().map(server -> Long.toString(server.id())).toList());
+    }
+
     /** Returns one sentence: the level, and the next step of the operator. */
     String summary() {
         String now = "The ensemble has feature level " + level + ". ";
         Long next = common;
         if (next == null) {
-            String missing = String.join(
-                    ", ",
-                    servers.stream()
-                            .filter(server -> server.supported() == null)
-                            .map(server -> Long.toString(server.id()))
-                            .toList());
+            String missing = numbers(servers.stream()
+                    .filter(server -> server.supported() == null)
+                    .toList());
             return now + "Not connected: server " + missing + ". Start it to finish an upgrade.";
+        }
+        if (next <= level && !older().isEmpty()) {
+            return now + "An older release still runs on server " + numbers(older()) + ". Upgrade it to finish.";
         }
         return now
                 + (next > level

@@ -19,6 +19,7 @@ import synod.cli.admin.AdminLogin;
 import synod.cli.admin.AdminOptions;
 import synod.cli.client.Durations;
 import synod.kernel.FeatureLevel;
+import synod.server.state.Release;
 
 /** Implements {@code synod upgrade}, which shows and ends a rolling upgrade. */
 @Command(
@@ -27,10 +28,11 @@ import synod.kernel.FeatureLevel;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "An upgrade has two steps. First install the new release on one server after",
-            "the other. The ensemble behaves as before, and you can go back to the old",
-            "release. Then run \"synod upgrade finish\". From then on the ensemble uses the",
-            "new features, and the old release cannot join it any more.",
+            "First run \"synod upgrade check\". Then install the new release on one server",
+            "after the other. The ensemble behaves as before, and you can go back to the old",
+            "release. Last, run \"synod upgrade finish\". From then on the ensemble uses the",
+            "new features, and the old release cannot join it any more. The leader finishes",
+            "by itself after synod.upgrade.autoFinishHours (24).",
             "",
             "Exit codes: 0 success, 1 check found a problem or the level cannot rise,",
             "2 invalid command line, 3 no answer from the server.",
@@ -83,11 +85,24 @@ public final class UpgradeVerb {
         return run(() -> {
             Map<String, String> metrics = new LinkedHashMap<>();
             List<AdminClient> clients = new ArrayList<>();
+            boolean hasSilentServer = false;
             for (Map.Entry<String, Supplier<AdminClient>> server :
                     login.clients(addresses == null ? List.of() : addresses).entrySet()) {
-                AdminClient client = server.getValue().get();
-                clients.add(client);
-                metrics.put(server.getKey(), client.metrics());
+                try {
+                    AdminClient client = server.getValue().get();
+                    metrics.put(server.getKey(), client.metrics());
+                    clients.add(client);
+                } catch (AdminException e) {
+                    if (e.exitCode() != AdminException.NOT_CONNECTED) {
+                        throw e;
+                    }
+                    // A server is down during each step of an upgrade, and the others still have something to say.
+                    spec.commandLine().getErr().println("synod: " + e.getMessage());
+                    hasSilentServer = true;
+                }
+            }
+            if (clients.isEmpty()) {
+                return AdminException.NOT_CONNECTED;
             }
             UpgradeStatus status = UpgradeStatus.of(clients.get(0).run("upgrade"));
             UpgradeCheck check = new UpgradeCheck(
@@ -100,7 +115,13 @@ public final class UpgradeVerb {
                     spec.commandLine().getErr().println("synod: the addresses were not compared: " + e.getMessage());
                 }
             }
-            check.lines().forEach(out()::println);
+            check.lines(Release.current().build()).forEach(out()::println);
+            if (status.isPossible()) {
+                out().println(status.summary());
+            }
+            if (hasSilentServer) {
+                return AdminException.NOT_CONNECTED;
+            }
             return check.problems().isEmpty() ? 0 : AdminException.FAILED;
         });
     }
@@ -144,7 +165,7 @@ public final class UpgradeVerb {
             UpgradeStatus status = UpgradeStatus.of(client.run("upgrade"));
             if (!status.isPossible()) {
                 out().println(status.summary());
-                return status.common() == null ? AdminException.FAILED : 0;
+                return status.isFinished() ? 0 : AdminException.FAILED;
             }
             long next = status.common() == null ? 0 : status.common();
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

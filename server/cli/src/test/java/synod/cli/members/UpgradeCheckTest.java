@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the findings of {@code synod upgrade check}. {@code OperationPagesIT} runs it with real servers. */
 class UpgradeCheckTest {
+    private static final String NEW = "2.0";
     private static final List<Long> MEMBERS = List.of(1L, 2L, 3L, 4L);
 
     private final Map<String, String> metrics = new TreeMap<>(Map.of(
@@ -32,7 +33,7 @@ class UpgradeCheckTest {
 
     @Test
     void observersGoFirstAndTheLeaderLast() {
-        assertThat(new UpgradeCheck(metrics, MEMBERS).lines())
+        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
                 .contains("1       leader      ok       1.0")
                 .endsWith(
                         "There is no scheduled backup: take one with synod backup save.",
@@ -40,9 +41,20 @@ class UpgradeCheckTest {
     }
 
     @Test
+    void upgradedServersLeaveTheOrder() {
+        metrics.put("b", page(2, "follower").replace("1.0", NEW));
+        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
+                .endsWith("Upgrade the servers in this order: 4, 3, 1.");
+
+        metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
+        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
+                .endsWith("All servers run this release already. The order for a restart is 4, 2, 3, 1.");
+    }
+
+    @Test
     void commitTellsTwoBuildsApart() {
         metrics.put("b", page(2, "follower").replace(",java=", ",commit=\"3cfc6202\",java="));
-        assertThat(new UpgradeCheck(metrics, MEMBERS).lines())
+        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
                 .contains("2       follower    ok       1.0-3cfc6202", "3       follower    ok       1.0");
     }
 
@@ -61,7 +73,7 @@ class UpgradeCheckTest {
         UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS);
 
         assertThat(check.problems()).first().asString().contains(problem);
-        assertThat(check.lines()).noneMatch(line -> line.contains("in this order"));
+        assertThat(check.lines(NEW)).noneMatch(line -> line.contains("in this order"));
     }
 
     /** Gives all servers a heap of 256 MiB and these metrics, with commas between them. */
@@ -83,7 +95,7 @@ class UpgradeCheckTest {
         UpgradeCheck check = checkWith(figures);
 
         assertThat(check.problems()).hasSize(4).allMatch(problem -> problem.contains(part));
-        assertThat(check.lines()).endsWith("Restart the servers in this order: 4, 2, 3, 1.");
+        assertThat(check.lines(NEW)).endsWith("Restart the servers in this order: 4, 2, 3, 1.");
         long advised = Long.parseLong(check.problems().get(0).replaceFirst(".*-Xmx([0-9]+)m", "$1")) << 20;
         metrics.replaceAll((address, page) -> page.replace("2.68435456E8", Long.toString(advised)));
         assertThat(new UpgradeCheck(metrics, MEMBERS).problems()).isEmpty();
@@ -106,7 +118,7 @@ class UpgradeCheckTest {
         UpgradeCheck check = checkWith("synod_memory_data_bytes 2.2E7, synod_memory_data_limit_bytes 2.1E7");
 
         assertThat(check.problems()).isEmpty();
-        assertThat(String.join("\n", check.lines())).contains("needs -Xmx64m", "gives it more of the same heap");
+        assertThat(String.join("\n", check.lines(NEW))).contains("needs -Xmx64m", "gives it more of the same heap");
     }
 
     @Test
@@ -126,7 +138,7 @@ class UpgradeCheckTest {
         assertThat(new UpgradeCheck(metrics, MEMBERS).problems())
                 .singleElement()
                 .asString()
-                .startsWith("server 4 was not asked");
+                .startsWith("server 4 has not answered");
     }
 
     @ParameterizedTest
@@ -138,7 +150,7 @@ class UpgradeCheckTest {
 
         check.checkAddresses(new MemberStatus(1L, 0L, null, null, null, List.of(server)));
 
-        assertThat(check.lines().stream().anyMatch(line -> line.startsWith("Server 2 listens at " + own)))
+        assertThat(check.lines(NEW).stream().anyMatch(line -> line.startsWith("Server 2 listens at " + own)))
                 .isEqualTo(isNoted);
         assertThat(check.problems()).isEmpty();
     }

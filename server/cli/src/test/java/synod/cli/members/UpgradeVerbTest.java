@@ -103,9 +103,35 @@ class UpgradeVerbTest {
     void finishChangesNothingIfAServerHasTheOldRelease() {
         second = OLDER;
         common = "1";
+        assertThat(run("finish")).isEqualTo(1);
+        assertThat(out.toString()).contains("An older release still runs on server 2.");
+        assertThat(authorizations).isEmpty();
+    }
+
+    @Test
+    void finishCanBeRepeated() {
+        level = 2;
         assertThat(run("finish")).isZero();
         assertThat(out.toString()).contains("This is the highest level that all servers support.");
         assertThat(authorizations).isEmpty();
+    }
+
+    @Test
+    void checkShowsTheOthersWhileAServerIsDown() throws IOException {
+        server.createContext("/metrics", exchange -> {
+            byte[] page = "synod_info{version=\"1.0\",member=\"1\"} 1\n".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, page.length);
+            exchange.getResponseBody().write(page);
+            exchange.close();
+        });
+        level = 3;
+        HttpServer down = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        down.start();
+        down.stop(0);
+
+        assertThat(run("check", "--admin", "127.0.0.1:" + down.getAddress().getPort()))
+                .isEqualTo(3);
+        assertThat(out.toString()).contains("RELEASE", "server 2 has not answered: stop no other server");
     }
 
     @Test
