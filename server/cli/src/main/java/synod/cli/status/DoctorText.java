@@ -43,7 +43,9 @@ final class DoctorText {
                             .collect(Collectors.joining(", ", "The history reaches back ", ".")));
         }
         if (!report.checked().isEmpty()) {
-            String areas = report.checked().stream().map(CheckArea::id).collect(Collectors.joining(", "));
+            String areas = report.checked().stream()
+                    .map(area -> area == CheckArea.FOLDERS ? "directories" : area.id())
+                    .collect(Collectors.joining(", "));
             text.wrap("", "Checked " + subject + ": " + areas + ".");
         }
         long errors = servers.keySet().stream()
