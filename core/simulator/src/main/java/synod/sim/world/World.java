@@ -314,6 +314,9 @@ public final class World {
         String failure = null;
         try {
             runPhases();
+        } catch (TooManyFaultsException beyond) {
+            trace(null, "the run ends: " + beyond.getMessage());
+            count(String.valueOf(beyond.getMessage()));
         } catch (ViolationException | InvariantViolationException broken) {
             failure = WorldResult.describe(String.valueOf(broken.getMessage()), broken, 2);
         } catch (RuntimeException unexpected) {

@@ -13,6 +13,7 @@ import synod.sim.host.SimServer;
 import synod.sim.world.Check;
 import synod.sim.world.ClientScript;
 import synod.sim.world.SimClient;
+import synod.sim.world.TooManyFaultsException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.zookeeper.SuperUser;
@@ -25,6 +26,9 @@ import synod.tree.ErrorCode;
 public final class ReconfigWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final int FIRST_PORT = 10_000;
+
+    /** Without faults, each recovery that is possible ends well within this time. */
+    private static final long RECOVERY_NANOS = 10 * SECOND;
 
     private final SplittableRandom random;
 
@@ -153,6 +157,38 @@ public final class ReconfigWorkload implements Workload {
     @Override
     public void onFaultsEnded(World world) {
         isReturning = true;
+        world.timeline().after(RECOVERY_NANOS, () -> endIfNewVoterCameTooLate(world));
+    }
+
+    /**
+     * A voter that was absent at its reconfig counts as failed until it has recovered, and the manual says so. If a bad disk loses
+     * its votes in that time, the two failures can leave no quorum.
+     */
+    private static void endIfNewVoterCameTooLate(World world) {
+        PaxosReplica any = world.nodes().get(0).replica();
+        if (any == null) {
+            return;
+        }
+        Membership members = any.membership();
+        List<SimServer> withoutVote = new ArrayList<>();
+        for (SimServer node : world.nodes()) {
+            PaxosReplica replica = node.replica();
+            if (members.indexOf(node.id) < 0) {
+                continue;
+            }
+            if (replica == null || !replica.membership().equals(members)) {
+                return;
+            }
+            if (!replica.log().isVoting()) {
+                withoutVote.add(node);
+            }
+        }
+        long badDisks = withoutVote.stream().filter(SimServer::mayLoseDisk).count();
+        if (badDisks > 0
+                && badDisks < withoutVote.size()
+                && 2 * withoutVote.size() >= members.voters().size()) {
+            throw new TooManyFaultsException("disk lost before an absent voter had joined");
+        }
     }
 
     @Override
