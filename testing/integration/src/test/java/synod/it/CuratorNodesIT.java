@@ -71,6 +71,7 @@ class CuratorNodesIT extends CuratorTestCase {
         try (PersistentTtlNode node = new PersistentTtlNode(client(0), "/ttl", ttlMillis, bytes("a"))) {
             node.start();
             assertThat(node.waitForInitialCreate(60, TimeUnit.SECONDS)).isTrue();
+            other.sync().forPath("/ttl");
             long begin = System.nanoTime();
             await("three times as long as it lives by itself").until(() -> {
                 assertThat(holds(other, "/ttl", "a")).isTrue();
