@@ -97,7 +97,7 @@ class UpgradeIT {
                 restart(cluster, last);
                 assertThat(finish(adminPort, authFile))
                         .as("a server has the old release")
-                        .isZero();
+                        .isOne();
                 write(last);
                 last.install(nextRelease);
                 restart(cluster, last);
