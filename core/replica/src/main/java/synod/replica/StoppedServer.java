@@ -225,19 +225,21 @@ public final class StoppedServer implements DiskReader {
         LogApplier log = java.util.Objects.requireNonNull(applier);
         OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
         long last = decided.isEmpty() ? chosenUpTo() : decided.lastKey();
-        boolean hasHole = false;
         for (long slot = log.appliedSlot() + 1; slot <= last; slot++) {
             Entry entry = slot <= chosenUpTo() ? accepted.get(slot) : decided.get(slot);
             if (entry == null || entry.value().kind() == Value.Kind.DAMAGED) {
                 throw new UnusableStateException(
                         "slot " + slot + " is lost on this disk: use the disk of another server");
             }
-            if (hasHole && log.featureLevel() == FeatureLevel.NONE && timeOf(entry.value()) > 0) {
+            if (log.followsLostSlot() && log.featureLevel() == FeatureLevel.NONE && timeOf(entry.value()) > 0) {
                 throw new UnusableStateException("these disks have no snapshot, and lack the beginning of the log:"
                         + " inspect the disk of another server, or restore a backup");
             }
-            hasHole |= entry.ballot().equals(Ballot.ZERO);
-            apply(log, slot, entry.value(), nobody);
+            if (entry.ballot().equals(Ballot.ZERO) && entry.value().kind() == Value.Kind.NO_OP) {
+                log.skipLost(slot);
+            } else {
+                apply(log, slot, entry.value(), nobody);
+            }
         }
         return log;
     }
@@ -255,6 +257,10 @@ public final class StoppedServer implements DiskReader {
     /** Returns the state of {@link #apply} as a new ensemble needs it, in a later epoch. */
     public LogApplier recover(SortedMap<Long, Entry> decided) {
         LogApplier recovered = apply(decided);
+        if (recovered.appliedSlot() == 0) {
+            // A server that loses a snapshot of slot 0 would replay its journal on the empty state, and notice nothing.
+            recovered.skip(1);
+        }
         beginLaterEpoch();
         return recovered;
     }

@@ -75,6 +75,21 @@ final class CarriedStateTest {
                 .hasMessageContaining("lack the beginning of the log");
     }
 
+    @Test
+    void recoveryWithoutAnySlotGivesASeedThatAJournalCannotReplace() throws Exception {
+        Ensemble ensemble = new Ensemble(
+                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer\n").membership(), settings -> settings);
+        ensemble.lost = message -> message instanceof PeerMessage.Paxos paxos
+                && (paxos.message() instanceof Message.Accept || paxos.message() instanceof Message.LearnRequest);
+        ensemble.run(2_000);
+
+        StoppedServer observer = read(ensemble.node(2));
+        RecoveryPlan plan = RecoveryPlan.of(List.of(Objects.requireNonNull(RecoveryPlan.Disk.of(2, observer))));
+
+        assertThat(observer.lastAccepted()).isZero();
+        assertThat(observer.recover(plan.decided()).appliedSlot()).isOne();
+    }
+
     /** Only the single voter itself has every slot up to its last one. */
     @Test
     void observerOfASingleVoterIsRecoveredDespiteAGap() throws Exception {

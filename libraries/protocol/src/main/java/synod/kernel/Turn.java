@@ -22,4 +22,9 @@ public interface Turn {
      * never for the release that it runs in.
      */
     int featureLevel();
+
+    /** Returns true if a recovery has passed over a slot that no disk has. A leadership may have begun there, and is then not counted. */
+    default boolean followsLostSlot() {
+        return false;
+    }
 }

@@ -37,6 +37,7 @@ public final class LogApplier implements Turn {
     private final LevelRange levels;
     private long appliedSlot;
     private long leaderships;
+    private boolean hasLostSlot;
     private int featureLevel;
     private long requests;
 
@@ -128,6 +129,17 @@ public final class LogApplier implements Turn {
     public void skip(long skipped) {
         begin(skipped);
         appliedSlot = skipped;
+    }
+
+    /** Passes over a slot whose value is lost, in a recovery. */
+    public void skipLost(long lost) {
+        hasLostSlot = true;
+        skip(lost);
+    }
+
+    @Override
+    public boolean followsLostSlot() {
+        return hasLostSlot;
     }
 
     /** The members are these from this slot on. */

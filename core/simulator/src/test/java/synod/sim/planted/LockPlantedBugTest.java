@@ -56,7 +56,7 @@ final class LockPlantedBugTest {
                         "LK6: a command is applied in a later leadership",
                         "after a later one began",
                         "LockTable",
-                        "leadership == turn.leadership()",
+                        "leadership >= turn.leadership()",
                         "leadership <= turn.leadership()"),
                 PlantedBug.of(
                                 "LK7: a content differs from its checksum",

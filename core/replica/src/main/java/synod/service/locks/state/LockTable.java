@@ -80,10 +80,10 @@ public final class LockTable implements StateMachine {
         value = 0;
         timeMillis = turn.timeMillis();
         featureLevel = turn.featureLevel();
-        if (leadership > turn.leadership()) {
+        if (leadership > turn.leadership() && !turn.followsLostSlot()) {
             throw LockRule.SAME_LEADERSHIP.broken("leadership " + leadership + " has not begun at slot " + turn.slot());
         }
-        status = leadership == turn.leadership() ? apply(command) : LockStatus.OTHER_LEADERSHIP;
+        status = leadership >= turn.leadership() ? apply(command) : LockStatus.OTHER_LEADERSHIP;
         observer.onResult(command, status, value);
     }
 

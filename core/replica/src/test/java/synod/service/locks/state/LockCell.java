@@ -15,6 +15,7 @@ import synod.tree.Paths;
 /** A {@link LockTable} that gets its commands as bytes, and records the results and changes that it reports. */
 final class LockCell implements Turn, LockObserver {
     LockTable table;
+    boolean hasLostSlot;
     long leadership = 1;
     private long slot;
 
@@ -166,6 +167,11 @@ final class LockCell implements Turn, LockObserver {
     @Override
     public long timeMillis() {
         return 0;
+    }
+
+    @Override
+    public boolean followsLostSlot() {
+        return hasLostSlot;
     }
 
     @Override

@@ -168,6 +168,13 @@ class LockRulesTest {
     }
 
     @Test
+    void recoveryKeepsTheCommandOfALeadershipWhoseBeginningIsLost() {
+        cell.hasLostSlot = true;
+        assertThat(cell.applyIn(cell.leadership + 1, new LockCommand.EndSession(one, true)))
+                .isEqualTo(LockStatus.OK);
+    }
+
+    @Test
     void lk7DamagedContentIsFound() {
         byte[] content = {1, 2, 3};
         LockNode node = LockNode.create(
