@@ -121,9 +121,12 @@ public final class HistoryWorkload implements Workload {
             HistoryView view = viewOf(node);
             if (replica != null && view != null) {
                 ZooKeeperState state = replica.front().state();
-                judgePage(world, node, state.tree(), view);
-                restoreOnCopy(world, state, view);
-                save(state);
+                // A long walk through the tree sends a sign of life, at which the server can crash.
+                node.guarded(() -> {
+                    judgePage(world, node, state.tree(), view);
+                    restoreOnCopy(world, state, view);
+                    save(state);
+                });
             }
             if (!isOver) {
                 onFormed(world);
