@@ -27,6 +27,15 @@ final class CarriedStateTest {
         return StoppedServer.read(node.id, node.disk, node.disk, JournalSettings.tiny(), Bytes.EMPTY);
     }
 
+    private static Ensemble withObserverThatGetsNoSlot() {
+        Ensemble ensemble = new Ensemble(
+                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer\n").membership(), settings -> settings);
+        ensemble.lost = message -> message instanceof PeerMessage.Paxos paxos
+                && (paxos.message() instanceof Message.Accept || paxos.message() instanceof Message.LearnRequest);
+        ensemble.run(2_000);
+        return ensemble;
+    }
+
     /** Clients such as Curator connect to the servers that they read there. */
     @Test
     void standaloneServerDoesNotShowTheServersOfItsSeed() {
@@ -58,11 +67,7 @@ final class CarriedStateTest {
     /** The advice for a log without a feature level would be to delete the data. */
     @Test
     void recoveryNamesTheLostBeginningOfTheLog() throws Exception {
-        Ensemble ensemble = new Ensemble(
-                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer\n").membership(), settings -> settings);
-        ensemble.lost = message -> message instanceof PeerMessage.Paxos paxos
-                && (paxos.message() instanceof Message.Accept || paxos.message() instanceof Message.LearnRequest);
-        ensemble.run(2_000);
+        Ensemble ensemble = withObserverThatGetsNoSlot();
         ensemble.lost = message ->
                 message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.LearnRequest;
         TestClient.connect(ensemble, ensemble.node(1), 4_000).create("/late", "", 0);
@@ -77,11 +82,7 @@ final class CarriedStateTest {
 
     @Test
     void recoveryWithoutAnySlotGivesASeedThatAJournalCannotReplace() throws Exception {
-        Ensemble ensemble = new Ensemble(
-                ServerList.parse("server.1=a:1:2\nserver.2=b:1:2:observer\n").membership(), settings -> settings);
-        ensemble.lost = message -> message instanceof PeerMessage.Paxos paxos
-                && (paxos.message() instanceof Message.Accept || paxos.message() instanceof Message.LearnRequest);
-        ensemble.run(2_000);
+        Ensemble ensemble = withObserverThatGetsNoSlot();
 
         StoppedServer observer = read(ensemble.node(2));
         RecoveryPlan plan = RecoveryPlan.of(List.of(Objects.requireNonNull(RecoveryPlan.Disk.of(2, observer))));
