@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.access.BytesComparator;
@@ -55,14 +56,29 @@ public final class MirroredTree {
     /** Returns the znodes of a range that the filter covers, in order. */
     public List<ZnodeRow> scan(PathRange range) {
         List<ZnodeRow> found = new ArrayList<>();
+        visit(range, Integer.MAX_VALUE, found::add);
+        return found;
+    }
+
+    /**
+     * Returns the beginning of a chunk with rows, up to the last of so many znodes here. A short chunk can stand for any number of them,
+     * if the source has deleted them.
+     */
+    public TreeChunk firstPart(TreeChunk chunk, int znodes) {
+        List<Bytes> paths = new ArrayList<>();
+        visit(chunk.range(), znodes + 1, row -> paths.add(row.path()));
+        return paths.size() > znodes ? chunk.through(paths.get(znodes - 1)) : chunk;
+    }
+
+    private void visit(PathRange range, int limit, Consumer<ZnodeRow> visitor) {
         Bytes path = range.isFirst() ? range.subtree() : next(range.after());
-        for (; path != null && range.contains(path); path = next(path)) {
+        for (int count = 0; count < limit && path != null && range.contains(path); path = next(path)) {
             ZnodeRow row = filter.covers(path) ? find(path) : null;
             if (row != null) {
-                found.add(row);
+                visitor.accept(row);
+                count++;
             }
         }
-        return found;
     }
 
     private @Nullable Bytes next(Bytes path) {
@@ -72,10 +88,9 @@ public final class MirroredTree {
 
     /** Returns true if the range of a chunk has the same hash here. */
     public boolean matches(TreeChunk chunk) {
-        return scan(chunk.range()).stream()
-                        .mapToLong(row -> row.hash(filter.isWhole()))
-                        .sum()
-                == chunk.hash();
+        long[] hash = {0};
+        visit(chunk.range(), Integer.MAX_VALUE, row -> hash[0] += row.hash(filter.isWhole()));
+        return hash[0] == chunk.hash();
     }
 
     /** Returns the reason why the rows of an entry cannot be applied, or null. Changes nothing. */

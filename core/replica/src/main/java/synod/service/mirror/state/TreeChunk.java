@@ -74,6 +74,22 @@ public record TreeChunk(
         return new TreeChunk(position, earlier, range, hash, hasRows, rows, all);
     }
 
+    /** Returns the rows up to a path before the end of the range, without a hash. */
+    TreeChunk through(Bytes path) {
+        return part(new PathRange(range.subtree(), range.after(), path), SessionRows.NONE);
+    }
+
+    /** Returns the rows after a path before the end of the range, without a hash. */
+    public TreeChunk after(Bytes path) {
+        return part(new PathRange(range.subtree(), path, range.through()), sessions);
+    }
+
+    private TreeChunk part(PathRange part, SessionRows ofPart) {
+        List<ZnodeRow> within =
+                rows.stream().filter(row -> part.contains(row.path())).toList();
+        return new TreeChunk(position, earlier, part, 0, true, within, ofPart);
+    }
+
     /** Writes the components in their order. */
     public void write(ByteWriter out) {
         position.write(out);

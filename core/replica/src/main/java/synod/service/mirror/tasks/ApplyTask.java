@@ -101,9 +101,8 @@ final class ApplyTask {
     private boolean submitNext() {
         TreeChunk chunk = chunks.peek();
         if (chunk != null && !submitted.isBefore(chunk.position())) {
-            chunks.remove();
             pendingChunks++;
-            submit(new ShippingCommand.Chunk(mirror.generation(), chunk), context.settings.batchBytes());
+            submit(new ShippingCommand.Chunk(mirror.generation(), chunks.take()), context.settings.batchBytes());
             return true;
         }
         ChangeBatch batch = isDelayed && !isDue(delayedMillis) ? null : reader.after(submitted);

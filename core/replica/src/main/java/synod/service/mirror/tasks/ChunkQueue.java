@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.MirrorState;
+import synod.service.mirror.state.MirroredTree;
 import synod.service.mirror.state.PathRange;
 import synod.service.mirror.state.PendingCopy;
 import synod.service.mirror.state.TreeChunk;
@@ -48,8 +49,19 @@ final class ChunkQueue {
         return chunks.peekFirst();
     }
 
-    void remove() {
-        chunks.removeFirst();
+    /** Takes the first chunk, or a part of it, so that one command adds little to the memory of the copy. */
+    TreeChunk take() {
+        TreeChunk chunk = chunks.removeFirst();
+        if (!chunk.hasRows()) {
+            return chunk;
+        }
+        // Twice the size of a chunk leaves those whole whose range has changed little.
+        TreeChunk part = new MirroredTree(context.zookeeper.tree(), mirror.config())
+                .firstPart(chunk, 2 * context.settings.chunkZnodes());
+        if (!part.range().equals(chunk.range())) {
+            chunks.addFirst(chunk.after(part.range().through()));
+        }
+        return part;
     }
 
     /** Drops all chunks. The next question begins at the replicated state. */

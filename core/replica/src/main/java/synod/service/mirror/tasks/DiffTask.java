@@ -32,11 +32,13 @@ final class DiffTask {
         io.ask(range, false, this::onChunk);
     }
 
-    private void onChunk(@Nullable TreeChunk chunk) {
-        if (chunk == null) {
+    private void onChunk(@Nullable TreeChunk answer) {
+        if (answer == null) {
             finish("this server has no link to the source");
             return;
         }
+        TreeChunk chunk =
+                answer.hasRows() ? tree.firstPart(answer, answer.rows().size() + MirrorDiff.MAX_LISTED) : answer;
         if (chunk.hasRows()) {
             list(chunk);
         } else if (!tree.matches(chunk)) {

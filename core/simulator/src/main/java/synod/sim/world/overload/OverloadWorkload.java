@@ -150,7 +150,9 @@ public final class OverloadWorkload implements Workload {
     /** A full mirror cannot refuse entries. It asks its operator to restart it with more memory. */
     private void addMemory() {
         world().count("memory added to a mirror");
-        extraBytes += MAX_STATE_BYTES;
+        // Beside the old tree, a copy holds the new znodes and a row for each deleted one. A row is twice as large as a
+        // small znode.
+        extraBytes += 4 * MAX_STATE_BYTES;
         limits.clear();
         world().nodes().forEach(SimServer::crashHere);
     }

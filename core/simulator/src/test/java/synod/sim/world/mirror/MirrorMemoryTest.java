@@ -2,6 +2,7 @@ package synod.sim.world.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.zookeeper.ClientLimits;
@@ -54,5 +55,25 @@ final class MirrorMemoryTest {
         fillSource();
         pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(SitePair.WHOLE, "/", 0, false), true));
         assertWaitsForMoreMemory();
+    }
+
+    /** The source describes the deleted znodes by one empty chunk, and the copy needs a row for each. */
+    @Test
+    void stopsACopyThatDeletesManyZnodesUntilItHasMoreMemory() {
+        restartMirror(100_000);
+        pair.follow(SitePair.WHOLE);
+        IntStream.range(0, 600).forEach(i -> pair.create("/n" + i));
+        pair.awaitEqual();
+        pair.cut();
+        IntStream.range(0, 600).forEach(i -> pair.write(SimRequests.delete("/n" + i)));
+        pair.create("/z");
+        IntStream.range(0, 300).forEach(i -> pair.set("/z", "x".repeat(500)));
+        pair.heal();
+        pair.sites.run(10 * SECOND);
+
+        assertThat(pair.mirror.notes).anyMatch(note -> note.contains("its data fills the memory"));
+        assertThat(dataBytes()).isBetween(90_000L, 115_000L);
+        restartMirror(400_000);
+        pair.awaitEqual();
     }
 }
