@@ -21,6 +21,9 @@ final class ExpiryChecker {
     /** The timeout of each session whose server has submitted its end, in milliseconds. */
     private final Map<Long, Integer> abandoned = new HashMap<>();
 
+    /** The sessions whose end a leader has submitted. A server that is cut off can have answered their clients later than it knows. */
+    private final Set<Long> silentAtLeader = new HashSet<>();
+
     private boolean isHandedOver;
 
     /** The servers whose last election followed a hand-over. */
@@ -55,6 +58,8 @@ final class ExpiryChecker {
     void onSilent(ClientNote.SessionSilent note) {
         if (note.silentMillis() >= 2L * note.timeoutMillis()) {
             abandoned.put(note.session(), note.timeoutMillis());
+        } else {
+            silentAtLeader.add(note.session());
         }
     }
 
@@ -66,7 +71,7 @@ final class ExpiryChecker {
         }
         world.count("abandoned session ended");
         Long last = answeredAt.get(session);
-        if (last != null && world.now() - last < timeoutMillis * MILLISECOND) {
+        if (last != null && !silentAtLeader.contains(session) && world.now() - last < timeoutMillis * MILLISECOND) {
             throw new ViolationException("session " + Long.toHexString(session) + " ends "
                     + (world.now() - last) / MILLISECOND + " ms after the last answer to its client");
         }
