@@ -4,10 +4,12 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.ClientSide;
 import synod.service.flow.Admission;
+import synod.service.flow.load.RequestCost;
 import synod.service.zookeeper.ClientMeter;
 import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.wire.zookeeper.OpCode;
 
 /**
  * The ZooKeeper service of one server, with either protocol: its state, its clients, and the flow control before them. It takes
@@ -65,7 +67,9 @@ public final class ZooKeeperFront {
     }
 
     void onLateRequest(long connection, Bytes frame) {
-        if (admission == null) {
+        if (OpCode.restoresWatches(RequestCost.type(frame))) {
+            entrance.onRequest(connection, frame);
+        } else if (admission == null) {
             clients.onLateRequest(connection, frame);
         } else {
             admission.onLateRequest(connection, frame);

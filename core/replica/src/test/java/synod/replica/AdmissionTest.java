@@ -336,6 +336,31 @@ class AdmissionTest extends AdmissionFixture {
     }
 
     @Test
+    void aRequestThatRestoresWatchesWaitsAtALimitWithCodes() {
+        limit("principal/digest:slow", "rate=1 burst=1 refusal=code");
+        TestClient slow = connect("slow");
+        assertThat(slow.create("/first", "", 0).error()).isZero();
+        assertRestoresWatch(slow);
+    }
+
+    @Test
+    void aRequestThatRestoresWatchesRunsHoweverLateItIs() {
+        TestClient client = connect("one");
+        assertThat(client.create("/first", "", 0).error()).isZero();
+        client.isLate = true;
+        assertRestoresWatch(client);
+    }
+
+    private void assertRestoresWatch(TestClient client) {
+        assertThat(client.setWatches(operator.get("/", false).zxid(), List.of("/first"), List.of())
+                        .error())
+                .isZero();
+        operator.call(OpCode.SET_DATA, TestClient.setBody("/first", "new", -1));
+        ensemble.run(100);
+        assertThat(client.events).hasSize(1);
+    }
+
+    @Test
     void r74_withCloseTheWaitingRequestsAreNotExecuted() {
         limit("principal/digest:slow", "rate=1 burst=1 refusal=close");
         TestClient slow = connect("slow");

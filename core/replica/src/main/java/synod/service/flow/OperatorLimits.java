@@ -200,8 +200,7 @@ final class OperatorLimits implements CallLimits {
     void pass(ClientView view, Bytes frame) {
         List<CountBudget> budgets = table.isEmpty() ? List.of() : entry(view).limited.watches;
         int more = budgets.isEmpty() ? 0 : paths.newWatches(view.id(), frame);
-        int type = RequestCost.type(frame);
-        boolean isRestore = type == OpCode.SET_WATCHES || type == OpCode.SET_WATCHES2;
+        boolean isRestore = OpCode.restoresWatches(RequestCost.type(frame));
         CountBudget full = null;
         if (more > 0) {
             full = isRestore ? restore(budgets, clients.watches().countOf(view.id()), more) : take(budgets, more);
@@ -210,7 +209,6 @@ final class OperatorLimits implements CallLimits {
             clients.onRequest(view.id(), frame);
             return;
         }
-        // Clients ignore an error of a request that restores their watches, and would wait for their events for ever.
         if (isRestore
                 || full.limit.refusal() == RateLimit.Refusal.CLOSE
                 || !clients.fail(view.id(), RequestCost.xid(frame), ErrorCode.QUOTA_EXCEEDED)) {

@@ -239,17 +239,25 @@ final class WaitingRequests {
             case WAIT -> limited.add(client, full);
             case CODE -> {
                 // The client has sent the later requests because it expected that this one succeeds.
-                while (!client.isEmpty()) {
+                while (!client.isEmpty() && !restoresWatches(client.first())) {
                     waitingRequests--;
                     refusals.refuse(client, client.remove(), full.readyNanos() - now);
                 }
-                settle(client);
+                if (client.isEmpty()) {
+                    settle(client);
+                } else {
+                    limited.add(client, full);
+                }
             }
             case CLOSE -> {
                 closed++;
                 close(client);
             }
         }
+    }
+
+    private static boolean restoresWatches(@Nullable HeldRequest request) {
+        return request != null && OpCode.restoresWatches(RequestCost.type(request.frame()));
     }
 
     /** Checks the connections again whose limit allows a request now. */
@@ -305,7 +313,7 @@ final class WaitingRequests {
             forget(client);
             return false;
         }
-        if (Throttling.isStale(client, request, queues.of(client.lane), now)) {
+        if (Throttling.isStale(client, request, queues.of(client.lane), now) && !restoresWatches(request)) {
             // The requests that wait now need about as long as this one has waited.
             refusals.refuse(client, request, now - request.arrivedNanos());
         } else {

@@ -127,6 +127,14 @@ public final class OpCode {
 
     private OpCode() {}
 
+    /**
+     * Returns true if a request of this type sets the watches of a client again. It must never get an error: clients ignore that, and would
+     * wait for their events for ever.
+     */
+    public static boolean restoresWatches(int type) {
+        return type == SET_WATCHES || type == SET_WATCHES2;
+    }
+
     /** Returns true if a request of this type changes replicated state, so the ensemble must order it. */
     public static boolean isWrite(int type) {
         return switch (type) {
