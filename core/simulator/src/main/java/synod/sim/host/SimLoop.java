@@ -100,6 +100,12 @@ final class SimLoop implements LoopHost {
         }
         server.owner.count("reopened");
         process.files().close();
+        if (discardsSnapshots) {
+            server.disk().list().stream()
+                    .filter(name -> name.startsWith("snapshot-"))
+                    .forEach(server.disk()::delete);
+            server.disk().fsyncDirectory();
+        }
         server.reload(this);
     }
 

@@ -10,6 +10,7 @@ import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.multipaxos.ConsensusNote;
 import synod.replica.DiskReader;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
@@ -44,6 +45,9 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     final SimClientPort port;
 
     boolean hasOrderedReload;
+
+    /** True if a damaged disk has a seed, but no longer the record that its server has founded the ensemble with it. */
+    private boolean hasLostItsFounding;
 
     private final Machine machine;
     private final HostLimits limits;
@@ -317,11 +321,11 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     @Override
     public final void reopen(boolean discardSnapshots) {
         server.effect();
-        if (discardSnapshots) {
+        if (discardSnapshots && !hasLostItsFounding) {
             throw new ViolationException(server + " has a different state than the majority");
         }
         hasOrderedReload = true;
-        turns.reopen(false);
+        turns.reopen(discardSnapshots);
     }
 
     @Override
@@ -387,6 +391,7 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
 
     @Override
     public void note(Note note) {
+        hasLostItsFounding |= note instanceof ConsensusNote.SeedRejected && server.mayLoseDisk();
         server.owner.onNote(server, note);
     }
 }
