@@ -150,7 +150,15 @@ public final class SnapshotStore {
             throw new IllegalArgumentException("a snapshot's header of "
                     + info.header().length() + " bytes is longer" + " than " + SnapshotFormat.MAX_HEADER_BYTES);
         }
-        return new SnapshotWriter(disk, info, this::installed);
+        return new SnapshotWriter(disk, info, this::installed, () -> heldTwin(info));
+    }
+
+    /** Returns a good snapshot with the same name that somebody is reading, or null. */
+    private @Nullable SnapshotInfo heldTwin(SnapshotInfo info) {
+        return held.stream()
+                .filter(other -> nameOf(other).equals(nameOf(info)) && kept.contains(other))
+                .findFirst()
+                .orElse(null);
     }
 
     /**

@@ -1,6 +1,7 @@
 package synod.snapshot;
 
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ final class SnapshotWriter implements Writer {
     private final Disk disk;
     private final SnapshotInfo info;
     private final UnaryOperator<SnapshotInfo> installed;
+    private final Supplier<@Nullable SnapshotInfo> heldTwin;
     private final ByteBuffer block = ByteBuffer.allocate(SnapshotFormat.BLOCK_BYTES);
     private final CRC32C all = new CRC32C();
     private @Nullable DiskFile file;
@@ -21,8 +23,16 @@ final class SnapshotWriter implements Writer {
     private long length;
     private long forced;
 
-    /** @param installed called with the snapshot when it is durable under its final name */
-    SnapshotWriter(Disk disk, SnapshotInfo info, UnaryOperator<SnapshotInfo> installed) {
+    /**
+     * @param installed called with the snapshot when it is durable under its final name
+     * @param heldTwin returns the snapshot that has this name and must stay, or null
+     */
+    SnapshotWriter(
+            Disk disk,
+            SnapshotInfo info,
+            UnaryOperator<SnapshotInfo> installed,
+            Supplier<@Nullable SnapshotInfo> heldTwin) {
+        this.heldTwin = heldTwin;
         this.disk = disk;
         this.info = info;
         this.installed = installed;
@@ -47,6 +57,12 @@ final class SnapshotWriter implements Writer {
 
     @Override
     public SnapshotInfo commit() {
+        SnapshotInfo twin = heldTwin.get();
+        if (twin != null) {
+            // It has the same state, but can have other blocks. Its reader would get parts of both files.
+            abort();
+            return twin;
+        }
         long whole = length + SnapshotFormat.BLOCK_HEADER_BYTES + 16;
         put(SnapshotFormat.FOOTER, SnapshotFormat.putFooter(block, whole, blocks + 1, (int) all.getValue()));
         DiskFile complete = open();

@@ -86,6 +86,20 @@ class SnapshotStoreTest {
         assertThat(store.hold(10)).isEmpty();
     }
 
+    /** Two snapshots of one state can have different blocks. */
+    @Test
+    void aSecondSnapshotOfTheSameStateLeavesAHeldFileAsItIs() {
+        SnapshotStore store = SnapshotStore.open(disk);
+        SnapshotInfo held = take(store, 10, 100, four);
+        byte[] before = disk.bytes(nameOf(held));
+        store.hold(10);
+
+        assertThat(take(store, 10, 100, four.subList(0, 2))).isEqualTo(held);
+        assertThat(disk.bytes(nameOf(held))).isEqualTo(before);
+        assertThat(store.kept()).containsExactly(held);
+        assertThat(disk.list()).containsExactly(nameOf(held));
+    }
+
     /** A start reads only the newest snapshot. Damage to the older one is found later. */
     @Test
     void readsTheOlderLater() {
