@@ -18,11 +18,13 @@ import synod.sim.host.ViolationException;
  */
 final class LeaderLosses {
     static final String NO_ROOM = "proposal without room";
+    static final String NO_SNAPSHOT = "snapshot without room";
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long ANSWER_NANOS = 150 * MILLISECOND;
     private static final long REPEATED_ANSWER_NANOS = 1_000 * MILLISECOND;
     private static final long HAND_OVER_NANOS = 2_000 * MILLISECOND;
+    private static final long SNAPSHOT_RETRY_NANOS = 3_100 * MILLISECOND;
     private static final int ROUNDS = 2;
 
     /** Waiting client, with its connection and its number of replies at that time. */
@@ -43,6 +45,11 @@ final class LeaderLosses {
     }
 
     void run() {
+        if (world.countOf(NO_SNAPSHOT) > 0) {
+            // A server whose disk was full is not healthy before its next snapshot, because its log can fill up until
+            // then.
+            world.runUntil(world.now() + SNAPSHOT_RETRY_NANOS);
+        }
         for (int round = 0; round < ROUNDS; round++) {
             Optional<SimServer> leader = leader();
             if (leader.isEmpty()) {

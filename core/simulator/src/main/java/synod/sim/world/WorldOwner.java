@@ -247,6 +247,8 @@ final class WorldOwner implements ServerOwner {
             if (!expiries.onExpired(expired.session())) {
                 checker(node).onExpired(node.id, expiries.graceMillis(node.id));
             }
+        } else if (note instanceof SnapshotNote.SnapshotAbandoned) {
+            count(LeaderLosses.NO_SNAPSHOT);
         } else if (note instanceof SnapshotNote.SnapshotFetched snapshot) {
             count("snapshot fetched");
             checker(node).onFetched(node, snapshot.slot());
