@@ -1,5 +1,6 @@
 package synod.service.zookeeper.history;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class HistoryLog implements AutoCloseable {
     private static final long FILE_MILLIS = 600_000;
 
     private static final long NO_JOURNAL = 0;
+    private static final int PAGE_BYTES = 4_096;
     private static final int FILES_IN_TIME = 144;
     private static final int FILES_IN_SIZE = 16;
     private static final long MAX_FILE_BYTES = 64 << 20;
@@ -249,7 +251,7 @@ public final class HistoryLog implements AutoCloseable {
         Segment segment = segments.getLast();
         DiskFile file = open == null ? disk.open(segment.name) : open;
         open = file;
-        file.write(segment.bytes, header.frame(stored));
+        file.write(segment.bytes, padded(segment, header, stored));
         segment.bytes += header.frameBytes();
         // A leader with a wrong clock must not keep a file for ever.
         segment.lastMillis = Math.min(nowMillis, header.lastMillis());
@@ -257,6 +259,16 @@ public final class HistoryLog implements AutoCloseable {
         bytes += header.frameBytes();
         continueAfter(header);
         prune(maxBytes, nowMillis);
+    }
+
+    /** Overwrites old content up to the end of a page. Otherwise the system reads that page first, and each block waits for the disk. */
+    private static List<ByteBuffer> padded(Segment segment, BlockHeader header, Bytes stored) {
+        long end = segment.bytes + header.frameBytes();
+        List<ByteBuffer> parts = new ArrayList<>(header.frame(stored));
+        if (end < segment.oldBytes) {
+            parts.add(ByteBuffer.allocate((int) Math.min(segment.oldBytes - end, Math.floorMod(-end, PAGE_BYTES))));
+        }
+        return parts;
     }
 
     private void beginFile(Segment next) {

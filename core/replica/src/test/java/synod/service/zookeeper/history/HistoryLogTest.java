@@ -241,6 +241,19 @@ final class HistoryLogTest {
     }
 
     @Test
+    void aBlockOverwritesTheOldContentUpToTheEndOfItsPage() {
+        overwriteSecret();
+
+        String newest = files().get(files().size() - 1);
+        try (DiskFile file = server.disk.open(newest)) {
+            ByteBuffer endOfPage = ByteBuffer.allocate(1_000);
+            file.read(4_096 - endOfPage.capacity(), endOfPage);
+            assertThat(endOfPage.array()).containsOnly(0);
+            assertThat(file.size()).isGreaterThan(4_096);
+        }
+    }
+
+    @Test
     void oldContentOfAnOverwrittenFileExpiresInItsOwnTime() {
         overwriteSecret();
 
