@@ -6,9 +6,10 @@ public enum ClientLimit {
     DATA(
             "refused a write that adds data",
             "the data",
-            "Delete znodes, or raise -Xmx or synod.memory.dataMiB on all voters"),
+            "Delete znodes, or raise -Xmx on all voters, and synod.memory.dataMiB too if it is set"),
     /** There are too many sessions. */
-    SESSIONS("refused a new session", "sessions", "Raise -Xmx or synod.memory.dataMiB on all voters"),
+    SESSIONS(
+            "refused a new session", "sessions", "Raise -Xmx on all voters, and synod.memory.dataMiB too if it is set"),
     /** The watches of this server are full, or a connection has its share. */
     WATCHES("refused a watch", "watches", "Raise -Xmx or synod.memory.watchesMiB"),
     /** A client of ClickHouse Keeper has sent a request that is too long, and no multi read. */

@@ -272,7 +272,7 @@ public sealed interface ClientNote extends Note {
         public LogLine logLine() {
             long used = usedBytes >> 20;
             long limit = limitBytes >> 20;
-            String advice = "Delete znodes, or raise -Xmx or synod.memory.dataMiB on all voters";
+            String advice = "Delete znodes, or raise -Xmx on all voters, and synod.memory.dataMiB too if it is set";
             return switch (level) {
                 case NORMAL -> LogLine.info("the data has enough room again: it uses {} of {} MiB", used, limit);
                 case HIGH ->

@@ -218,7 +218,8 @@ final class EnsembleKeys {
         Path file = dataDirectory.resolve("myid");
         String text = myid.read(dataDirectory);
         if (text == null) {
-            values.problem(file + " is missing: write this server's number into it, one of " + ids(lines));
+            values.problem(file + " is missing: write this server's number into it, one of " + ids(lines)
+                    + ". If this server has run before, check dataDir and its mount instead");
             return null;
         }
         String shown = text.strip().lines().findFirst().orElse("").strip();

@@ -14,6 +14,9 @@ import synod.kernel.Bytes;
  * number, so that a large length alone does not use memory.
  */
 public final class FrameCutter {
+    /** The first two bytes of a client's hello: the type of the record, and the major version. */
+    private static final int TLS_HANDSHAKE = 0x1603;
+
     private static final int FIRST_BYTES = 4096;
     private static final int GROWTH = 4;
 
@@ -177,6 +180,9 @@ public final class FrameCutter {
 
     private int checked(int length) throws MalformedFrameException {
         if (!isAllowed(length)) {
+            if (length >>> Short.SIZE == TLS_HANDSHAKE) {
+                throw new MalformedFrameException("it begins a TLS handshake, but this port has no TLS", false);
+            }
             throw new MalformedFrameException(
                     "a frame of " + length + " bytes; " + minBodyBytes + " to " + maxBodyBytes + " are allowed",
                     length > maxBodyBytes);

@@ -22,7 +22,7 @@ public record NearLimit(String use, boolean isReached, String text, String advic
      */
     public static List<NearLimit> of(Map<String, Object> figures, Map<String, Double> ports) {
         List<NearLimit> all = new ArrayList<>();
-        String onVoters = "raise -Xmx or synod.memory.dataMiB on all voters.";
+        String onVoters = "raise -Xmx on all voters, and synod.memory.dataMiB too if it is set.";
         add(all, figures, "data", NEAR, "writes that add data", "Delete znodes, or " + onVoters);
         add(all, figures, "sessions", NEAR, "new sessions", "Find the client that opens them, or " + onVoters);
         add(
@@ -31,7 +31,7 @@ public record NearLimit(String use, boolean isReached, String text, String advic
                 "watches",
                 NEAR,
                 "new watches",
-                "Find the client with the most, or raise -Xmx or synod.memory.watchesMiB.");
+                "Find the client with the most, or raise -Xmx, and synod.memory.watchesMiB too if it is set.");
         ports.forEach((port, used) -> {
             if (used >= NEAR) {
                 all.add(new NearLimit(

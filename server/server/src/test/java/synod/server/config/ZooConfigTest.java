@@ -357,7 +357,7 @@ final class ZooConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ''    | myid is missing: write this server's number into it, one of 1, 2, 3
+            ''    | myid is missing: write this server's number into it, one of 1, 2, 3. If this server has run before, check dataDir
             7     | says 7, but there is no line server.7; the lines are for 1, 2, 3
             two   | must contain only this server's number, one of 1, 2, 3, not "two"
             1 2   | not "1 2"

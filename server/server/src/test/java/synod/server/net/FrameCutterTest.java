@@ -55,6 +55,13 @@ final class FrameCutterTest {
     }
 
     @Test
+    void namesTheHelloOfTlsInsteadOfALength() {
+        ByteBuf in = Unpooled.buffer().writeInt(0x16030301).writeZero(3);
+        assertThatThrownBy(() -> new FrameCutter(4, 8, 100).accept(in, (checksum, body) -> true))
+                .hasMessage("it begins a TLS handshake, but this port has no TLS");
+    }
+
+    @Test
     void refusesInvalidLengthAfterValidFrame() {
         FrameCutter cutter = new FrameCutter(4, 1, 100);
         List<Bytes> cut = new ArrayList<>();

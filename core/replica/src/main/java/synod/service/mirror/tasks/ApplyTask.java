@@ -92,7 +92,7 @@ final class ApplyTask {
         if (isFull && !wasFull) {
             context.warn(
                     "mirror " + mirror.config().name() + " applies no more entries, because its data fills the memory."
-                            + " Raise -Xmx or synod.memory.dataMiB on all voters");
+                            + " Raise -Xmx on all voters, and synod.memory.dataMiB too if it is set");
         }
         wasFull = isFull;
         return isFull;
