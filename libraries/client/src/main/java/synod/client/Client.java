@@ -456,7 +456,8 @@ public final class Client implements AutoCloseable {
             opened.connect(seen, timeoutMillis, session, secret);
             return opened;
         } catch (EOFException e) {
-            String reason = "closes connections at once, for example because it has no quorum or expects TLS";
+            String reason =
+                    "closes connections at once, for example because it has no quorum, expects TLS, or is not a client port";
             attempts.add(server.toString(), reason, false);
         } catch (ConnectException e) {
             attempts.add(server.toString(), "no server listens there (" + e.getMessage() + ")", true);
@@ -496,7 +497,8 @@ public final class Client implements AutoCloseable {
             String rest = areAllPermanent
                     ? "Start a server with: synod server    or choose another one with: --server HOST:PORT"
                     : "Check the servers with: synod status " + servers;
-            String tls = "Name the issuer of the server with --tls-trust, and your certificate with --tls-key";
+            String tls =
+                    "Check that this is the secureClientPort. Name the issuer of the server with --tls-trust, and your certificate with --tls-key";
             return "no connection\n" + String.join("\n", lines) + "\n" + (hasTlsFailed ? tls : rest);
         }
     }
