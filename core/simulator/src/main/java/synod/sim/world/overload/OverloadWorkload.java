@@ -41,6 +41,9 @@ public final class OverloadWorkload implements Workload {
     private static final int WATCH_BYTES = 30_000;
     private static final int LOAN_BYTES = 10_000;
 
+    /** The memory of the rows of one chunk in a copy, without its longest value. */
+    private static final int CHUNK_BYTES = 6_000;
+
     private final SplittableRandom random;
     private final int greedyClients;
 
@@ -184,13 +187,20 @@ public final class OverloadWorkload implements Workload {
                 memory.data().bytes(),
                 Math.max(StateLimit.forData(limitBytes), unlimitedBytes)
                         + StateLimit.forLocks(limitBytes)
-                        + writeBytes);
+                        + writeBytes
+                        + (mirrors.contains(node.id) ? beyondTheLimitOfAMirror(limitBytes) : 0));
         Long others = dataBytesAtSlot.putIfAbsent(
                 List.of(node.lastSwitch(), replica.appliedSlot()), memory.data().bytes());
         if (others != null && others != memory.data().bytes()) {
             throw new ViolationException(node + " counts " + memory.data().bytes() + " bytes of data at slot "
                     + replica.appliedSlot() + ", and another server " + others);
         }
+    }
+
+    /** A mirror cannot refuse entries. It stops when it has used the part for sessions too, and four commands are then on their way. */
+    private long beyondTheLimitOfAMirror(long limitBytes) {
+        return StateLimit.forData(limitBytes) / 9
+                + 4L * (CHUNK_BYTES + world().workloads.longestValueBytes());
     }
 
     private static void require(SimServer node, String what, long bytes, long limitBytes) {
