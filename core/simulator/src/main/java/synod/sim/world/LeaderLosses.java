@@ -14,7 +14,8 @@ import synod.sim.host.ViolationException;
  *
  * <p>Some clients wait for a reply when a new leader is established. Each of them must get a reply within {@link #ANSWER_NANOS}.
  * This limit is shorter than all retransmission timers, so a server that needs such a timer to recover breaks the rule. The
- * exception is a proposal for which a voter has no memory: the voter drops it, and only a timer repeats it.
+ * exception is a proposal for which a voter has no room. Without memory the voter drops it, and only a timer repeats it. On a small disk,
+ * the journal waits for a snapshot, and only a timer lets it continue.
  */
 final class LeaderLosses {
     static final String NO_ROOM = "proposal without room";
@@ -56,12 +57,12 @@ final class LeaderLosses {
                 return;
             }
             take(leader.get());
-            int dropped = world.countOf(NO_ROOM);
+            int delays = delaysForRoom();
             await("a new leader after the loss of " + leader.get(), () -> leader().isPresent());
             List<Waiting> waiting = waiting();
             long electedAt = world.now();
             world.runUntil(electedAt + ANSWER_NANOS);
-            long limit = world.countOf(NO_ROOM) > dropped ? REPEATED_ANSWER_NANOS : ANSWER_NANOS;
+            long limit = delaysForRoom() > delays ? REPEATED_ANSWER_NANOS : ANSWER_NANOS;
             world.runUntil(electedAt + limit);
             for (Waiting one : waiting) {
                 if (!one.isAnswered()) {
@@ -71,6 +72,10 @@ final class LeaderLosses {
             }
             await("the same applied slot on " + core, () -> HealthyPhase.isInStep(world, core));
         }
+    }
+
+    private int delaysForRoom() {
+        return world.countOf(NO_ROOM) + world.countOf("journal waits for a snapshot");
     }
 
     /** Stops the leader, either by a crash or after it has transferred its leadership. */
