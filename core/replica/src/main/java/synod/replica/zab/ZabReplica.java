@@ -351,6 +351,7 @@ public final class ZabReplica implements Node {
 
     private void stepCore(Event event) {
         if (!switcher.hasLeft()) {
+            storage.confirmRestored();
             core.step(now, event, effects);
         }
     }

@@ -3,6 +3,8 @@ package synod.replica.zab;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
@@ -143,6 +145,8 @@ public final class ZabStart implements DiskReader {
         if (isLost) {
             ports.note(new ZabReplicaNote.DataLost());
             history.removeIf(entry -> isHistory(entry));
+        } else {
+            storage.restoreUnconfirmed(unconfirmed());
         }
         RestoredHistory restored =
                 new RestoredHistory(members(), isLost || isEmpty ? Zxid.UNKNOWN : zxid, history, start.coin());
@@ -208,7 +212,8 @@ public final class ZabStart implements DiskReader {
         long first = snapshot == null ? 0 : snapshot.journalPosition();
         boolean isReceived = header != null && header.format() == ZabSnapshotHeader.Format.RECEIVED;
         boolean needsReplaced = isReceived;
-        long unused = 0;
+        // The confirmation of the first snapshot of a new folder has the number 0.
+        Set<Long> unused = new TreeSet<>(List.of(0L));
         boolean isComplete = snapshot == null ? opened.journal().firstPosition() <= 1 : !opened.isBlank();
         for (LostRecords lost : opened.damage()) {
             isComplete &= lost.lastPosition() < first;
@@ -216,7 +221,7 @@ public final class ZabStart implements DiskReader {
         for (Placed placed : records) {
             Record entry = placed.entry;
             if (entry == null) {
-                isComplete &= placed.position < first || placed.number != unused;
+                isComplete &= placed.position < first || !unused.contains(placed.number);
             } else if (!isHistory(entry)) {
                 selected.accept(placed);
             } else if (placed.position >= first) {
@@ -224,7 +229,7 @@ public final class ZabStart implements DiskReader {
                 // An own snapshot can need transactions of this record. They are in its snapshot, or after it.
                 boolean isExpected = isReceived ? needsReplaced : placed.position == first;
                 if (isReplaced && !isExpected) {
-                    unused = placed.position;
+                    unused.add(placed.position);
                     continue;
                 }
                 needsReplaced &= !isReplaced;
@@ -232,6 +237,24 @@ public final class ZabStart implements DiskReader {
             }
         }
         return isComplete && !needsReplaced;
+    }
+
+    /** Returns the position of the record that belongs to a snapshot from the leader, if a crash has prevented its confirmation; else 0. */
+    private long unconfirmed() {
+        if (snapshot == null || header == null || header.format() != ZabSnapshotHeader.Format.RECEIVED) {
+            return 0;
+        }
+        long replacedAt = 0;
+        for (Placed placed : records) {
+            if (replacedAt == 0
+                    && placed.entry instanceof Record.Replaced
+                    && placed.position >= snapshot.journalPosition()) {
+                replacedAt = placed.position;
+            } else if (replacedAt != 0 && placed.entry == null && placed.number == replacedAt) {
+                return 0;
+            }
+        }
+        return replacedAt;
     }
 
     private static boolean isData(Record entry) {
