@@ -33,6 +33,9 @@ final class ZabJournal {
     /** Position of the last record of {@link #repeatStandingRecords}. */
     private long repeatedAt;
 
+    /** Position of the record whose snapshot the start has found without a confirmation; 0 if there is none. */
+    private long unconfirmed;
+
     /** @param position the position of the last durable record */
     ZabJournal(JournalPort port, long position) {
         this.port = port;
@@ -82,6 +85,17 @@ final class ZabJournal {
                 ((Record.Replaced) entry).transactions().forEach(each -> positions.put(each.zxid(), position));
             }
         }
+    }
+
+    void restoreUnconfirmed(long position) {
+        unconfirmed = position;
+    }
+
+    /** Returns the position of {@link #restoreUnconfirmed} once, and 0 from then on. */
+    long takeUnconfirmed() {
+        long position = unconfirmed;
+        unconfirmed = 0;
+        return position;
     }
 
     /** Sends a message when all records so far are durable. */

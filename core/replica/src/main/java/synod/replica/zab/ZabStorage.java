@@ -45,9 +45,6 @@ final class ZabStorage {
     /** Position of the record that replaces the history; 0 if none is waiting for its snapshot. */
     private long replacedAt;
 
-    /** Position of the record whose snapshot the start has found without a confirmation; 0 if there is none. */
-    private long unconfirmed;
-
     private boolean isCommitting;
 
     /** Everything that waits for the completion of a snapshot, in this order. */
@@ -85,14 +82,14 @@ final class ZabStorage {
 
     /** Remembers the position of a record whose snapshot is not confirmed; 0 for none. */
     void restoreUnconfirmed(long position) {
-        unconfirmed = position;
+        journal.restoreUnconfirmed(position);
     }
 
     /** Writes that confirmation. Call it before each step of the core, because a start cannot write records itself. */
     void confirmRestored() {
-        if (unconfirmed != 0) {
-            journal.write(INSTALLED, unconfirmed, Bytes.EMPTY);
-            unconfirmed = 0;
+        long position = journal.takeUnconfirmed();
+        if (position != 0) {
+            journal.write(INSTALLED, position, Bytes.EMPTY);
         }
     }
 
