@@ -29,6 +29,7 @@ record UserShell(Path folder) {
         Map<String, String> all = new HashMap<>(variables);
         all.putIfAbsent("JAVA_HOME", System.getProperty("java.home"));
         all.putIfAbsent("SYNOD_CACHE", "");
+        all.putIfAbsent("SYNOD_PLAYGROUND", "");
         return ExternalProgram.run(List.of("bash", "-ec", "cd \"$0\"\n" + script, folder.toString()), all);
     }
 
