@@ -1,6 +1,7 @@
 package synod.server.disk;
 
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -19,19 +20,30 @@ final class BlockCompressor implements Compressor {
     private static final int MIN_BYTES = 256;
     private static final int KEPT_BUFFER_BYTES = 2 * HistoryRecorder.BLOCK_BYTES;
 
-    private final BooleanSupplier isBehind;
+    /** Compression gets one part in this many of the time. At a high rate of writes it would take a processor from the requests. */
+    private static final int TIME_SHARE = 32;
+
+    /** The unused time that is kept for a burst. */
+    private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+    private final LongSupplier nanoTime;
     private final byte[] buffer = new byte[KEPT_BUFFER_BYTES];
     private int pause;
     private int skipped;
+    private long creditNanos = MAX_CREDIT_NANOS;
+    private long creditedAt;
 
-    /** @param isBehind returns true if there is no time to compress */
-    BlockCompressor(BooleanSupplier isBehind) {
-        this.isBehind = isBehind;
+    BlockCompressor(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.creditedAt = nanoTime.getAsLong();
     }
 
     @Override
     public Bytes compress(Bytes plain) {
-        if (plain.length() < MIN_BYTES || isBehind.getAsBoolean()) {
+        long now = nanoTime.getAsLong();
+        creditNanos = Math.min(MAX_CREDIT_NANOS, creditNanos + (now - creditedAt) / TIME_SHARE);
+        creditedAt = now;
+        if (plain.length() < MIN_BYTES || creditNanos <= 0) {
             return plain;
         }
         if (skipped > 0) {
@@ -42,6 +54,8 @@ final class BlockCompressor implements Compressor {
         int room = compressor.maxCompressedLength(plain.length());
         byte[] out = room <= buffer.length ? buffer : new byte[room];
         int length = compressor.compress(plain.array(), plain.offset(), plain.length(), out, 0, room);
+        // A pause of the whole process must not end the compression for long.
+        creditNanos = Math.max(-MAX_CREDIT_NANOS, creditNanos - (nanoTime.getAsLong() - now));
         boolean hasPaid = length <= plain.length() / 4 * 3;
         pause = hasPaid ? 0 : Math.min(MAX_SKIPPED_BLOCKS, Math.max(MIN_SKIPPED_BLOCKS, 2 * pause));
         skipped = pause;

@@ -120,8 +120,7 @@ public final class HistoryFiles implements AutoCloseable {
         try {
             disk = FileDisk.open(path);
             Scratch.clear(disk);
-            HistoryLog.Folder folder = new HistoryLog.Folder(
-                    disk, name -> FileDisk.readOnly(path.resolve(name)), new BlockCompressor(this::isBehind));
+            HistoryLog.Folder folder = folderOf(disk, path);
             HistoryLog files = new HistoryLog(folder, settings.keepMillis, limitBytes());
             isConverted = !settings.isOff() && HistoryLog.isUnused(disk);
             if (isConverted) {
@@ -138,6 +137,16 @@ public final class HistoryFiles implements AutoCloseable {
                 disk.close();
             }
         }
+    }
+
+    private HistoryLog.Folder folderOf(FileDisk disk, Path path) {
+        DirectWrites direct = new DirectWrites(DirectWrites::openDirect, this::isBehind, System::nanoTime);
+        return new HistoryLog.Folder(
+                disk,
+                name -> FileDisk.readOnly(path.resolve(name)),
+                name -> direct.wrap(disk.open(name), path.resolve(name)),
+                DirectWrites.newBuffer(),
+                new BlockCompressor(System::nanoTime));
     }
 
     private boolean isBehind() {

@@ -1,7 +1,6 @@
 package synod.server.disk;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -25,7 +24,7 @@ import synod.service.zookeeper.history.Reach;
  * Thread that owns the files of the history of znodes. A failure of these files costs the history, and never ends the process.
  *
  * <p>The queue has a fixed size. If it is full, the event loop waits, because one lost block ends the whole history. This thread
- * runs no fsync for a block, so the wait is short. If it makes no progress for half a second, the block is lost.
+ * runs no fsync for a block, and waits only for a fast disk, so the wait is short. If it makes no progress for half a second, the block is lost.
  */
 final class HistoryThread implements HistorySink, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
@@ -49,11 +48,6 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private final int queueBytes;
     private final Semaphore room;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-
-    /** The arrays of written blocks. They are still in the processor's cache, and new ones would have to be cleared. */
-    private final ConcurrentLinkedDeque<byte[]> spareArrays = new ConcurrentLinkedDeque<>();
-
-    private volatile int arrayLength;
     private final Thread thread = new Thread(this::run, "synod-history-log");
     private final AtomicLong gaps = new AtomicLong();
 
@@ -88,16 +82,9 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     }
 
     @Override
-    public byte[] arrayOf(int length) {
-        arrayLength = length;
-        byte[] spare = spareArrays.pollLast();
-        return spare != null && spare.length == length ? spare : new byte[length];
-    }
-
-    @Override
     public boolean append(HistoryBlock block) {
-        byte[] array = block.changes().array();
-        int size = Math.min(queueBytes, array.length + block.values().heldBytes() + BLOCK_OVERHEAD_BYTES);
+        int size =
+                Math.min(queueBytes, block.changes().length() + block.values().heldBytes() + BLOCK_OVERHEAD_BYTES);
         if (room.availablePermits() - size < queueBytes / 4 * 3) {
             LockSupport.unpark(thread);
         }
@@ -107,9 +94,6 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         lastRestart = new AtomicReference<>();
         queue.add(() -> {
             write(block.lastZxid(), () -> files.append(block, wallMillis.getAsLong()));
-            if (array.length == arrayLength && (spareArrays.size() + 1L) * array.length <= queueBytes / 4) {
-                spareArrays.addLast(array);
-            }
             room.release(size);
         });
         return true;
@@ -131,7 +115,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         return false;
     }
 
-    /** Returns true if so many blocks wait that there is no time to compress them. */
+    /** Returns true if so many blocks wait that there is no time to wait for the disk. */
     boolean isBehind() {
         return room.availablePermits() < queueBytes / 2;
     }
@@ -216,9 +200,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         while (!isClosing) {
             try {
                 Runnable task = queue.poll(PRUNE_NANOS, TimeUnit.NANOSECONDS);
-                if (task == null) {
-                    spareArrays.clear();
-                } else {
+                if (task != null) {
                     task.run();
                 }
             } catch (InterruptedException e) {
@@ -228,7 +210,10 @@ final class HistoryThread implements HistorySink, AutoCloseable {
             isStalled = false;
             if (!isClosing && System.nanoTime() - prunedNanos >= PRUNE_NANOS) {
                 prunedNanos = System.nanoTime();
-                write(files.lastZxid(), () -> files.prune(limitBytes.getAsLong(), wallMillis.getAsLong()));
+                write(files.lastZxid(), () -> {
+                    files.prune(limitBytes.getAsLong(), wallMillis.getAsLong());
+                    files.flush();
+                });
             }
             reach = files.reach();
             bytes = files.bytes();

@@ -3,10 +3,12 @@ package synod.server.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
@@ -28,7 +30,7 @@ final class HistoryThreadTest {
 
     @Test
     void diskThatHangsCostsTheHistoryAndNeitherTheLoopNorTheHeap() {
-        try (HistoryThread thread = new HistoryThread(log, 4_000, () -> 1 << 20, () -> 0)) {
+        try (HistoryThread thread = new HistoryThread(log, 6_500, () -> 1 << 20, () -> 0)) {
             thread.start();
             thread.resume(0, 0, 0);
             CompletableFuture<Boolean> hang = new CompletableFuture<>();
@@ -54,31 +56,8 @@ final class HistoryThreadTest {
     }
 
     @Test
-    void arrayIsUsedAgainOnlyAfterItsBlockIsWritten() {
-        try (HistoryThread thread = new HistoryThread(log, 40_000, () -> 1 << 20, () -> 0)) {
-            thread.start();
-            thread.resume(0, 0, 0);
-            CompletableFuture<Boolean> hang = new CompletableFuture<>();
-            CompletableFuture<Boolean> blocked = thread.submit(files -> hang.join());
-            byte[] array = thread.arrayOf(1_000);
-
-            thread.append(new HistoryBlock(Bytes.wrap(array), new LongValues(), 0, 0, 1, OptionalLong.empty()));
-            byte[] meanwhile = thread.arrayOf(1_000);
-            // An idle thread would drop its spare arrays, so the next task asks for them.
-            CompletableFuture<List<byte[]>> later =
-                    thread.submit(files -> List.of(thread.arrayOf(1_000), thread.arrayOf(1_000)));
-            hang.complete(true);
-
-            assertThat(HistoryThread.await(blocked)).isTrue();
-            assertThat(meanwhile).isNotSameAs(array);
-            assertThat(HistoryThread.await(later).get(0)).isSameAs(array);
-            assertThat(HistoryThread.await(later).get(1)).isNotSameAs(array);
-        }
-    }
-
-    @Test
     void onlyBlocksThatGetShorterAreCompressed() throws MalformedBytesException {
-        BlockCompressor compressor = new BlockCompressor(() -> false);
+        BlockCompressor compressor = new BlockCompressor(() -> 0);
         Bytes text = Bytes.wrap("/app/config=on;".repeat(20_000).getBytes(StandardCharsets.UTF_8));
         byte[] noise = new byte[65_536];
         new Random(1).nextBytes(noise);
@@ -88,5 +67,25 @@ final class HistoryThreadTest {
         assertThat(stored.length()).isLessThan(text.length() / 10);
         assertThat(compressor.expand(stored, text.length())).isEqualTo(text);
         assertThat(compressor.compress(Bytes.wrap(noise)).array()).isSameAs(noise);
+    }
+
+    @Test
+    void compressionTakesOnlyItsShareOfTheTime() {
+        // A compression reads the clock twice, and so takes a millisecond.
+        AtomicLong now = new AtomicLong();
+        BlockCompressor compressor = new BlockCompressor(() -> now.addAndGet(1_000_000));
+        Bytes zeros = Bytes.wrap(new byte[1_000]);
+        LongPredicate isCompressedAfter = nanos -> {
+            now.addAndGet(nanos);
+            return compressor.compress(zeros).length() < zeros.length();
+        };
+
+        assertThat(LongStream.generate(() -> 0)
+                        .limit(3_200)
+                        .filter(isCompressedAfter)
+                        .count())
+                .isBetween(110L, 150L);
+        assertThat(LongStream.generate(() -> 40_000_000).limit(100).allMatch(isCompressedAfter))
+                .isTrue();
     }
 }

@@ -72,12 +72,12 @@ public final class ChangeFormat {
         writeNumber(ZnodeRecord.version(record), out);
         writeNumber(ZnodeRecord.creates(record), out);
         writeNumber(newLength, out);
-        Bytes data = op == TreeRows.Op.CREATE ? null : ZnodeRecord.data(record);
-        if (data == null) {
+        if (op == TreeRows.Op.CREATE || !ZnodeRecord.hasData(record)) {
             writeNumber(0, out);
         } else {
-            writeNumber(data.length() + 1L, out);
-            values.write(data, out);
+            int length = ZnodeRecord.dataLength(record);
+            writeNumber(length + 1L, out);
+            values.write(record, length, out);
         }
     }
 

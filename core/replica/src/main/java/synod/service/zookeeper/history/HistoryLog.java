@@ -14,7 +14,7 @@ import synod.kernel.Bytes;
 /**
  * The files of a history. All calls block. Not thread-safe.
  *
- * <p>A write needs no fsync. A start cuts the log at the checkpoint of the loaded snapshot, and the replay of the journal records the
+ * <p>A block can wait in a buffer until the next checkpoint or {@link #flush}, and needs no fsync. A start cuts the log at the checkpoint of the loaded snapshot, and the replay of the journal records the
  * rest again. Without that checkpoint, the changes do not lead to the state of the server, and the history begins anew.
  *
  * <p>At the size limit, the oldest file becomes the newest one, because to overwrite a file costs the system much less than to grow one.
@@ -23,13 +23,15 @@ import synod.kernel.Bytes;
  * <p>After a {@link DiskFailureException}, the caller must {@link #restart} the log.
  */
 public final class HistoryLog implements AutoCloseable {
+    /** The unit in which the system reads and writes files. */
+    public static final int PAGE_BYTES = 4_096;
+
     private static final String PREFIX = "changes-";
 
     /** A file expires as a whole. So it has the changes of at most this time, or of a share of a long kept time. */
     private static final long FILE_MILLIS = 600_000;
 
     private static final long NO_JOURNAL = 0;
-    private static final int PAGE_BYTES = 4_096;
     private static final int FILES_IN_TIME = 144;
     private static final int FILES_IN_SIZE = 16;
     private static final long MAX_FILE_BYTES = 64 << 20;
@@ -38,8 +40,20 @@ public final class HistoryLog implements AutoCloseable {
      * The folder of a history.
      *
      * @param reader opens a file without creating it, for any thread
+     * @param writer opens or creates the file to which the log appends
+     * @param buffer gathers the blocks for one write; its length is a multiple of {@link #PAGE_BYTES}
      */
-    public record Folder(Disk disk, Function<String, DiskFile> reader, Compressor compressor) {}
+    public record Folder(
+            Disk disk,
+            Function<String, DiskFile> reader,
+            Function<String, DiskFile> writer,
+            ByteBuffer buffer,
+            Compressor compressor) {
+        /** Creates a folder that is written page by page. */
+        public Folder(Disk disk, Function<String, DiskFile> reader, Compressor compressor) {
+            this(disk, reader, disk::open, ByteBuffer.allocate(PAGE_BYTES), compressor);
+        }
+    }
 
     /** One file. */
     private static final class Segment {
@@ -65,10 +79,11 @@ public final class HistoryLog implements AutoCloseable {
     private final Disk disk;
     private final long keepMillis;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>();
+    private final byte[] merged = new byte[HistoryRecorder.BLOCK_BYTES / 4 * 5];
     private long maxBytes;
     private long bytes;
     private long journal;
-    private @Nullable DiskFile open;
+    private @Nullable Appender open;
     private Reach reach = new Reach(0, 0, Reach.Limit.START);
 
     /** True until the history of this journal has had its first state. */
@@ -217,7 +232,7 @@ public final class HistoryLog implements AutoCloseable {
         lastMillis = next.millis();
         segments.clear();
         bytes = 0;
-        close();
+        closeWithoutFlush();
         names().forEach(disk::delete);
         ReachFile.write(disk, journal, next);
     }
@@ -233,8 +248,8 @@ public final class HistoryLog implements AutoCloseable {
             lastMillis = block.firstMillis();
             reach = new Reach(reach.zxid(), lastMillis, reach.limit());
         }
-        block.values().fill(block.changes());
-        Bytes stored = folder.compressor().compress(block.changes());
+        Bytes plain = block.values().merge(block.changes(), merged);
+        Bytes stored = folder.compressor().compress(plain);
         BlockHeader header = new BlockHeader(
                 nextNumber,
                 lastZxid,
@@ -242,16 +257,17 @@ public final class HistoryLog implements AutoCloseable {
                 block.lastZxid(),
                 hasChanges ? block.lastMillis() : lastMillis,
                 block.checkpoint(),
-                block.changes().length(),
+                plain.length(),
                 stored.length(),
                 BlockHeader.checksum(stored));
         if (segments.isEmpty() || isFull(segments.getLast(), header)) {
             beginFile(new Segment(header));
         }
         Segment segment = segments.getLast();
-        DiskFile file = open == null ? disk.open(segment.name) : open;
-        open = file;
-        file.write(segment.bytes, padded(segment, header, stored));
+        header.frame(stored).forEach(appenderOf(segment)::append);
+        if (block.checkpoint().isPresent()) {
+            flush();
+        }
         segment.bytes += header.frameBytes();
         // A leader with a wrong clock must not keep a file for ever.
         segment.lastMillis = Math.min(nowMillis, header.lastMillis());
@@ -261,14 +277,20 @@ public final class HistoryLog implements AutoCloseable {
         prune(maxBytes, nowMillis);
     }
 
-    /** Overwrites old content up to the end of a page. Otherwise the system reads that page first, and each block waits for the disk. */
-    private static List<ByteBuffer> padded(Segment segment, BlockHeader header, Bytes stored) {
-        long end = segment.bytes + header.frameBytes();
-        List<ByteBuffer> parts = new ArrayList<>(header.frame(stored));
-        if (end < segment.oldBytes) {
-            parts.add(ByteBuffer.allocate((int) Math.min(segment.oldBytes - end, Math.floorMod(-end, PAGE_BYTES))));
+    private Appender appenderOf(Segment newest) {
+        Appender appender = open;
+        if (appender == null) {
+            appender = new Appender(folder.writer().apply(newest.name), folder.buffer(), newest.bytes, newest.oldBytes);
+            open = appender;
         }
-        return parts;
+        return appender;
+    }
+
+    /** Writes the blocks that wait in the buffer. */
+    public void flush() {
+        if (open != null) {
+            open.flush();
+        }
     }
 
     private void beginFile(Segment next) {
@@ -339,6 +361,7 @@ public final class HistoryLog implements AutoCloseable {
 
     /** Returns the work that makes all blocks durable. Another thread may run it, so that new blocks need not wait. */
     public Runnable fsync() {
+        flush();
         List<String> names = new ArrayList<>();
         for (Segment segment : segments) {
             if (!segment.isDurable) {
@@ -386,6 +409,7 @@ public final class HistoryLog implements AutoCloseable {
      * @param zxid the zxid of the state when the recorder passed on its last block
      */
     public HistoryView view(long zxid, long nowMillis) {
+        flush();
         return new HistoryView(
                 folder,
                 segments.stream()
@@ -398,10 +422,18 @@ public final class HistoryLog implements AutoCloseable {
     /** Closes the newest file. The next block opens it again. */
     @Override
     public void close() {
-        DiskFile file = open;
+        try {
+            flush();
+        } finally {
+            closeWithoutFlush();
+        }
+    }
+
+    private void closeWithoutFlush() {
+        Appender appender = open;
         open = null;
-        if (file != null) {
-            file.close();
+        if (appender != null) {
+            appender.close();
         }
     }
 }

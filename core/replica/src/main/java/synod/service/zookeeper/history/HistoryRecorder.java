@@ -58,11 +58,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
         this.sink = sink;
         this.floorZxid = floorZxid;
         this.blockBytes = blockBytes;
-        this.out = newBlock();
-    }
-
-    private ByteWriter newBlock() {
-        return new ByteWriter(sink.arrayOf(blockBytes + blockBytes / 8));
+        this.out = new ByteWriter(blockBytes / 4);
     }
 
     /** Begins to record, at a state that a snapshot has, or at the empty one. */
@@ -113,7 +109,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
         }
         writeOrigin(op, acl);
         ChangeFormat.writeZnode(op, path, record, newLength, out, values);
-        if (out.length() >= blockBytes) {
+        if (out.length() + values.bytes() >= blockBytes) {
             flush();
         }
     }
@@ -166,11 +162,7 @@ public final class HistoryRecorder implements TreeRows.Observer {
     }
 
     private void seal(long zxid, OptionalLong checkpoint) {
-        // The queue counts the arrays, so a short block must not take a long one with it.
-        boolean isShort = out.length() < blockBytes;
-        Bytes changes = isShort ? out.toBytes() : Bytes.wrap(out.array(), 0, out.length());
-        out = isShort ? out : newBlock();
-        HistoryBlock block = new HistoryBlock(changes, values, firstMillis, lastMillis, zxid, checkpoint);
+        HistoryBlock block = new HistoryBlock(out.toBytes(), values, firstMillis, lastMillis, zxid, checkpoint);
         clear();
         if (!sink.append(block)) {
             restart(new Reach(Math.max(zxid, lastZxid), millis, Reach.Limit.OVERLOAD));
@@ -178,6 +170,8 @@ public final class HistoryRecorder implements TreeRows.Observer {
     }
 
     private void clear() {
+        // A long path or access list must not keep its room for ever.
+        out = out.array().length > 2 * blockBytes ? new ByteWriter(blockBytes) : out;
         out.reset();
         values = new LongValues();
         writtenIdentities = null;

@@ -8,11 +8,6 @@ public interface HistorySink {
     /** See {@link HistoryLog#append}. Returns false if the block is lost, because too many others wait for the disk. */
     boolean append(HistoryBlock block);
 
-    /** Returns an array for the next block. It can be that of an earlier block, if the log has written it. */
-    default byte[] arrayOf(int length) {
-        return new byte[length];
-    }
-
     /** See {@link HistoryLog#restart}. */
     void restart(Reach reach);
 }

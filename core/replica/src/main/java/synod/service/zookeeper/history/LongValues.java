@@ -1,45 +1,74 @@
 package synod.service.zookeeper.history;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 
 /**
- * The long values of one block. The event loop only leaves a hole for each, and the thread of the log copies them, because the data in the
- * record of a znode never changes.
+ * The long values of one block. The event loop only notes the place of each, and the thread of the log copies them, because the data in
+ * the record of a znode never changes.
  */
 public final class LongValues {
     /** A shorter value is cheaper to copy than to remember. */
-    private static final int MIN_BYTES = 256;
+    private static final int MIN_BYTES = 64;
 
-    private record Hole(int position, Bytes value) {}
+    private static final int FIRST_CAPACITY = 64;
 
-    private final List<Hole> holes = new ArrayList<>();
+    // The records, which end with the values, and for each its place among the other bytes and its length.
+    private byte[][] records = new byte[FIRST_CAPACITY][];
+    private int[] positions = new int[FIRST_CAPACITY];
+    private int[] lengths = new int[FIRST_CAPACITY];
+
+    private int count;
+    private int bytes;
     private int heldBytes;
 
-    /** Appends a value to a block, now or in {@link #fill}. */
-    void write(Bytes value, ByteWriter block) {
-        if (value.length() < MIN_BYTES) {
-            block.write(value);
-        } else {
-            holes.add(new Hole(block.length(), value));
-            heldBytes += value.array().length;
-            block.skip(value.length());
+    /** Appends the last bytes of a record to a block, now or in {@link #merge}. */
+    void write(byte[] record, int length, ByteWriter block) {
+        if (length < MIN_BYTES) {
+            block.write(record, record.length - length, length);
+            return;
         }
+        if (count == records.length) {
+            records = Arrays.copyOf(records, 4 * count);
+            positions = Arrays.copyOf(positions, 4 * count);
+            lengths = Arrays.copyOf(lengths, 4 * count);
+        }
+        records[count] = record;
+        positions[count] = block.length();
+        lengths[count++] = length;
+        bytes += length;
+        heldBytes += record.length;
     }
 
-    /** Returns the length of the records that the values keep in memory. */
+    /** Returns the length of the values. */
+    int bytes() {
+        return bytes;
+    }
+
+    /** Returns about the memory that the values keep in use. */
     public int heldBytes() {
-        return heldBytes;
+        return heldBytes + 3 * Integer.BYTES * records.length;
     }
 
-    /** Copies the values into their block. */
-    void fill(Bytes block) {
-        for (Hole hole : holes) {
-            Bytes value = hole.value;
-            System.arraycopy(
-                    value.array(), value.offset(), block.array(), block.offset() + hole.position, value.length());
+    /**
+     * Returns a block with its values.
+     *
+     * @param room takes the result, if it is long enough
+     */
+    Bytes merge(Bytes block, byte[] room) {
+        if (count == 0) {
+            return block;
         }
+        int length = block.length() + bytes;
+        ByteWriter out = new ByteWriter(length <= room.length ? room : new byte[length]);
+        int done = 0;
+        for (int i = 0; i < count; i++) {
+            out.write(block.array(), block.offset() + done, positions[i] - done);
+            out.write(records[i], records[i].length - lengths[i], lengths[i]);
+            done = positions[i];
+        }
+        out.write(block.array(), block.offset() + done, block.length() - done);
+        return Bytes.wrap(out.array(), 0, length);
     }
 }

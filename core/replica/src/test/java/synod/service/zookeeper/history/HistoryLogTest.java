@@ -243,6 +243,7 @@ final class HistoryLogTest {
     @Test
     void aBlockOverwritesTheOldContentUpToTheEndOfItsPage() {
         overwriteSecret();
+        server.log.flush();
 
         String newest = files().get(files().size() - 1);
         try (DiskFile file = server.disk.open(newest)) {

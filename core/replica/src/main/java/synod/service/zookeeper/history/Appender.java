@@ -1,0 +1,62 @@
+package synod.service.zookeeper.history;
+
+import java.nio.ByteBuffer;
+import synod.journal.DiskFile;
+
+/** Gathers the bytes at the end of a file, and writes them in whole buffers that end at a page. Not thread-safe. */
+final class Appender {
+    private static final int PAGE_BYTES = HistoryLog.PAGE_BYTES;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+    private final DiskFile file;
+    private final ByteBuffer buffer;
+    private final long oldBytes;
+
+    /** The position of the buffer in the file. */
+    private long start;
+
+    /**
+     * @param buffer has a length of whole pages
+     * @param oldBytes the end of the old content that the file has after {@code position}
+     */
+    Appender(DiskFile file, ByteBuffer buffer, long position, long oldBytes) {
+        this.file = file;
+        this.buffer = buffer;
+        this.oldBytes = oldBytes;
+        beginAt(position);
+    }
+
+    private void beginAt(long position) {
+        start = position;
+        buffer.clear().limit(buffer.capacity() - (int) (position % PAGE_BYTES));
+    }
+
+    /** @param bytes has an array */
+    void append(ByteBuffer bytes) {
+        for (int at = bytes.position(); at < bytes.limit(); ) {
+            int length = Math.min(bytes.limit() - at, buffer.remaining());
+            buffer.put(bytes.array(), bytes.arrayOffset() + at, length);
+            at += length;
+            if (!buffer.hasRemaining()) {
+                flush();
+            }
+        }
+    }
+
+    /** Writes the gathered bytes. After a failure they are still there. */
+    void flush() {
+        if (buffer.position() == 0) {
+            return;
+        }
+        long end = start + buffer.position();
+        // Old content is overwritten up to the end of a page. Otherwise the system reads that page from the disk first.
+        int padding = (int) Math.max(0, Math.min(oldBytes - end, Math.floorMod(-end, PAGE_BYTES)));
+        file.write(start, buffer.duplicate().put(ZEROS, 0, padding).flip());
+        beginAt(end);
+    }
+
+    /** Closes the file, and drops the gathered bytes. */
+    void close() {
+        file.close();
+    }
+}
