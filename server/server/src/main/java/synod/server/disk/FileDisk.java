@@ -36,7 +36,6 @@ public final class FileDisk implements Disk, AutoCloseable {
     public static final String BINDING = "binding";
 
     private static final String LOCK = "LOCK";
-    private static final int ZEROS_BYTES = 256 * 1024;
 
     private final Path folder;
     private final FileChannel lockFile;
@@ -277,7 +276,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         Path directory = path.resolveSibling(".");
         return isUnnamed
                         && Files.isWritable(directory)
-                        && (grows || directory.toFile().getUsableSpace() < ZEROS_BYTES)
+                        && (grows || directory.toFile().getUsableSpace() < Zeros.PIECE_BYTES)
                 ? new DiskFullException(message(what, path, e), e)
                 : failure(what, path, e);
     }
@@ -306,7 +305,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             long left = parts.stream().mapToLong(ByteBuffer::remaining).sum();
             long end = position + left;
             try {
-                // Only this method uses the position of the channel. One system call takes many parts.
+                // Each user of the channel's position sets it first. One system call takes many parts.
                 channel.position(position);
                 ByteBuffer[] all = parts.toArray(ByteBuffer[]::new);
                 while (left > 0) {
@@ -333,13 +332,10 @@ public final class FileDisk implements Disk, AutoCloseable {
         public void preallocate(long size) {
             // Write zeros instead of leaving a hole. A later write into a hole allocates blocks, and the fsync after it
             // would also have to write the file's metadata.
-            long at = size();
-            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.max(0, Math.min(ZEROS_BYTES, size - at)));
-            while (at < size) {
-                zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
-                int length = zeros.limit();
-                write(at, zeros);
-                at += length;
+            try {
+                Zeros.write(path, channel, size(), size);
+            } catch (IOException e) {
+                throw failedChange("write", path, true, e);
             }
         }
 

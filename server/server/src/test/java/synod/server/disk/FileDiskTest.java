@@ -104,6 +104,23 @@ class FileDiskTest {
     }
 
     @Test
+    void preallocatesAnyLengthFromAnyPlace() throws IOException {
+        int mib = 1 << 20;
+        try (FileDisk disk = FileDisk.open(folder);
+                DiskFile file = disk.open("a")) {
+            for (int size : new int[] {mib, 12 * mib, 12 * mib + 5, 21 * mib + 7, 24 * mib, 26 * mib}) {
+                int before = (int) file.size();
+                file.preallocate(size);
+                byte[] all = Files.readAllBytes(folder.resolve("a"));
+                assertThat(Arrays.mismatch(all, before, all.length, new byte[size - before], 0, size - before))
+                        .isEqualTo(-1);
+                assertThat(before == 0 || all[before - 1] == 'x').isTrue();
+                file.write(size - 1, bytes("x"));
+            }
+        }
+    }
+
+    @Test
     void preallocatesZerosAndKeepsContent() throws IOException {
         try (FileDisk disk = FileDisk.open(folder);
                 DiskFile file = disk.open("a")) {
