@@ -3,6 +3,7 @@ package synod.journal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads durable records by their positions, while another thread appends to the journal and trims it. It leaves out the records that
@@ -36,18 +37,12 @@ public final class JournalReader {
     }
 
     /**
-     * Offers the records from one position up to another one, in order.
+     * Begins to read the records that are durable now.
      *
      * @throws DiskFailureException if the disk fails
      */
-    public void read(long from, long to, Receiver receiver) {
-        List<Long> firsts = firsts();
-        for (int i = 0; i < firsts.size() && firsts.get(i) <= to; i++) {
-            long last = i + 1 < firsts.size() ? firsts.get(i + 1) - 1 : to;
-            if (last >= from && !readSegment(firsts.get(i), from, Math.min(last, to), receiver)) {
-                return;
-            }
-        }
+    public Cursor open() {
+        return new Cursor(firsts());
     }
 
     /** Returns the length of the segments that a trim below {@code to} would free, and one below {@code from} would not. */
@@ -76,17 +71,73 @@ public final class JournalReader {
                 .toList();
     }
 
-    /** Returns false if the receiver has ended the call. */
-    private boolean readSegment(long first, long from, long to, Receiver receiver) {
-        try (DiskFile file = disk.openExisting(Segment.nameOf(first))) {
-            if (file == null) {
-                return true;
+    /** Keeps its file and its place between calls, so that consecutive ranges are read from the disk only once. */
+    public final class Cursor implements AutoCloseable {
+        private final List<Long> firsts;
+        private @Nullable OpenSegment segment;
+
+        private Cursor(List<Long> firsts) {
+            this.firsts = firsts;
+        }
+
+        /**
+         * Offers the records from one position up to another one, in order.
+         *
+         * @throws DiskFailureException if the disk fails
+         */
+        public void read(long from, long to, Receiver receiver) {
+            for (int i = 0; i < firsts.size() && firsts.get(i) <= to; i++) {
+                long last = i + 1 < firsts.size() ? firsts.get(i + 1) - 1 : to;
+                OpenSegment next = last < from ? null : segmentAt(firsts.get(i));
+                if (next != null && !next.read(from, Math.min(last, to), receiver)) {
+                    return;
+                }
             }
-            SegmentReader reader = new SegmentReader(file);
-            RecordFormat format = new RecordFormat(identity, first);
+        }
+
+        /** Returns null if the segment is trimmed. */
+        private @Nullable OpenSegment segmentAt(long first) {
+            if (segment == null || segment.first != first) {
+                close();
+                DiskFile file = disk.openExisting(Segment.nameOf(first));
+                segment = file == null ? null : new OpenSegment(first, file);
+            }
+            return segment;
+        }
+
+        @Override
+        public void close() {
+            OpenSegment open = segment;
+            segment = null;
+            if (open != null) {
+                open.file.close();
+            }
+        }
+    }
+
+    private final class OpenSegment {
+        final long first;
+        final DiskFile file;
+        private final RecordFormat format;
+        private @Nullable SegmentReader window;
+
+        // The last record that was found.
+        private long seenPosition;
+        private long seenOffset;
+
+        OpenSegment(long first, DiskFile file) {
+            this.first = first;
+            this.file = file;
+            this.format = new RecordFormat(identity, first);
+        }
+
+        /** Returns false if the receiver has ended the call. */
+        boolean read(long from, long to, Receiver receiver) {
+            SegmentReader reader = window == null ? new SegmentReader(file) : window;
+            window = reader;
             Map.Entry<Long, Long> mark = marks.floorEntry(from);
-            long offset = mark == null || mark.getKey() < first ? Segment.DATA_BEGINS : mark.getValue();
-            long marked = offset;
+            long marked = mark == null || mark.getKey() < first ? Segment.DATA_BEGINS : mark.getValue();
+            long offset = seenPosition <= from ? Math.max(marked, seenOffset) : marked;
             long position = 0;
             while (position < to) {
                 int at = reader.seek(offset, RecordFormat.HEADER_BYTES);
@@ -99,6 +150,8 @@ public final class JournalReader {
                     continue;
                 }
                 position = RecordFormat.position(reader.window(), at);
+                seenPosition = position;
+                seenOffset = offset;
                 if (offset - marked >= MARK_BYTES) {
                     mark(position, offset);
                     marked = offset;

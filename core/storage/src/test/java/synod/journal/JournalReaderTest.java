@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
@@ -25,8 +26,14 @@ final class JournalReaderTest {
     }
 
     private List<Long> read(long from, long to) {
+        try (JournalReader.Cursor cursor = reader.open()) {
+            return read(cursor, from, to);
+        }
+    }
+
+    private static List<Long> read(JournalReader.Cursor cursor, long from, long to) {
         List<Long> slots = new ArrayList<>();
-        reader.read(from, to, new JournalReader.Receiver() {
+        cursor.read(from, to, new JournalReader.Receiver() {
             @Override
             public boolean wants(int kind, long slot, long round, int node) {
                 return true;
@@ -45,6 +52,22 @@ final class JournalReaderTest {
         append(100);
 
         assertThat(read(7, 93)).isEqualTo(LongStream.rangeClosed(7, 93).boxed().toList());
+    }
+
+    @Test
+    void oneCursorReadsRangesInAnyOrder() {
+        append(100);
+        SplittableRandom random = new SplittableRandom(1);
+
+        try (JournalReader.Cursor cursor = reader.open()) {
+            long to = 1;
+            for (int i = 0; i < 500; i++) {
+                long from = 1L + Math.floorMod(to + random.nextInt(-6, 3), 95);
+                to = from + random.nextInt(6);
+                assertThat(read(cursor, from, to))
+                        .isEqualTo(LongStream.rangeClosed(from, to).boxed().toList());
+            }
+        }
     }
 
     @Test

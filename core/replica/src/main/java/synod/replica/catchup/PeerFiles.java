@@ -46,12 +46,14 @@ public final class PeerFiles {
      */
     public List<Entry> read(NodeId reader, JournalRead read) {
         Page page = new Page(read);
-        for (JournalRead.Run run : read.runs()) {
-            if (page.next != run.firstSlot() || page.isFull) {
-                break;
+        try (JournalReader.Cursor cursor = journal.open()) {
+            for (JournalRead.Run run : read.runs()) {
+                if (page.next != run.firstSlot() || page.isFull) {
+                    break;
+                }
+                page.run = run;
+                cursor.read(run.firstPosition(), run.lastPosition(), page);
             }
-            page.run = run;
-            journal.read(run.firstPosition(), run.lastPosition(), page);
         }
         // A peer keeps asking for trimmed slots while it fetches a snapshot.
         if (!page.entries.isEmpty()) {
