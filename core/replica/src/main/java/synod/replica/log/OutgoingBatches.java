@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
-import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 
 /**
@@ -79,10 +78,9 @@ public final class OutgoingBatches {
         if (incarnation.equals(Incarnation.NONE)) {
             beginIncarnation(appliedBatches);
         }
-        Bytes requests = open.toBytes();
-        RequestBatch requestBatch = new RequestBatch(self, incarnation, nextSequence++, openCount, requests);
+        RequestBatch requestBatch = RequestBatch.copyOf(self, incarnation, nextSequence++, openCount, open);
         sealed.addLast(new Sealed(requestBatch, Arrays.copyOf(openWaiters, openCount)));
-        sealedBytes += requests.length();
+        sealedBytes += open.length();
         if (open.array().length > KEPT_BYTES) {
             open = new ByteWriter(requestBatchBytes);
         }

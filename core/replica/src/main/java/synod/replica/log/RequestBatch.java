@@ -6,6 +6,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.replica.wire.peer.NodeIdCodec;
+import synod.replica.wire.peer.ValueCodec;
 
 /**
  * A number of requests from clients of one server, with their place in the stream of that server.
@@ -19,9 +20,29 @@ import synod.replica.wire.peer.NodeIdCodec;
  * @param sequence the place in the stream of that incarnation, from 1
  * @param count the number of requests
  * @param requests the requests, each in the layout of its service
+ * @param headroom is no part of the encoding
  */
-public record RequestBatch(NodeId origin, Incarnation incarnation, long sequence, int count, Bytes requests) {
+public record RequestBatch(
+        NodeId origin, Incarnation incarnation, long sequence, int count, Bytes requests, Headroom headroom) {
+    /** The length of a command before its first batch. */
+    private static final int COMMAND_BYTES = ValueCodec.COMMAND_HEADER_BYTES + 1 + Long.BYTES;
+
     private static final int HEADER_BYTES = 4 + 8 + 8 + 4 + 4;
+
+    /** Creates a batch without headroom. */
+    public RequestBatch(NodeId origin, Incarnation incarnation, long sequence, int count, Bytes requests) {
+        this(origin, incarnation, sequence, count, requests, new Headroom(null));
+    }
+
+    /** Returns a batch with headroom, and with a copy of the requests. */
+    public static RequestBatch copyOf(
+            NodeId origin, Incarnation incarnation, long sequence, int count, ByteWriter requests) {
+        int free = COMMAND_BYTES + NodeIdCodec.length(origin) + HEADER_BYTES;
+        byte[] array = new byte[free + requests.length()];
+        System.arraycopy(requests.array(), 0, array, free, requests.length());
+        return new RequestBatch(
+                origin, incarnation, sequence, count, Bytes.wrap(array, free, requests.length()), new Headroom(array));
+    }
 
     /** Returns the length in a command, in bytes. */
     public int encodedLength() {
@@ -34,7 +55,12 @@ public record RequestBatch(NodeId origin, Incarnation incarnation, long sequence
         out.writeLong(incarnation.coin());
         out.writeLong(sequence);
         out.writeInt(count);
-        out.writeSized(requests);
+        out.writeInt(requests.length());
+        if (out.array() == requests.array() && out.length() == requests.offset()) {
+            out.skip(requests.length());
+        } else {
+            out.write(requests);
+        }
     }
 
     public Bytes encoded() {
@@ -58,6 +84,6 @@ public record RequestBatch(NodeId origin, Incarnation incarnation, long sequence
 
     /** Returns the same requests with another number. */
     RequestBatch renumbered(Incarnation newIncarnation, long newSequence) {
-        return new RequestBatch(origin, newIncarnation, newSequence, count, requests);
+        return new RequestBatch(origin, newIncarnation, newSequence, count, requests, headroom);
     }
 }
