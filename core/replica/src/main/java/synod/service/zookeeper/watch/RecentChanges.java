@@ -176,8 +176,8 @@ public final class RecentChanges {
 
     private void dropOldest() {
         floor = zxids[oldest];
-        acls[oldest] = Acl.OPEN;
-        parentAcls[oldest] = null;
+        References.put(acls, oldest, Acl.OPEN);
+        References.put(parentAcls, oldest, null);
         oldest = slot(1);
         size--;
     }
