@@ -115,6 +115,7 @@ public final class BenchCommand {
             history   writes: the rate of setData with and without the history of znodes, also with values that do not
                       compress. undo: the time to undo 1,000 deletes in two trees. Without a name both; about 3 minutes.
                       --baseline DIR     also measure the writes of that build, with its history
+                      --keep-mib N       size limit of each history (1024); the writes reach the default in the warm-up
                       --znodes N         size of the larger tree (1000000)
                       Also --rounds (4), --seconds (2), --warm-up (16), --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
@@ -302,6 +303,7 @@ public final class BenchCommand {
                 words,
                 Set.of(
                         "--baseline",
+                        "--keep-mib",
                         "--znodes",
                         "--rounds",
                         "--seconds",
@@ -324,7 +326,8 @@ public final class BenchCommand {
         HistoryCost cost =
                 new HistoryCost(settings(options, systems, List.of(), options.count("--rounds", 4), javaOptions), out);
         if (!part.equals("undo")) {
-            cost.writes(options.count("--warm-up", 16), options.count("--seconds", 2));
+            cost.writes(
+                    options.count("--warm-up", 16), options.count("--seconds", 2), options.count("--keep-mib", 1_024));
             out.println();
         }
         if (!part.equals("writes")) {

@@ -58,12 +58,14 @@ final class HistoryCost {
     }
 
     /** Prints the rates of setData. The servers take turns, and each is compared with the one without a history in the same round. */
-    void writes(int warmUpSeconds, int seconds) throws IOException, InterruptedException {
+    void writes(int warmUpSeconds, int seconds, int keepMiB) throws IOException, InterruptedException {
         List<Side> sides = new ArrayList<>();
         try {
             sides.add(new Side("no history", start(synod, List.of("synod.history.keepHours=0"))));
             for (Contender system : settings.contenders()) {
-                sides.add(new Side(system.equals(synod) ? "history" : "baseline", start(system, List.of())));
+                sides.add(new Side(
+                        system.equals(synod) ? "history" : "baseline",
+                        start(system, List.of("synod.history.keepMiB=" + keepMiB))));
             }
             for (Side side : sides) {
                 // Java compiles a part of the server again for each new kind of values.
