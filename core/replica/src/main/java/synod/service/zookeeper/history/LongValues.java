@@ -10,7 +10,7 @@ import synod.kernel.Bytes;
  */
 public final class LongValues {
     /** A shorter value is cheaper to copy than to remember. */
-    private static final int MIN_BYTES = 64;
+    private static final int MIN_BYTES = 256;
 
     private static final int FIRST_CAPACITY = 64;
 
