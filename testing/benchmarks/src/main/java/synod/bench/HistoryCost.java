@@ -57,7 +57,7 @@ final class HistoryCost {
         return RunningEnsemble.start(system, 1, settings.folder(), settings.javaOptions(), lines);
     }
 
-    /** Prints the rates of setData. The servers take turns, and each is compared with the one without a history in the same round. */
+    /** Prints the rates of setData. The servers take turns, and each is compared with the others in the same round. */
     void writes(int warmUpSeconds, int seconds, int keepMiB) throws IOException, InterruptedException {
         List<Side> sides = new ArrayList<>();
         try {
@@ -74,8 +74,9 @@ final class HistoryCost {
                 }
             }
             out.println(
-                    "| setData, 256 at a time | Server | Writes per second | Against no history | Server CPU, s per 100,000 |");
-            out.println("| --- | --- | ---: | ---: | ---: |");
+                    "| setData, 256 at a time | Server | Writes per second | Against no history | Against the row above"
+                            + " | Server CPU, s per 100,000 |");
+            out.println("| --- | --- | ---: | ---: | ---: | ---: |");
             for (Values values : LOADS) {
                 compare(sides, values, seconds * MILLIS);
             }
@@ -95,20 +96,24 @@ final class HistoryCost {
         }
         for (int side = 0; side < sides.size(); side++) {
             LoadResult[] own = results[side];
-            Spread percent = spread(
-                    round -> 100 * own[round].operationsPerSecond() / results[0][round].operationsPerSecond() - 100);
             out.printf(
                     Locale.ROOT,
-                    "| %,d bytes of %s | %s | %,.0f | %+.1f%% (%+.1f to %+.1f) | %.2f |%n",
+                    "| %,d bytes of %s | %s | %,.0f | %s | %s | %.2f |%n",
                     values.bytes,
                     values.isNoise ? "noise" : "zeros",
                     sides.get(side).title,
                     spread(round -> own[round].operationsPerSecond()).median(),
-                    percent.median(),
-                    percent.minimum(),
-                    percent.maximum(),
+                    side == 0 ? "" : change(own, results[0]),
+                    side == 0 ? "" : change(own, results[side - 1]),
                     spread(round -> own[round].serverCpuPer100k()).median());
         }
+    }
+
+    private String change(LoadResult[] own, LoadResult[] other) {
+        Spread percent =
+                spread(round -> 100 * own[round].operationsPerSecond() / other[round].operationsPerSecond() - 100);
+        return String.format(
+                Locale.ROOT, "%+.0f%% (%+.0f to %+.0f)", percent.median(), percent.minimum(), percent.maximum());
     }
 
     private Spread spread(Function<Integer, Double> ofRound) {
