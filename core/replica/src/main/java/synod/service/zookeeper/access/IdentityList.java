@@ -24,6 +24,8 @@ public final class IdentityList {
     @SuppressWarnings({"rawtypes", "unchecked"})
     private final @Nullable List<Identity>[] values = new List[CACHE];
 
+    private int lastAt;
+
     public static Bytes encode(List<Identity> identities) {
         ByteWriter out = new ByteWriter(64);
         out.writeByte(identities.size());
@@ -40,7 +42,13 @@ public final class IdentityList {
     }
 
     public List<Identity> decode(Bytes encoded) throws MalformedBytesException {
+        // Requests come in runs from one connection, and a comparison is faster than the hash.
+        List<Identity> last = values[lastAt];
+        if (last != null && encoded.equals(keys[lastAt])) {
+            return last;
+        }
         int at = encoded.hashCode() & (CACHE - 1);
+        lastAt = at;
         List<Identity> known = values[at];
         if (known != null && encoded.equals(keys[at])) {
             return known;

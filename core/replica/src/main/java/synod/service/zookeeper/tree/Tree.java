@@ -368,7 +368,8 @@ public final class Tree {
         byte[] after =
                 ZnodeRecord.pack(figures, before, ZnodeRecord.nameAt(before), ZnodeRecord.nameLength(before), data);
         walk.replaceRecord(after);
-        dataSize += ZnodeRecord.dataLength(after) - ZnodeRecord.dataLength(before);
+        int growth = (data == null ? 0 : data.length()) - ZnodeRecord.dataLength(before);
+        dataSize += growth;
         memory.replace(path, before, after);
         rows.record(ZnodeRow.Kind.DATA, path, after, walk.childCount());
         rows.report(TreeRows.Op.SET, path, before, after);
@@ -377,7 +378,7 @@ public final class Tree {
         digest = Hash64.fold(digest, version);
         changes.add(EventType.DATA_CHANGED, path, zxid, acl(after), null);
         Stat stat = ZnodeRecord.stat(after, walk.childCount());
-        quotas.changed(path, 0, ZnodeRecord.dataLength(after) - ZnodeRecord.dataLength(before));
+        quotas.changed(path, 0, growth);
         return stat;
     }
 

@@ -18,7 +18,10 @@ final class ArrivalTimes {
         int place = (head + size) & (times.length - 1);
         times[place] = nanos;
         lengths[place] = length;
-        kinds[place] = kind;
+        // Storing a reference costs a memory barrier of the garbage collector.
+        if (kinds[place] != kind) {
+            kinds[place] = kind;
+        }
         size++;
     }
 
