@@ -21,10 +21,10 @@ final class BlockCompressor implements Compressor {
     private static final int KEPT_BUFFER_BYTES = 2 * HistoryRecorder.BLOCK_BYTES;
 
     /** Compression gets one part in this many of the time. At a high rate of writes it would take a processor from the requests. */
-    private static final int TIME_SHARE = 32;
+    private static final int TIME_SHARE = 100;
 
     /** The unused time that is kept for a burst. */
-    private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+    private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final LongSupplier nanoTime;
     private final byte[] buffer = new byte[KEPT_BUFFER_BYTES];

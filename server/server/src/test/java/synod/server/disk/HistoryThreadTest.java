@@ -84,8 +84,8 @@ final class HistoryThreadTest {
                         .limit(3_200)
                         .filter(isCompressedAfter)
                         .count())
-                .isBetween(110L, 150L);
-        assertThat(LongStream.generate(() -> 40_000_000).limit(100).allMatch(isCompressedAfter))
+                .isBetween(38L, 46L);
+        assertThat(LongStream.generate(() -> 110_000_000).limit(100).allMatch(isCompressedAfter))
                 .isTrue();
     }
 }
