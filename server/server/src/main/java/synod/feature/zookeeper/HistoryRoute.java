@@ -50,14 +50,17 @@ final class HistoryRoute {
             ChangePage page = new ChangePage(query, acl -> call.caller().may(Acl.READ, acl));
             HistoryView view = access.view(tree -> {});
             page.select(view);
-            List<JsonObject> changes = page.complete(access.view(page::lookAt)).stream()
+            HistoryView later = access.view(page::lookAt);
+            List<JsonObject> changes = page.complete(later).stream()
                     .map(entry -> json(entry, call.caller()))
                     .toList();
             ChangePage.Cursor next = page.next();
-            return AdminAnswer.of(History.reach(view)
-                    .with("changes", changes)
-                    .with("next", next == null ? null : JsonObject.hex(next.zxid()) + "-" + next.part())
-                    .get());
+            // The page lacks the changes that the log has dropped meanwhile.
+            return AdminAnswer.of(
+                    History.reach(later.reach().zxid() > view.reach().zxid() ? later : view)
+                            .with("changes", changes)
+                            .with("next", next == null ? null : JsonObject.hex(next.zxid()) + "-" + next.part())
+                            .get());
         });
     }
 

@@ -130,7 +130,8 @@ public final class HistoryLog implements AutoCloseable {
      * @param journalIdentity the identity of the journal of the server
      */
     public void open(long journalIdentity, long nowMillis) {
-        close();
+        // The resume would cut the blocks after the last checkpoint.
+        closeWithoutFlush();
         segments.clear();
         bytes = 0;
         journal = journalIdentity;

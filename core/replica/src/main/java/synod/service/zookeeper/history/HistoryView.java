@@ -95,7 +95,10 @@ public final class HistoryView {
             } catch (ReaderFailureException e) {
                 throw e.failure;
             } catch (MalformedBytesException | DiskFailureException e) {
-                Reach.Limit limit = folder.disk().exists(part.name) || i > 0 ? Reach.Limit.DISK : Reach.Limit.SIZE;
+                // The log gives up its oldest files first, also during this scan.
+                boolean isGap = parts.subList(0, i + 1).stream()
+                        .anyMatch(older -> folder.disk().exists(older.name));
+                Reach.Limit limit = isGap ? Reach.Limit.DISK : Reach.Limit.SIZE;
                 reach = proved.zxid() < reach.zxid() ? reach : new Reach(proved.zxid(), proved.millis(), limit);
                 return;
             }

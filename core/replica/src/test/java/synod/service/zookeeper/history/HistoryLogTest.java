@@ -210,6 +210,22 @@ final class HistoryLogTest {
         assertThat(view.reach().zxid()).isEqualTo(2_000);
     }
 
+    @Test
+    void filesThatLoseTheirRoomDuringARequestAreNoGap() {
+        server.maxBytes = 32 << 10;
+        server.load(new Tree(), RecordedTree.JOURNAL);
+        IntStream.range(0, 2_000).forEach(i -> server.create("/n" + i));
+        HistoryView view = server.view();
+        List<String> before = files();
+
+        IntStream.range(0, 500).forEach(i -> server.create("/later" + i));
+
+        assertThat(files()).doesNotContainAnyElementsOf(before.subList(0, 3));
+        assertThat(server.paths(view)).isNotEmpty().hasSize((int)
+                (2_000 - view.reach().zxid()));
+        assertThat(view.reach().limit()).isEqualTo(Reach.Limit.SIZE);
+    }
+
     /** Writes until the newest file overwrites the first one, whose end has a deleted secret. */
     private void overwriteSecret() {
         server.maxBytes = 64 << 10;
