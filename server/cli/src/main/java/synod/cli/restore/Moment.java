@@ -24,8 +24,10 @@ record Moment(String argument) {
         }
         long millis = time(option, typed, now, ", or a zxid such as 0x10000002a");
         if (millis > now.toInstant().toEpochMilli()) {
-            throw new UsageException(option + " " + typed
-                    + " is in the future. Times without an offset are in the zone " + now.getZone());
+            String hint = text.matches("[0-9]+")
+                    ? "A plain number is a time since 1970, and a zxid begins with 0x"
+                    : "Times without an offset are in the zone " + now.getZone();
+            throw new UsageException(option + " " + typed + " is in the future. " + hint);
         }
         return new Moment(Long.toString(millis));
     }

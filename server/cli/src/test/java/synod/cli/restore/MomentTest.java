@@ -34,6 +34,7 @@ final class MomentTest {
                 .containsExactly(10L, 90L, 5L, 900L, 60L, 2L);
         assertThat(Moment.parse("--before", "0x20", NOW).argument()).isEqualTo("0x20");
         assertThatThrownBy(() -> minutesAgo("2031-01-01 00:00")).hasMessageContaining("in the future");
+        assertThatThrownBy(() -> minutesAgo("4294968361")).hasMessageContaining("a zxid begins with 0x");
         assertThatThrownBy(() -> minutesAgo("10")).hasMessageContaining("--at needs a time");
     }
 
