@@ -111,7 +111,7 @@ final class DirectWritesTest {
             return DirectWrites.openDirect(at);
         };
 
-        try (FileDisk disk = FileDisk.open(path.getParent());
+        try (FileDisk disk = FileDisk.open(path.resolveSibling("."));
                 DiskFile file = wrap(disk.open("a"), system)) {
             int whole = buffer.capacity();
             for (int length : new int[] {100, whole - 100, whole, 4_096, whole, whole, 7}) {
