@@ -1,5 +1,6 @@
 package synod.replica.log;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -28,6 +29,26 @@ public record RequestBatch(
     private static final int COMMAND_BYTES = ValueCodec.COMMAND_HEADER_BYTES + 1 + Long.BYTES;
 
     private static final int HEADER_BYTES = 4 + 8 + 8 + 4 + 4;
+
+    /**
+     * The free bytes before the requests of a batch that this server has sealed. They fit the headers of a command that has only this batch,
+     * so the requests need no second copy. A command never changes, so only the first one gets them.
+     */
+    public static final class Headroom {
+        private byte @Nullable [] array;
+
+        /** @param array has the free bytes and then the requests; null if there are no free bytes */
+        private Headroom(byte @Nullable [] array) {
+            this.array = array;
+        }
+
+        /** Returns the array for a command of this length: that of the requests if possible, or a new one. */
+        public byte[] take(int commandBytes) {
+            byte[] own = array;
+            array = null;
+            return own != null && own.length == commandBytes ? own : new byte[commandBytes];
+        }
+    }
 
     /** Creates a batch without headroom. */
     public RequestBatch(NodeId origin, Incarnation incarnation, long sequence, int count, Bytes requests) {
