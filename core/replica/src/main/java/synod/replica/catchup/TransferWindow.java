@@ -43,6 +43,9 @@ public final class TransferWindow {
     /** The longest recent round trip. */
     private long longestNanos;
 
+    /** The length of the last pieces, as far as all of them were late. */
+    private long lateBytes;
+
     private int doublings;
 
     /** @param retransmitNanos the shortest time after which a piece counts as lost */
@@ -79,7 +82,12 @@ public final class TransferWindow {
         double target = emptyNanos + emptyNanos / 4.0 + QUEUE_NANOS + 2 * noiseNanos;
         noiseNanos -= noiseNanos / NOISE_DECAY;
         double growth = Math.max(-0.5, Math.min(MAX_GROWTH, 2 * (target / Math.max(1, roundTripNanos) - 1)));
-        bytes = Math.max(minBytes, Math.min(maxBytes, bytes + (long) (growth * Math.min(pieceBytes, bytes))));
+        lateBytes = growth < 0 ? lateBytes + pieceBytes : 0;
+        // A queue before the link delays each piece. A pause of the receiver or its disk delays only some, and needs a
+        // wide window.
+        if (growth >= 0 || lateBytes >= bytes) {
+            bytes = Math.max(minBytes, Math.min(maxBytes, bytes + (long) (growth * Math.min(pieceBytes, bytes))));
+        }
     }
 
     /** Notes that pieces are sent again. */

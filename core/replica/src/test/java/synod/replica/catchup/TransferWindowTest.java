@@ -1,0 +1,44 @@
+package synod.replica.catchup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class TransferWindowTest {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final int PIECE_BYTES = 400_000;
+    private static final int PIECES = 10;
+    private static final int MAX_BYTES = PIECES * PIECE_BYTES;
+
+    private final TransferWindow window = new TransferWindow(MAX_BYTES, PIECE_BYTES, 50 * MILLISECOND);
+
+    private void arrive(int pieces, int roundTripMillis) {
+        for (int i = 0; i < pieces; i++) {
+            window.onArrived(window.pieceBytes(), roundTripMillis * MILLISECOND);
+        }
+    }
+
+    @BeforeEach
+    void fill() {
+        arrive(20, 40);
+        assertThat(window.bytes()).isEqualTo(MAX_BYTES);
+    }
+
+    @Test
+    void pausesOfTheReceiverLeaveItWide() {
+        for (int pause = 0; pause < 10; pause++) {
+            arrive(PIECES - 1, 200);
+            arrive(1, 80);
+        }
+
+        assertThat(window.bytes()).isEqualTo(MAX_BYTES);
+    }
+
+    @Test
+    void aLastingQueueShrinksIt() {
+        arrive(3 * PIECES, 200);
+
+        assertThat(window.bytes()).isLessThan(MAX_BYTES / 4);
+    }
+}
