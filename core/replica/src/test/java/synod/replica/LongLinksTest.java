@@ -14,6 +14,7 @@ import synod.journal.MemoryDisk;
 import synod.kernel.Membership;
 import synod.multipaxos.Message;
 import synod.replica.catchup.CatchUpNote;
+import synod.replica.log.LogNote;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
@@ -47,6 +48,20 @@ final class LongLinksTest {
         RealSizes.takeSnapshots(ensemble);
         ensemble.run(500);
         return empty;
+    }
+
+    /** Returns a follower that is 40 ms away, and has just started. It lacks this many megabytes of the journal. */
+    private Ensemble.Node returningFollower(TestClient writer, int megabytes) {
+        ensemble.keepsJournals = true;
+        Ensemble.Node away = ensemble.follower();
+        away.crash();
+        for (int i = 0; i < 10 * megabytes; i++) {
+            assertThat(writer.create("/" + i, VALUE.repeat(5), 0).error()).isZero();
+        }
+        ensemble.run(100);
+        ensemble.delayMillis = 20;
+        away.start();
+        return away;
     }
 
     /** Writes at a steady rate until the condition is true, for at most two minutes. Returns the milliseconds. */
@@ -83,15 +98,7 @@ final class LongLinksTest {
     @Test
     void aServerThatGetsLittleProcessorTimeCatchesUp() {
         TestClient writer = start(0);
-        ensemble.keepsJournals = true;
-        Ensemble.Node busy = ensemble.follower();
-        busy.crash();
-        for (int i = 0; i < 200; i++) {
-            assertThat(writer.create("/" + i, VALUE.repeat(5), 0).error()).isZero();
-        }
-        ensemble.run(100);
-        ensemble.delayMillis = 20;
-        busy.start();
+        Ensemble.Node busy = returningFollower(writer, 20);
         SplittableRandom random = new SplittableRandom(1);
 
         assertThat(writeUntil(writer, 0, Integer.MAX_VALUE, () -> {
@@ -101,6 +108,34 @@ final class LongLinksTest {
                     return busy.status().serving();
                 }))
                 .isLessThan(2_500);
+    }
+
+    @Test
+    void aTransferThatWaitsForFsyncsCausesNoWarning() {
+        TestClient writer = start(0);
+        Ensemble.Node back = returningFollower(writer, 20);
+
+        writeUntil(writer, 0, Integer.MAX_VALUE, () -> {
+            if (ensemble.now() > back.diskStalledUntil) {
+                back.diskStalledUntil = ensemble.now() + 100 * MILLISECOND;
+            }
+            return back.status().serving();
+        });
+
+        assertThat(back.replica().log().memoryWaits()).isPositive();
+        assertThat(back.notes).noneMatch(LogNote.WritesWait.class::isInstance);
+    }
+
+    @Test
+    void aSourceWhoseDiskAnswersLateFillsTheWindow() {
+        TestClient writer = start(0);
+        Ensemble.Node back = returningFollower(writer, 40);
+
+        assertThat(writeUntil(writer, 0, Integer.MAX_VALUE, () -> {
+                    ensemble.all().forEach(node -> node.areSnapshotsStalled = ensemble.now() / MILLISECOND % 15 != 0);
+                    return back.status().serving();
+                }))
+                .isLessThan(800);
     }
 
     @Test

@@ -30,6 +30,9 @@ public final class ChosenPages {
     /** An array of half a MiB gets a region of the collector G1 for itself, and can start a marking of the whole heap. */
     private static final long MAX_PAGE_BYTES = 480 << 10;
 
+    /** One read of the journal supplies up to this many pages. Each waits for two threads, which would limit the speed on a busy machine. */
+    private static final int PAGES_PER_READ = 4;
+
     /** @param isFirst true if no other page was on its way when this one left */
     private record Page(long lastSlot, long bytes, long sentAt, boolean isRepeated, boolean isFirst) {}
 
@@ -187,7 +190,9 @@ public final class ChosenPages {
         long first = stream.nextSlot;
         long certain = first > startSlot ? last : Math.min(last, index.recordedUpTo(first));
         long position = durable.getAsLong();
-        JournalRead read = index.read(first, certain, stream.window.pieceBytes(), position);
+        int pageBytes = stream.window.pieceBytes();
+        long pages = Math.max(1, Math.min(PAGES_PER_READ, (stream.window.bytes() - stream.sentBytes) / pageBytes));
+        JournalRead read = index.read(first, certain, pages * pageBytes, position);
         if (read == null) {
             onMissing(peer, stream);
             return;
@@ -209,7 +214,7 @@ public final class ChosenPages {
         stream.isReading = false;
         if (firstSlot == stream.nextSlot) {
             if (!entries.isEmpty()) {
-                send(now, peer, stream, entries);
+                sendPages(now, peer, stream, entries);
             } else if (stream.isEarly) {
                 // The peer asks again, and the record is durable by then.
                 return;
@@ -234,6 +239,21 @@ public final class ChosenPages {
         }
         // If the snapshot is too old, the peer asks another server meanwhile.
         answer(peer, slot, List.of(), Math.max(slot, snapshot + 1));
+    }
+
+    private void sendPages(long now, NodeId peer, Stream stream, List<Entry> entries) {
+        int first = 0;
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            long weight = entries.get(i).weight();
+            if (i > first && bytes + weight > stream.window.pieceBytes()) {
+                send(now, peer, stream, entries.subList(first, i));
+                first = i;
+                bytes = 0;
+            }
+            bytes += weight;
+        }
+        send(now, peer, stream, entries.subList(first, entries.size()));
     }
 
     private void send(long now, NodeId peer, Stream stream, List<Entry> entries) {

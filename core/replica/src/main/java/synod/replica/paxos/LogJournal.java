@@ -20,6 +20,9 @@ final class LogJournal {
     private long persisted;
     private long durable;
 
+    /** The position of the last value that came from a transfer. */
+    private long learnt;
+
     /**
      * @param accepted the positions of accepted values that the applied state does not contain yet
      * @param leftOutUpTo the start has left the values up to this slot in the journal; {@code accepted} lacks them
@@ -70,6 +73,16 @@ final class LogJournal {
     /** Returns true if a peer's window of chosen values has no room any more, on top of a backlog that {@link #isFilling}. */
     boolean isFarBehind() {
         return backlog.bytes() >= 2 * maxBacklogBytes;
+    }
+
+    /** Notes that the newest records have values from a transfer. */
+    void onLearnt() {
+        learnt = persisted;
+    }
+
+    /** Returns true if values from a transfer wait for the disk. A transfer takes all the room, however fast the disk is. */
+    boolean isLearning() {
+        return durable < learnt;
     }
 
     void onApplied(long slot) {

@@ -112,6 +112,9 @@ public final class PaxosLog implements OrderedLog {
             run(now);
         } else {
             step(now, new Event.Received(from, content));
+            if (content instanceof Message.Learned && hasCommands(content)) {
+                journal.onLearnt();
+            }
         }
     }
 
@@ -247,7 +250,10 @@ public final class PaxosLog implements OrderedLog {
         boolean isFull = waitsForDisk() || core.memory().isFull();
         if (isFull && !wasFull) {
             memoryWaits++;
-            ports.note(new LogNote.WritesWait(memoryBytes()));
+            // A disk that is too slow for a transfer is reported by CatchUpWatch.
+            if (isHeld || core.memory().isFull() || !journal.isLearning()) {
+                ports.note(new LogNote.WritesWait(memoryBytes()));
+            }
         }
         wasFull = isFull;
     }
