@@ -16,12 +16,17 @@ public final class PeerBuffers {
     private final long maxBytes;
     private final BiConsumer<PeerConnection, String> onLimit;
     private final List<PeerConnection> open = new ArrayList<>();
+    private final PeerReads reads = new PeerReads();
     private long refusals;
 
     /** @param onLimit receives the connection that has reached a limit, and the reaction as the start of a log line */
     PeerBuffers(long maxBytes, BiConsumer<PeerConnection, String> onLimit) {
         this.maxBytes = maxBytes;
         this.onLimit = onLimit;
+    }
+
+    PeerReads reads() {
+        return reads;
     }
 
     void add(PeerConnection connection) {

@@ -338,7 +338,7 @@ public final class PeerLinks implements ServerLinks {
                 return;
             }
             unidentified++;
-            PeerSocket.configure(channel, sockets);
+            PeerSocket.configure(channel, sockets, buffers.reads());
             guard.accept(channel, PeerGuard.Port.PEER);
             channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, null));
         }
@@ -374,7 +374,7 @@ public final class PeerLinks implements ServerLinks {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        PeerSocket.configure(channel, sockets);
+                        PeerSocket.configure(channel, sockets, buffers.reads());
                         guard.dial(channel, named, Bytes.EMPTY);
                         channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, peer));
                     }

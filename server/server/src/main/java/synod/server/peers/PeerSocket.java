@@ -12,10 +12,11 @@ final class PeerSocket {
 
     private PeerSocket() {}
 
-    static void configure(SocketChannel channel, Sockets sockets) {
+    static void configure(SocketChannel channel, Sockets sockets, PeerReads reads) {
         channel.config().setTcpNoDelay(true);
         channel.config().setKeepAlive(true);
         channel.config().setOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT);
+        channel.config().setRecvByteBufAllocator(reads);
         if (sockets.isEpoll()) {
             // Without this option, a write to a machine that has lost power or network fails only after many minutes.
             channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, DEAD_PEER_MILLIS);
