@@ -27,12 +27,11 @@ public final class Logs {
 
     /** Installs this log. */
     static void install() {
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         if (System.getProperty("logback.configurationFile") != null) {
-            separate(context);
+            separate((LoggerContext) LoggerFactory.getILoggerFactory());
             return;
         }
-        context.reset();
+        LoggerContext context = emptyContext();
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
         root.addAppender(new Queue(
@@ -40,6 +39,13 @@ public final class Logs {
                 console(context, "System.out", "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%n"),
                 false));
         context.getLogger("io.netty").setLevel(Level.WARN);
+    }
+
+    private static LoggerContext emptyContext() {
+        BareLogback.choose();
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        return context;
     }
 
     /** Puts a queue before each output of a configuration, and again whenever Logback has reloaded it. */
@@ -85,8 +91,7 @@ public final class Logs {
 
     /** Installs the log of a command instead: only warnings, on standard error, so that its output has nothing else. */
     public static void installForCommand() {
-        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.reset();
+        LoggerContext context = emptyContext();
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(console(context, "System.err", "synod: %msg%n"));
