@@ -1,6 +1,7 @@
 package synod.replica.catchup;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ public final class ChosenPages {
     /** An array of half a MiB gets a region of the collector G1 for itself, and can start a marking of the whole heap. */
     private static final long MAX_PAGE_BYTES = 480 << 10;
 
-    /** One read of the journal supplies up to this many pages. Each waits for two threads, which would limit the speed on a busy machine. */
+    /** One read of the journal supplies this many pages. Each read opens files and waits for two threads, which limits the speed. */
     private static final int PAGES_PER_READ = 4;
 
     /** @param isFirst true if no other page was on its way when this one left */
@@ -40,6 +41,10 @@ public final class ChosenPages {
     private static final class Stream {
         final TransferWindow window;
         final ArrayDeque<Page> sent = new ArrayDeque<>();
+
+        /** The rest of the last read of the journal, from {@link #nextSlot} on. It is shorter than the window. */
+        final ArrayDeque<Entry> unsent = new ArrayDeque<>();
+
         long sentBytes;
         long nextSlot;
         long lastSlot;
@@ -110,6 +115,9 @@ public final class ChosenPages {
         acknowledge(now, stream, first);
         stream.lastSlot = request.lastSlot();
         if (stream.sent.isEmpty()) {
+            if (stream.nextSlot != first) {
+                stream.unsent.clear();
+            }
             stream.nextSlot = first;
             stream.missingSlot = 0;
             if (first >= core.memory().firstSlot() && fitsOnePage(stream)) {
@@ -175,11 +183,14 @@ public final class ChosenPages {
         while (stream.nextSlot <= last
                 && stream.sentBytes < stream.window.bytes()
                 && stream.nextSlot != stream.missingSlot) {
-            if (stream.nextSlot < core.memory().firstSlot()) {
+            if (!stream.unsent.isEmpty()) {
+                send(now, peer, stream, takePage(stream));
+            } else if (stream.nextSlot >= core.memory().firstSlot()) {
+                send(now, peer, stream, core.memory().page(stream.nextSlot, last, stream.window.pieceBytes()));
+            } else {
                 read(peer, stream, last);
                 return;
             }
-            send(now, peer, stream, core.memory().page(stream.nextSlot, last, stream.window.pieceBytes()));
         }
     }
 
@@ -190,9 +201,7 @@ public final class ChosenPages {
         long first = stream.nextSlot;
         long certain = first > startSlot ? last : Math.min(last, index.recordedUpTo(first));
         long position = durable.getAsLong();
-        int pageBytes = stream.window.pieceBytes();
-        long pages = Math.max(1, Math.min(PAGES_PER_READ, (stream.window.bytes() - stream.sentBytes) / pageBytes));
-        JournalRead read = index.read(first, certain, pages * pageBytes, position);
+        JournalRead read = index.read(first, certain, (long) PAGES_PER_READ * stream.window.pieceBytes(), position);
         if (read == null) {
             onMissing(peer, stream);
             return;
@@ -214,7 +223,7 @@ public final class ChosenPages {
         stream.isReading = false;
         if (firstSlot == stream.nextSlot) {
             if (!entries.isEmpty()) {
-                sendPages(now, peer, stream, entries);
+                stream.unsent.addAll(entries);
             } else if (stream.isEarly) {
                 // The peer asks again, and the record is durable by then.
                 return;
@@ -241,19 +250,16 @@ public final class ChosenPages {
         answer(peer, slot, List.of(), Math.max(slot, snapshot + 1));
     }
 
-    private void sendPages(long now, NodeId peer, Stream stream, List<Entry> entries) {
-        int first = 0;
-        long bytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            long weight = entries.get(i).weight();
-            if (i > first && bytes + weight > stream.window.pieceBytes()) {
-                send(now, peer, stream, entries.subList(first, i));
-                first = i;
-                bytes = 0;
-            }
-            bytes += weight;
-        }
-        send(now, peer, stream, entries.subList(first, entries.size()));
+    /** Takes a page from the values that were read ahead. One value always fits. */
+    private static List<Entry> takePage(Stream stream) {
+        List<Entry> page = new ArrayList<>();
+        long room = stream.window.pieceBytes();
+        do {
+            Entry entry = stream.unsent.removeFirst();
+            page.add(entry);
+            room -= entry.weight();
+        } while (!stream.unsent.isEmpty() && stream.unsent.getFirst().weight() <= room);
+        return page;
     }
 
     private void send(long now, NodeId peer, Stream stream, List<Entry> entries) {
@@ -304,6 +310,10 @@ public final class ChosenPages {
     }
 
     private void release(NodeId peer) {
+        Stream stream = streams.get(peer);
+        if (stream != null) {
+            stream.unsent.clear();
+        }
         if (keptUntil.remove(peer) != null) {
             disk.releaseFiles(peer);
         }
