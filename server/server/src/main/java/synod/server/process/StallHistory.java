@@ -1,6 +1,5 @@
 package synod.server.process;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,23 +74,19 @@ public final class StallHistory {
         }
         StringBuilder text = new StringBuilder();
         if (stopped[0] > 0) {
-            text.append("this server was paused for ").append(seconds(stopped[1]));
+            text.append("this server was paused for ").append(Seconds.text(stopped[1]));
             if (stopped[0] > 1) {
                 text.append(" (").append(stopped[0]).append(" times)");
             }
         }
         if (slow[0] > 0) {
             text.append(text.isEmpty() ? "" : ", ").append(slow[0]).append(" slow fsync(s) took up to ");
-            text.append(seconds(slow[2]));
+            text.append(Seconds.text(slow[2]));
         }
         if (isFsyncRunning) {
             text.append(text.isEmpty() ? "" : ", ").append("an fsync has been running for ");
-            text.append(seconds(runningFsyncNanos));
+            text.append(Seconds.text(runningFsyncNanos));
         }
         return text.toString();
-    }
-
-    private static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 }

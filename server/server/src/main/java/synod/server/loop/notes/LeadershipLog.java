@@ -1,7 +1,6 @@
 package synod.server.loop.notes;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,6 +10,7 @@ import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
+import synod.server.process.Seconds;
 
 /**
  * Log of leader changes and outages. A change of leader that ends before clients are disconnected is normal and gets
@@ -101,7 +101,7 @@ final class LeadershipLog {
     }
 
     private String sinceLoss(long now) {
-        return isLeaderLost ? ", " + seconds(now - lostAt) + " after the loss of the last leader" : "";
+        return isLeaderLost ? ", " + Seconds.text(now - lostAt) + " after the loss of the last leader" : "";
     }
 
     private static String reason(ConsensusNote.StepDownReason reason) {
@@ -120,7 +120,7 @@ final class LeadershipLog {
             beginOutage(notServing.nanos(), now);
             log.warn(
                     "no leader for {}: clients cannot write, and are disconnected before their sessions end. {}",
-                    seconds(notServing.nanos()),
+                    Seconds.text(notServing.nanos()),
                     nextStep());
         }
     }
@@ -132,7 +132,7 @@ final class LeadershipLog {
                     "server {} leads but has received nothing from this server for {}: clients are disconnected before"
                             + " their sessions end, and this server makes a new connection. Check the network between the two",
                     notHeard.leader().value(),
-                    seconds(notHeard.nanos()));
+                    Seconds.text(notHeard.nanos()));
         }
     }
 
@@ -153,7 +153,7 @@ final class LeadershipLog {
         if (isOutage) {
             log.info(
                     "outage over after {}: serving clients again, server {} leads{}",
-                    seconds(now - outageBegan),
+                    Seconds.text(now - outageBegan),
                     number,
                     voting);
         } else {
@@ -183,7 +183,7 @@ final class LeadershipLog {
                     status.appliedSlot(),
                     status.chosenSlot());
         } else if (isOutage) {
-            log.warn("still no leader after {}. {}", seconds(now - outageBegan), nextStep());
+            log.warn("still no leader after {}. {}", Seconds.text(now - outageBegan), nextStep());
         } else if (isFirst) {
             log.info("not serving clients yet: no leader. {}", nextStep());
         } else {
@@ -201,9 +201,5 @@ final class LeadershipLog {
         return missing.size() == 1
                 ? "Server " + numbers + " is not connected: start it, or check the network"
                 : "Servers " + numbers + " are not connected: start them, or check the network";
-    }
-
-    private static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 }
