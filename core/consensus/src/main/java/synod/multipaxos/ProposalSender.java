@@ -22,6 +22,11 @@ final class ProposalSender {
     /** Time of the last repetition to each voter, by index. */
     private final long[] repeatedAt;
 
+    /** The last slot with a large value that each voter was seen to have received, and the time of that, by index. */
+    private final long[] arrivedSlot;
+
+    private final long[] arrivedAt;
+
     private long repeatAt = Long.MAX_VALUE;
 
     ProposalSender(
@@ -39,6 +44,8 @@ final class ProposalSender {
         this.ballot = ballot;
         this.unanswered = new int[members.voters().size()];
         this.repeatedAt = new long[members.voters().size()];
+        this.arrivedSlot = new long[members.voters().size()];
+        this.arrivedAt = new long[members.voters().size()];
         Arrays.fill(repeatedAt, Long.MIN_VALUE);
     }
 
@@ -106,6 +113,17 @@ final class ProposalSender {
         long sentBefore = Math.min(answeredSentAt - 1, now - Math.max(waitNanos, roundNanos));
         if (repeatedAt[index] > sentBefore || window.sentAt(window.low()) > sentBefore) {
             return;
+        }
+        if (settings.transferNanos(valueAt(window.low()).weight()) > 0) {
+            // A slow link may have used up the wait, so the disk gets its own. Only a copy of a small value is cheaper
+            // than that.
+            if (arrivedSlot[index] != window.low()) {
+                arrivedSlot[index] = window.low();
+                arrivedAt[index] = now;
+            }
+            if (now - arrivedAt[index] < settings.retransmitNanos() + roundNanos) {
+                return;
+            }
         }
         int round = unanswered[index]++;
         if (round < 4 || (round & 15) == 0) {

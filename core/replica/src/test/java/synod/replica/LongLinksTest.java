@@ -15,6 +15,7 @@ import synod.kernel.Membership;
 import synod.multipaxos.Message;
 import synod.replica.catchup.CatchUpNote;
 import synod.replica.log.LogNote;
+import synod.replica.log.OrderedLog;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
@@ -170,6 +171,32 @@ final class LongLinksTest {
         assertThat(writeUntil(writer, 0, Integer.MAX_VALUE, () -> slow.status().serving()))
                 .isLessThan(7_000);
         assertThat(ensemble.longestHeartbeatWaitNanos).isLessThan(200 * MILLISECOND);
+    }
+
+    /** A voter answers the heartbeats behind a large proposal at once, and the proposal only after its fsync. */
+    @ParameterizedTest
+    @ValueSource(ints = {40, 150})
+    void aLargeProposalCrossesASlowLinkOnce(int fsyncMillis) {
+        TestClient writer = start(0);
+        ensemble.delayMillis = 15;
+        ensemble.bytesPerMilli = TEN_MEGABITS;
+        String large = VALUE.repeat(25);
+
+        for (int millis = 0; millis < 10_000; millis++) {
+            if (millis % 1_003 == 0) {
+                writer.send(OpCode.SET_DATA, TestClient.setBody("/n", large, -1));
+            }
+            for (Ensemble.Node node : ensemble.all()) {
+                OrderedLog log = node.replica().log();
+                if (log.durableUpTo() == log.persistedUpTo()) {
+                    node.diskStalledUntil = ensemble.now() + fsyncMillis * MILLISECOND;
+                }
+            }
+            ensemble.run(1);
+        }
+
+        assertThat(writer.answers).hasSize(10);
+        assertThat(ensemble.sentBytes).isLessThan(21L * large.length());
     }
 
     @Test
