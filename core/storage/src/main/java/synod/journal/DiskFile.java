@@ -39,6 +39,23 @@ public interface DiskFile extends AutoCloseable {
     void preallocate(long size);
 
     /**
+     * Extends the file to at least {@code size} bytes without writing them. The new part may be a hole, which reads as zeros and has no
+     * space on the disk. Durable only after {@link #fsync}.
+     */
+    default void extend(long size) {
+        preallocate(size);
+    }
+
+    /**
+     * Writes zeros from one position up to another, so that a hole there gets its space.
+     *
+     * @throws DiskFullException if there is no space; the caller may try again later
+     */
+    default void fill(long from, long to) {
+        write(from, ByteBuffer.allocate(Math.toIntExact(to - from)));
+    }
+
+    /**
      * Makes every earlier write, preallocation and truncation of this file durable with an fsync. After a failure the
      * content of the disk is unknown, so the caller must not try again.
      */

@@ -11,14 +11,20 @@ import org.jspecify.annotations.Nullable;
  * when the journal is opened, and later by a {@link JournalReader}. Not thread-safe.
  *
  * <p>After a failed write or fsync the content of the disk is unknown. The journal then refuses every call and does not
- * try again. The only exception is {@link DiskFullException} from {@link #append}, when there is no space for a new
- * segment. Nothing was appended then, and the caller may append the same record again later.
+ * try again. The only exception is {@link DiskFullException} from {@link #append}, when there is no space for the
+ * record. Nothing was appended then, and the caller may append the same record again later.
  */
 public final class Journal implements AutoCloseable {
     private static final int MIN_BUFFER_BYTES = 4096;
     private static final long FIRST_SEGMENT_BYTES = 1024L * 1024;
     private static final long SHORTEST_SEGMENT_BYTES = 64L * 1024;
     private static final int PAGE_BYTES = 4096;
+
+    /** A group is small below this part of the buffer. For a larger one, zeros would take longer than the metadata of a hole. */
+    private static final int SMALL_GROUP_DIVISOR = 4;
+
+    /** A hole is filled in steps of this part of the buffer. The records of a large group replace most zeros before they reach the disk. */
+    private static final int FILL_DIVISOR = 16;
 
     private final Disk disk;
     private final JournalSettings settings;
@@ -33,6 +39,7 @@ public final class Journal implements AutoCloseable {
 
     private ByteBuffer buffer;
     private int buffered;
+    private long groupBytes;
     private long written;
     private long last;
     private long forced;
@@ -77,8 +84,7 @@ public final class Journal implements AutoCloseable {
      *
      * @return the position of the record: one more than that of the previous record
      * @throws IllegalArgumentException if the body is longer than the settings allow
-     * @throws DiskFullException if there is no space for another segment; nothing was appended, and the caller may try
-     *     again
+     * @throws DiskFullException if there is no space; nothing was appended, and the caller may try again
      * @throws DiskFailureException if the disk fails or failed before
      */
     public long append(JournalRecord record) {
@@ -89,9 +95,12 @@ public final class Journal implements AutoCloseable {
         }
         int size = Math.toIntExact(RecordFormat.size(record.body().length()));
         if (written + buffered + size > segment.length()) {
-            attempt(this::fsyncSegment);
-            NextSegment next = prepareFor(size);
-            attempt(() -> roll(next));
+            changeSegment(size);
+        }
+        long end = written + buffered + size;
+        if (!segment.isFilled(end)) {
+            long step = fillStep();
+            takeSpace(() -> segment.fill((end + step - 1) / step * step));
         }
         if (buffered > 0 && buffered + size > settings.bufferBytes()) {
             attempt(this::write);
@@ -99,6 +108,7 @@ public final class Journal implements AutoCloseable {
         makeRoom(size);
         format.encode(buffer, buffered, written + buffered, last + 1, forced, record);
         buffered += size;
+        groupBytes += size;
         last++;
         return last;
     }
@@ -259,7 +269,7 @@ public final class Journal implements AutoCloseable {
         return end == wholePages(written) ? buffered : (int) (end - written);
     }
 
-    private static long wholePages(long bytes) {
+    static long wholePages(long bytes) {
         return (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
     }
 
@@ -271,13 +281,23 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Completes the next segment, with room for a record of this size. */
-    private NextSegment prepareFor(int size) {
-        long needed = wholePages((long) Segment.DATA_BEGINS + size);
+    private long fillStep() {
+        return wholePages(settings.bufferBytes() / FILL_DIVISOR);
+    }
+
+    /** Changes to a segment with room for a record of this size. */
+    private void changeSegment(int size) {
+        // A later use of the old file relies on all of its space.
+        takeSpace(() -> segment.fill(segment.length()));
+        attempt(this::fsyncSegment);
+        takeSpace(() -> spare().prepareAll(wholePages((long) Segment.DATA_BEGINS + size)));
+        attempt(() -> roll(spare()));
+    }
+
+    /** Runs a disk operation that may be repeated if it finds no space. After any other failure, the journal refuses every later call. */
+    private void takeSpace(Runnable work) {
         try {
-            NextSegment next = spare();
-            next.prepareAll(needed);
-            return next;
+            work.run();
         } catch (DiskFullException full) {
             isCramped = true;
             throw full;
@@ -305,8 +325,14 @@ public final class Journal implements AutoCloseable {
     }
 
     private void prepareNext() {
+        long group = groupBytes;
+        groupBytes = 0;
         try {
-            spare().keepPace(written, segment.length());
+            NextSegment next = spare();
+            if (group < settings.bufferBytes() / SMALL_GROUP_DIVISOR) {
+                next.onSmallGroup(group);
+            }
+            next.keepPace(written, segment.length());
             isCramped = false;
         } catch (DiskFullException full) {
             // This is not a failure yet: the current segment has room, and the host checks isCramped().
@@ -318,10 +344,16 @@ public final class Journal implements AutoCloseable {
         NextSegment next = spare;
         if (next == null) {
             NextSegment used = retired.poll();
-            next = used != null ? used : NextSegment.fresh(disk, freshLength());
+            next = used != null ? used : fresh();
             spare = next;
         }
         return next;
+    }
+
+    /** On a disk with little room, the journal takes all space of a new segment in advance, so that no snapshot can take it. */
+    private NextSegment fresh() {
+        long length = freshLength();
+        return NextSegment.fresh(disk, length, length > fillStep() && retired.hasAmpleRoom());
     }
 
     /** Returns the length of a new segment. On an almost full disk it is short, and leaves room for the snapshot that frees space. */

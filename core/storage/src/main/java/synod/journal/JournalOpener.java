@@ -54,6 +54,10 @@ final class JournalOpener {
         boolean isShort() {
             return file.size() < length();
         }
+
+        Segment segment() {
+            return new Segment(name, first, length(), length(), isReused(), file);
+        }
     }
 
     /** The identity of the journal, with the file that it was read from first. */
@@ -150,8 +154,7 @@ final class JournalOpener {
         for (int i = 0; i < candidates.size(); i++) {
             Candidate candidate = candidates.get(i);
             long limit = i + 1 < candidates.size() ? candidates.get(i + 1).first() : limitOfLast(candidate, claim);
-            last = new Segment(
-                    candidate.name(), candidate.first(), candidate.length(), candidate.isReused(), candidate.file());
+            last = candidate.segment();
             scan = new SegmentScan(last, identity, limit, claim.forced(), doubt(candidate), replay, findings);
             scan.run();
             next = scan.nextPosition();
@@ -180,14 +183,16 @@ final class JournalOpener {
         long newest = current == null ? claim.newest() : current.first();
         Watermark.Claim now = new Watermark.Claim(identity, next - 1, newest, claim.oldest());
         Watermark watermark = found.claim() == null ? Watermark.create(disk, now) : Watermark.open(disk, found, now);
-        return current == null
-                ? begin(watermark, next, firsts)
-                : new OpenedJournal(new Journal(disk, settings, watermark, firsts, retired, current, offset), findings);
+        if (current == null) {
+            return begin(watermark, next, firsts);
+        }
+        Journal journal = new Journal(disk, settings, watermark, firsts, retired, current.continuedAt(offset), offset);
+        return new OpenedJournal(journal, findings);
     }
 
     /** Starts a new segment, because there is none or because the last one is damaged. */
     private OpenedJournal begin(Watermark watermark, long next, List<Long> firsts) {
-        NextSegment spare = NextSegment.fresh(disk, Journal.plannedLength(settings, 0));
+        NextSegment spare = NextSegment.fresh(disk, Journal.plannedLength(settings, 0), false);
         spare.prepareAll(0);
         Segment segment = spare.complete(identity, next);
         firsts.add(next);

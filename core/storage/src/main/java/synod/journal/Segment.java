@@ -46,11 +46,14 @@ final class Segment {
     private final long length;
     private final boolean isReused;
     private final DiskFile file;
+    private long filled;
 
-    Segment(String name, long first, long length, boolean isReused, DiskFile file) {
+    /** @param filled the length of the part that certainly has its space on the disk; the rest contains no records */
+    Segment(String name, long first, long length, long filled, boolean isReused, DiskFile file) {
         this.name = name;
         this.first = first;
         this.length = length;
+        this.filled = filled;
         this.isReused = isReused;
         this.file = file;
     }
@@ -79,6 +82,29 @@ final class Segment {
 
     DiskFile file() {
         return file;
+    }
+
+    /** Returns true if a write up to this offset cannot find the disk full. */
+    boolean isFilled(long end) {
+        return end <= filled;
+    }
+
+    /**
+     * Writes zeros up to an offset, where the file may have a hole.
+     *
+     * @throws DiskFullException if there is no space; the caller may try again later
+     */
+    void fill(long end) {
+        long to = Math.min(end, length);
+        if (filled < to) {
+            file.fill(filled, to);
+            filled = to;
+        }
+    }
+
+    /** Returns this segment for records from an offset on. Nothing tells whether a hole follows there, for example in a copied file. */
+    Segment continuedAt(long offset) {
+        return new Segment(name, first, length, isReused ? length : Journal.wholePages(offset), isReused, file);
     }
 
     /** Returns the name of the segment whose first record has this position. */

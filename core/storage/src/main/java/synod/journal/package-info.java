@@ -8,7 +8,7 @@
  *
  * <p><b>Durability.</b> A record is durable when {@link synod.journal.Journal#syncedPosition()} has reached its
  * position. A segment is complete, durable and named before its first record is appended. An append therefore never
- * changes the size of a file, and an fsync writes only data.
+ * changes the size of a file. A record gets its space on the disk before it is appended, also where the segment has a hole.
  *
  * <p><b>Torn tail or damage.</b> See Alagappan et al., <i>Protocol-Aware Recovery for Consensus-Based Storage</i>
  * (2018). A crash may leave a part of a record that was never durable. The journal removes this torn tail. A bad record

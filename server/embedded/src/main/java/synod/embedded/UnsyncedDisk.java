@@ -60,9 +60,7 @@ record UnsyncedDisk(Disk disk) implements Disk {
         /** Leaves a hole, which reads as zeros. */
         @Override
         public void preallocate(long size) {
-            if (file.size() < size) {
-                file.write(size - 1, ByteBuffer.allocate(1));
-            }
+            file.extend(size);
         }
 
         @Override

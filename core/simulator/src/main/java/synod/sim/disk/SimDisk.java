@@ -363,7 +363,7 @@ public final class SimDisk implements Disk {
     private long usedBytes() {
         long used = 0;
         for (SimFile file : files.values()) {
-            used += file.size();
+            used += file.usedBytes();
         }
         return used;
     }
@@ -419,7 +419,7 @@ public final class SimDisk implements Disk {
             requireOpen();
             begin("write ", name);
             journalEnd.onWrite();
-            requireRoom(name, position + from.remaining() - file.size());
+            requireRoom(name, position + from.remaining() - file.usedBytes());
             meter.writes++;
             meter.writtenBytes += from.remaining();
             if (isNextWriteFailing || chance.happens(faults.failedWrites())) {
@@ -462,6 +462,15 @@ public final class SimDisk implements Disk {
             meter.writes++;
             meter.writtenBytes += size - file.size();
             file.grow(operations, size);
+        }
+
+        @Override
+        public void extend(long size) {
+            requireOpen();
+            if (size > file.size()) {
+                begin("extend ", name);
+                file.addHole(operations, size);
+            }
         }
 
         @Override

@@ -20,6 +20,10 @@ final class SimFile {
 
     private byte[] @Nullable [] sectors = new byte[4][];
     private long size;
+
+    /** The file has no space on the disk from here on. The simulation knows no hole in the middle of a file. */
+    private long holeFrom = Long.MAX_VALUE;
+
     private final Map<Integer, UnsyncedVersions<byte[]>> unsynced = new LinkedHashMap<>();
     private @Nullable UnsyncedVersions<Long> sizes;
     private final TreeSet<Integer> unreadable = new TreeSet<>();
@@ -28,6 +32,7 @@ final class SimFile {
         SimFile copy = new SimFile();
         copy.sectors = sectors.clone();
         copy.size = size;
+        copy.holeFrom = holeFrom;
         unsynced.forEach((sector, history) -> copy.unsynced.put(sector, history.copy()));
         copy.sizes = sizes == null ? null : sizes.copy();
         copy.unreadable.addAll(unreadable);
@@ -36,6 +41,11 @@ final class SimFile {
 
     long size() {
         return size;
+    }
+
+    /** Returns the space that the file takes on the disk. */
+    long usedBytes() {
+        return Math.min(size, holeFrom);
     }
 
     /** Returns the number of sectors. The last one may be incomplete. */
@@ -77,6 +87,7 @@ final class SimFile {
 
     void write(long operation, long position, ByteBuffer from) {
         grow(operation, position + from.remaining());
+        holeFrom = Math.max(holeFrom, position + from.remaining());
         long at = position;
         while (from.hasRemaining()) {
             int sector = sectorOf(at);
@@ -94,7 +105,13 @@ final class SimFile {
     void grow(long operation, long newSize) {
         if (newSize > size) {
             resize(operation, newSize);
+            holeFrom = Long.MAX_VALUE;
         }
+    }
+
+    void addHole(long operation, long newSize) {
+        holeFrom = usedBytes();
+        resize(operation, newSize);
     }
 
     void truncate(long operation, long newSize) {

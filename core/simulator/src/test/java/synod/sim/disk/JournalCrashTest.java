@@ -9,6 +9,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
@@ -22,9 +24,14 @@ import synod.kernel.Bytes;
  */
 @Tag("full")
 class JournalCrashTest {
-    private static final JournalSettings SETTINGS = JournalSettings.tiny().withIdentity(99);
+    private static final JournalSettings TINY = JournalSettings.tiny().withIdentity(99);
+
+    /** A segment has two pages, and all groups but the smallest leave the second one as a hole. */
+    private static final JournalSettings WITH_HOLES = new JournalSettings(8192, 1024, 64 * 1024, 99);
+
     private static final int DRAWS = 8;
 
+    private JournalSettings settings = TINY;
     private long states;
     private long recoveryStates;
 
@@ -42,7 +49,7 @@ class JournalCrashTest {
     private record Moment(SimDisk disk, long forced, long last, long first) {}
 
     /** Journal with a model of its content, and the moments at which a power loss is tried. */
-    private static final class Scene {
+    private final class Scene {
         private final SimDisk disk = new SimDisk(bound -> 0);
         private final TreeMap<Long, JournalRecord> appended = new TreeMap<>();
         private final List<Moment> moments = new ArrayList<>();
@@ -68,14 +75,14 @@ class JournalCrashTest {
         }
 
         private Journal open() {
-            return Journal.open(disk, SETTINGS, (position, record) -> {}).journal();
+            return Journal.open(disk, settings, (position, record) -> {}).journal();
         }
 
         void run(Operation operation) {
             switch (operation) {
                 case SMALL -> append(60);
-                case HALF_SEGMENT -> append(1500);
-                case LARGER_THAN_A_SEGMENT -> append(5000);
+                case HALF_SEGMENT -> append(settings.segmentBytes() * 3 / 8);
+                case LARGER_THAN_A_SEGMENT -> append(settings.segmentBytes() + 900);
                 case FORCE -> journal.fsync();
                 case TRIM -> {
                     journal.fsync();
@@ -106,21 +113,23 @@ class JournalCrashTest {
             SimDisk disk = killed.disk();
             disk.restart();
             Journal journal =
-                    Journal.open(disk, SETTINGS, (position, record) -> {}).journal();
+                    Journal.open(disk, settings, (position, record) -> {}).journal();
             long last = journal.append(record(journal.lastPosition() + 1, 60));
             journal.fsync();
             disk.crash(CrashStyle.LOST);
 
             List<Long> found = new ArrayList<>();
-            assertThat(Journal.open(disk, SETTINGS, (position, record) -> found.add(position))
+            assertThat(Journal.open(disk, settings, (position, record) -> found.add(position))
                             .damage())
                     .isEmpty();
             assertThat(found).contains(last);
         }
     }
 
-    @Test
-    void survivesAPowerLossAtEveryBoundary() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void survivesAPowerLossAtEveryBoundary(boolean hasHoles) {
+        settings = hasHoles ? WITH_HOLES : TINY;
         for (List<Operation> sequence : sequences()) {
             Scene scene = new Scene();
             int before = scene.moments.size();
@@ -163,7 +172,7 @@ class JournalCrashTest {
         List<SimDisk> boundaries = new ArrayList<>();
         SimDisk recovering = disk.copy(Chance.of(new SplittableRandom(states)));
         recovering.probe(call -> boundaries.add(recovering.copy(Chance.of(new SplittableRandom(states)))));
-        Journal.open(recovering, SETTINGS, (position, record) -> {});
+        Journal.open(recovering, settings, (position, record) -> {});
         for (SimDisk boundary : boundaries) {
             boundary.crash(style);
             states++;
@@ -174,7 +183,7 @@ class JournalCrashTest {
 
     private void recover(String what, Scene scene, Moment moment, SimDisk disk) {
         TreeMap<Long, JournalRecord> read = new TreeMap<>();
-        OpenedJournal opened = Journal.open(disk, SETTINGS, read::put);
+        OpenedJournal opened = Journal.open(disk, settings, read::put);
         Journal journal = opened.journal();
         assertThat(opened.damage()).as(what).isEmpty();
         long last = journal.lastPosition();
@@ -190,14 +199,14 @@ class JournalCrashTest {
         JournalRecord next = record(1000 + last, 700);
         if (states % 2 == 0) {
             disk.crash(CrashStyle.LOST);
-            journal = Journal.open(disk, SETTINGS, (position, record) -> {}).journal();
+            journal = Journal.open(disk, settings, (position, record) -> {}).journal();
             assertThat(journal.lastPosition()).as(what).isEqualTo(last);
         }
         assertThat(journal.append(next)).isEqualTo(last + 1);
         journal.fsync();
         disk.crash(states % 3 == 0 ? CrashStyle.REORDERED : CrashStyle.LOST);
         TreeMap<Long, JournalRecord> again = new TreeMap<>();
-        OpenedJournal reopened = Journal.open(disk, SETTINGS, again::put);
+        OpenedJournal reopened = Journal.open(disk, settings, again::put);
         assertThat(reopened.findings()).as(what).isEmpty();
         read.put(last + 1, next);
         if (!again.equals(read)) {

@@ -61,12 +61,8 @@ final class DirectWrites {
 
     /** Returns a buffer that the disk can read without a copy. */
     static ByteBuffer newBuffer() {
-        return alignedBuffer(BUFFER_BYTES);
-    }
-
-    /** @param bytes a number of whole pages */
-    static ByteBuffer alignedBuffer(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + HistoryLog.PAGE_BYTES - 1).alignedSlice(HistoryLog.PAGE_BYTES);
+        return ByteBuffer.allocateDirect(BUFFER_BYTES + HistoryLog.PAGE_BYTES - 1)
+                .alignedSlice(HistoryLog.PAGE_BYTES);
     }
 
     /** Returns a file that may write a whole {@linkplain #newBuffer buffer} directly, and leaves all else to {@code cached}. */

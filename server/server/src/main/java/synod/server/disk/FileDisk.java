@@ -332,8 +332,20 @@ public final class FileDisk implements Disk, AutoCloseable {
         public void preallocate(long size) {
             // Write zeros instead of leaving a hole. A later write into a hole allocates blocks, and the fsync after it
             // would also have to write the file's metadata.
+            fill(size(), size);
+        }
+
+        @Override
+        public void extend(long size) {
+            if (size() < size) {
+                fill(size - 1, size);
+            }
+        }
+
+        @Override
+        public void fill(long from, long to) {
             try {
-                Zeros.write(path, channel, size(), size);
+                Zeros.write(channel, from, to);
             } catch (IOException e) {
                 throw failedChange("write", path, true, e);
             }

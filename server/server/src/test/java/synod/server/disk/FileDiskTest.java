@@ -121,6 +121,25 @@ class FileDiskTest {
     }
 
     @Test
+    void extendsAndFillsWithoutTouchingOtherBytes() throws IOException {
+        try (FileDisk disk = FileDisk.open(folder);
+                DiskFile file = disk.open("a")) {
+            file.write(0, bytes("abcd"));
+            file.extend(1_000_000);
+            file.write(999_999, bytes("z"));
+            file.extend(1_000_000);
+            file.extend(2);
+            file.fill(2, 999_999);
+        }
+        byte[] expected = new byte[1_000_000];
+        expected[0] = 'a';
+        expected[1] = 'b';
+        expected[999_999] = 'z';
+        assertThat(Arrays.mismatch(Files.readAllBytes(folder.resolve("a")), expected))
+                .isEqualTo(-1);
+    }
+
+    @Test
     void preallocatesZerosAndKeepsContent() throws IOException {
         try (FileDisk disk = FileDisk.open(folder);
                 DiskFile file = disk.open("a")) {

@@ -78,6 +78,18 @@ final class FaultyDisk implements Disk {
         }
 
         @Override
+        public void extend(long size) {
+            faults.beforeWrite(name, size > file.size());
+            file.extend(size);
+        }
+
+        @Override
+        public void fill(long from, long to) {
+            faults.beforeWrite(name, to > file.size());
+            file.fill(from, to);
+        }
+
+        @Override
         public void fsync() {
             faults.beforeFsync(name, !name.contains("snapshot"));
             file.fsync();
