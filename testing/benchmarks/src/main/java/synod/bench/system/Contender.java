@@ -115,8 +115,11 @@ public record Contender(Kind kind, Path home) {
         if (!kind.ownOption.isEmpty()) {
             return List.of(kind.ownOption);
         }
-        Matcher line = COMPILER_OPTIONS.matcher(Files.readString(home.resolve("bin/synod"), StandardCharsets.UTF_8));
-        return line.find() ? List.of(line.group(1).split(" ", -1)) : List.of();
+        return COMPILER_OPTIONS
+                .matcher(Files.readString(home.resolve("bin/synod"), StandardCharsets.UTF_8))
+                .results()
+                .flatMap(line -> Arrays.stream(line.group(1).split(" ", -1)))
+                .toList();
     }
 
     /**
