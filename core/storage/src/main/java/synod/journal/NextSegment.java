@@ -67,13 +67,17 @@ final class NextSegment {
      */
     void prepareAll(long atLeast) {
         length = Math.max(prepared, Math.max(planned, atLeast));
-        long filled = mayHaveHole ? atLeast : length;
-        if (prepared < filled) {
-            prepare(filled);
+        if (prepared == length) {
+            return;
         }
-        if (prepared < length) {
-            file.extend(length);
+        if (!mayHaveHole) {
+            prepare(length);
+            return;
         }
+        // A record waits, so this shares the fsync of the header.
+        file.preallocate(atLeast);
+        prepared = Math.max(prepared, atLeast);
+        file.extend(length);
     }
 
     /** Renames the file to a segment. The segment is durable when this method returns. */
