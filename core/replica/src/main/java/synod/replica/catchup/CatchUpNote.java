@@ -36,6 +36,17 @@ public sealed interface CatchUpNote extends Note {
         }
     }
 
+    /** Clients are sent away, because the disk keeps this server from taking the slots that the others have chosen. */
+    record WaitsForDisk(long missingSlots) implements CatchUpNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "this server lacks {} slots, because its disk is full or does not respond: it sends its clients to the other"
+                            + " servers until it has caught up. Check the disk",
+                    missingSlots);
+        }
+    }
+
     /** A peer lacks slots from this one on, and gets them from the journal. */
     record ServedFromJournal(NodeId peer, long slot) implements CatchUpNote {
         @Override

@@ -90,7 +90,7 @@ public sealed interface LogNote extends Note {
         public LogLine logLine() {
             return LogLine.warn(
                             "writes wait until the disk has taken a snapshot or the journal: the memory for them is full,"
-                                    + " and the log occupies {} MB. A larger -Xmx raises this limit",
+                                    + " and the log occupies {} MB. Check that the disk has space. A larger -Xmx raises this limit",
                             logBytes / 1_000_000)
                     .limited();
         }

@@ -6,6 +6,8 @@ import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
+import synod.replica.catchup.CatchUpNote;
+import synod.replica.catchup.DiskStall;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
 import synod.replica.log.ServingMode;
@@ -18,7 +20,8 @@ import synod.service.zookeeper.clients.ZooKeeperClients;
  * it.
  *
  * <p>A server that has not heard a leader for a while takes no new clients. It closes a connection only when its session is in danger,
- * because some applications give up their session with the connection. Only the time in which this server ran counts.
+ * because some applications give up their session with the connection. Only the time in which this server ran counts. The same
+ * holds for a server whose disk keeps it from following the log.
  */
 final class ServingState {
     /**
@@ -27,15 +30,15 @@ final class ServingState {
      */
     private static final int RECOVERY_SLOWNESS = 4;
 
+    private final ReplicaSettings settings;
     private final ZooKeeperClients clients;
     private final PeerPort peers;
     private final Consumer<Note> notes;
     private final Consumer<ServingMode> modes;
     private final long leaderlessNanos;
     private final long readOnlyNanos;
-    private final long unheardNanos;
     private final long checkNanos;
-    private final long tickNanos;
+    private final DiskStall stall;
 
     private boolean serving;
     private boolean isAsked;
@@ -64,15 +67,15 @@ final class ServingState {
             Consumer<Note> notes,
             Consumer<ServingMode> modes,
             long now) {
+        this.settings = settings;
         this.clients = clients;
         this.peers = peers;
         this.notes = notes;
         this.modes = modes;
         this.leaderlessNanos = settings.leaderlessNanos();
         this.readOnlyNanos = settings.zookeeper().sessions().readOnlyNanos();
-        this.unheardNanos = settings.unheardNanos();
         this.checkNanos = settings.paxos().electionTimeoutNanos() / 2;
-        this.tickNanos = settings.zookeeper().tickNanos();
+        this.stall = new DiskStall(2 * checkNanos);
         this.checkedAtNanos = now;
     }
 
@@ -126,7 +129,8 @@ final class ServingState {
      * Time has passed.
      *
      * @param removed true if this server is no member any more. Its clients have to find another one
-     * @return true if this server is a member again or hears its leader again, and must ask the leader how far the log is
+     * @return true if this server is a member again, hears its leader again or has its disk again, and must ask the leader how far the
+     *     log is
      */
     boolean check(OrderedLog log, boolean removed, long now) {
         NodeId leader = log.leader();
@@ -144,6 +148,7 @@ final class ServingState {
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
         if (!removed) {
+            returns |= checkDisk(log, ranNanos) && isInTouch;
             checkLeader(log, isInTouch, log.isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
         }
         return returns;
@@ -153,7 +158,31 @@ final class ServingState {
     long deadline(OrderedLog log) {
         boolean awaitsReadOnly = !isReadOnly && !isOver && readOnlyNanos != SessionRules.NEVER;
         boolean isCounting = isDraining || ((log.leader() == null || missedNanos > 0) && (serving || awaitsReadOnly));
-        return isCounting && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
+        boolean isStalled = stall.nanos() > 0 || (serving && waitsForDisk(log));
+        return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
+    }
+
+    private static boolean waitsForDisk(OrderedLog log) {
+        return log.missingSlots() > 0 && log.isDiskSlow();
+    }
+
+    /** Returns true if a stall has ended that has kept clients away. */
+    private boolean checkDisk(OrderedLog log, long ranNanos) {
+        boolean wasLong = stall.nanos() >= leaderlessNanos;
+        if (waitsForDisk(log)) {
+            stall.onWaiting(log.chosenUpTo(), log.missingSlots(), ranNanos);
+        } else {
+            stall.end();
+        }
+        if (stall.nanos() < leaderlessNanos) {
+            return wasLong;
+        }
+        if (serving) {
+            notes.accept(new CatchUpNote.WaitsForDisk(log.missingSlots()));
+            drain(stall.nanos());
+        }
+        cutOffNanos = Math.max(cutOffNanos, stall.nanos());
+        return false;
     }
 
     private void checkLeader(OrderedLog log, boolean isInTouch, long ranNanos) {
@@ -161,7 +190,7 @@ final class ServingState {
         missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
         // A server that hears its leader again serves after the next round trip.
         cutOffNanos += isInTouch && !isUnheard ? ranNanos / RECOVERY_SLOWNESS : ranNanos;
-        if (leader != null && log.unheardNanos() >= unheardNanos) {
+        if (leader != null && log.unheardNanos() >= settings.unheardNanos()) {
             // The leader learns neither of requests nor of living sessions.
             notes.accept(new ReplicaNote.NotHeard(leader, log.unheardNanos()));
             peers.relink(leader);
@@ -191,7 +220,8 @@ final class ServingState {
      * than the cut. Of the rest, a client needs a quarter of the timeout, and at least two thirds of a tick, to find another server.
      */
     private long endangeredTimeoutNanos() {
-        return Math.max(cutOffNanos * 12 / 5, cutOffNanos * 3 / 2 + tickNanos);
+        return Math.max(
+                cutOffNanos * 12 / 5, cutOffNanos * 3 / 2 + settings.zookeeper().tickNanos());
     }
 
     /** Takes no new clients, because this server has not reached a leader for this time. */

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
+import synod.replica.catchup.CatchUpNote;
 import synod.replica.disk.Backups;
 import synod.replica.snapshot.SnapshotNote;
 import synod.server.loop.notes.NodeStats;
@@ -48,7 +49,9 @@ final class NodeEvents {
     void onNote(Note note, long now, long wallMillis, long runningFsyncNanos) {
         if (note instanceof ReplicaNote.Serving) {
             isServing = true;
-        } else if (note instanceof ReplicaNote.NotServing || note instanceof ReplicaNote.NotHeard) {
+        } else if (note instanceof ReplicaNote.NotServing
+                || note instanceof ReplicaNote.NotHeard
+                || note instanceof CatchUpNote.WaitsForDisk) {
             isServing = false;
         } else if (note instanceof SnapshotNote.SnapshotBegun begun) {
             snapshotZxid = begun.zxid();
