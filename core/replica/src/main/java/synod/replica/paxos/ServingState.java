@@ -240,7 +240,7 @@ final class ServingState {
      */
     boolean onFarBehind() {
         boolean wasServing = serving;
-        if (serving) {
+        if (serving || isDraining) {
             stop();
         }
         return wasServing;
