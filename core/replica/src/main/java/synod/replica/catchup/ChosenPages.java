@@ -106,7 +106,7 @@ public final class ChosenPages {
         // quarter of one.
         Stream stream = streams.computeIfAbsent(
                 peer,
-                key -> new Stream(new TransferWindow(
+                key -> new Stream(TransferWindow.forCatchUp(
                         settings.retainedBytes() / 4 * 7,
                         Math.min(settings.messageBytes(), MAX_PAGE_BYTES),
                         settings.retransmitNanos())));

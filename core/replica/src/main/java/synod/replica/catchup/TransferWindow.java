@@ -8,8 +8,14 @@ public final class TransferWindow {
     private static final long MIN_BYTES = 32 << 10;
     private static final long MAX_BYTES = 32 << 20;
 
+    /** The first window of a catch-up. A link of 10 Mbit/s carries it in a tenth of a second. */
+    private static final long CATCH_UP_BYTES = 128 << 10;
+
     /** The time that a piece may wait in queues, besides a quarter of the round trip. */
     private static final long QUEUE_NANOS = 40_000_000L;
+
+    /** A shorter wait does not show a queue. */
+    private static final long NO_QUEUE_NANOS = 10_000_000L;
 
     /** The limit of the delay that counts as noise. A queue may be twice as long, which is well below the silence that ends a leader. */
     private static final long MAX_NOISE_NANOS = 200_000_000L;
@@ -48,6 +54,9 @@ public final class TransferWindow {
 
     private int doublings;
 
+    /** True until a piece of a catch-up has queued or is lost. Until then the window grows at full speed. */
+    private boolean isOpening;
+
     /** @param retransmitNanos the shortest time after which a piece counts as lost */
     public TransferWindow(long maxBytes, long maxPieceBytes, long retransmitNanos) {
         this.maxBytes = Math.min(maxBytes, MAX_BYTES);
@@ -57,13 +66,23 @@ public final class TransferWindow {
         this.bytes = Math.min(this.maxBytes, 2 * minBytes);
     }
 
+    /** Returns a window that fills a long link within a few round trips. */
+    public static TransferWindow forCatchUp(long maxBytes, long maxPieceBytes, long retransmitNanos) {
+        TransferWindow window = new TransferWindow(maxBytes, maxPieceBytes, retransmitNanos);
+        window.bytes = Math.min(window.maxBytes, CATCH_UP_BYTES);
+        window.isOpening = true;
+        return window;
+    }
+
     public long bytes() {
         return bytes;
     }
 
     /** Returns the size for the next piece. */
     public int pieceBytes() {
-        return (int) Math.max(1, Math.min(maxPieceBytes, bytes / PIECES));
+        // The first piece measures the empty link, so its own length must not count.
+        long flightBytes = emptyNanos == Long.MAX_VALUE ? Math.min(bytes, 2 * minBytes) : bytes;
+        return (int) Math.max(1, Math.min(maxPieceBytes, flightBytes / PIECES));
     }
 
     /** Notes the round trip of a piece that had no other one before it. A smaller window would not have shortened it. */
@@ -81,7 +100,10 @@ public final class TransferWindow {
         }
         double target = emptyNanos + emptyNanos / 4.0 + QUEUE_NANOS + 2 * noiseNanos;
         noiseNanos -= noiseNanos / NOISE_DECAY;
-        double growth = Math.max(-0.5, Math.min(MAX_GROWTH, 2 * (target / Math.max(1, roundTripNanos) - 1)));
+        isOpening &= roundTripNanos - emptyNanos <= NO_QUEUE_NANOS;
+        double growth = isOpening
+                ? MAX_GROWTH
+                : Math.max(-0.5, Math.min(MAX_GROWTH, 2 * (target / Math.max(1, roundTripNanos) - 1)));
         lateBytes = growth < 0 ? lateBytes + pieceBytes : 0;
         // A queue before the link delays each piece. A pause of the receiver or its disk delays only some, and needs a
         // wide window.
@@ -92,6 +114,7 @@ public final class TransferWindow {
 
     /** Notes that pieces are sent again. */
     public void onLost() {
+        isOpening = false;
         doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         bytes = Math.max(minBytes, bytes / 2);
     }

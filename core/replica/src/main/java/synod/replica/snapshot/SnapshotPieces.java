@@ -31,7 +31,7 @@ final class SnapshotPieces {
 
     SnapshotPieces(SnapshotSettings settings, Consumer<PeerMessage.SnapshotRequest> source) {
         this.maxBytes = settings.memoryBytes();
-        this.window = new TransferWindow(maxBytes, MAX_PIECE_BYTES, settings.retransmitNanos());
+        this.window = TransferWindow.forCatchUp(maxBytes, MAX_PIECE_BYTES, settings.retransmitNanos());
         this.source = source;
     }
 

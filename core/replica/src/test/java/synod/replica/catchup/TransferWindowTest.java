@@ -25,6 +25,25 @@ final class TransferWindowTest {
         assertThat(window.bytes()).isEqualTo(MAX_BYTES);
     }
 
+    /** Lets one whole window arrive. */
+    private static void roundTrip(TransferWindow window, int millis) {
+        int pieceBytes = window.pieceBytes();
+        for (long left = window.bytes(); left > 0; left -= pieceBytes) {
+            window.onArrived(pieceBytes, millis * MILLISECOND);
+        }
+    }
+
+    @Test
+    void aCatchUpFillsALongLinkInThreeRoundTrips() {
+        TransferWindow opening = TransferWindow.forCatchUp(MAX_BYTES, PIECE_BYTES, 50 * MILLISECOND);
+
+        roundTrip(opening, 150);
+        roundTrip(opening, 150);
+        roundTrip(opening, 150);
+
+        assertThat(opening.bytes()).isEqualTo(MAX_BYTES);
+    }
+
     @Test
     void pausesOfTheReceiverLeaveItWide() {
         for (int pause = 0; pause < 10; pause++) {
