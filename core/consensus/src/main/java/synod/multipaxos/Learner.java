@@ -258,7 +258,10 @@ final class Learner {
 
     private void ask(long now, Effects<Message, Record, Value> out) {
         if (now >= timer.dueAt() && mayAsk()) {
-            ask(now, choosePeer(sources()), 0, out);
+            // More than lost proposals are missing, so the peer reads its disk. A second peer would send the same
+            // pages.
+            boolean isFarBehind = missingSlots() > settings.windowSlots();
+            ask(now, choosePeer(sources()), isFarBehind ? settings.messageBytes() / 4 : 0, out);
         }
     }
 

@@ -81,6 +81,24 @@ final class FollowerTest {
                 .containsExactly(new Message.LearnRequest(3, 3));
     }
 
+    /** The first peer has to read its journal. A second one would send the same pages over the same link. */
+    @Test
+    void farBehindItGivesTheFirstPeerMoreTime() {
+        TestReplica replica = TestReplica.voter();
+        long start = replica.now;
+        long retransmitNanos = PaxosSettings.defaults().retransmitNanos();
+        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 5_000, List.of()));
+
+        assertThat(messages(
+                        Message.LearnRequest.class,
+                        replica.at(start + 2 * retransmitNanos).tick()))
+                .isEmpty();
+        assertThat(messages(
+                        Message.LearnRequest.class,
+                        replica.at(start + 5 * retransmitNanos).tick()))
+                .hasSize(1);
+    }
+
     /** One of the two peers may be lost without notice. Random choices alone could ask it many times in a row. */
     @Test
     void asksEachPeerForMissingSlotsBeforeItAsksOneAgain() {
