@@ -70,13 +70,7 @@ public final class Main {
             ServerConfiguration configuration = read(arguments);
             logStart(log, configuration);
             DataProblem.refuse(PrivateTmp.ofProcess(DataPaths.of(configuration)));
-            systemd.status("loading the data");
-            Server server = new StartWait(new WaitReports(configuration, systemd), seconds -> pause(1_000 * seconds))
-                    .run(() -> Server.start(configuration, Features.ALL, new ProcessEnd(), environment));
-            server.readServerLinesFrom(() -> serverLines(log, arguments));
-            if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
-                server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);
-            }
+            Server server = start(arguments, configuration, environment, systemd);
             StopSignal.onStop(() -> {
                 systemd.onStopping();
                 server.stopPolitely();
@@ -105,13 +99,31 @@ public final class Main {
         }
     }
 
+    /** Starts a server, when the outages that prevent this have ended. */
+    static Server start(
+            List<String> arguments,
+            ServerConfiguration configuration,
+            HostEnvironment environment,
+            SystemdReports systemd)
+            throws IOException {
+        systemd.status("loading the data");
+        Server server = new StartWait(new WaitReports(configuration, systemd), seconds -> pause(1_000 * seconds))
+                .run(() -> Server.start(configuration, Features.ALL, new ProcessEnd(), environment));
+        server.readServerLinesFrom(() -> serverLines(arguments));
+        if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
+            server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);
+        }
+        return server;
+    }
+
     /** Reads the server lines again. Returns null if the configuration is not valid at the moment. */
-    private static @Nullable String serverLines(Logger log, List<String> arguments) {
+    private static @Nullable String serverLines(List<String> arguments) {
         try {
             Ensemble ensemble = read(arguments).ensemble();
             return ensemble == null ? "" : ensemble.list().text();
         } catch (ConfigurationException e) {
-            log.info("the configuration has changed, and this server could not start with it: {}", e.getMessage());
+            LoggerFactory.getLogger("synod")
+                    .info("the configuration has changed, and this server could not start with it: {}", e.getMessage());
             return null;
         }
     }
@@ -123,7 +135,7 @@ public final class Main {
         return code.code();
     }
 
-    private static ServerConfiguration read(List<String> arguments) {
+    static ServerConfiguration read(List<String> arguments) {
         SortedMap<String, String> properties = ZooConfig.systemProperties();
         if (arguments.isEmpty()) {
             return Features.ALL
@@ -145,7 +157,7 @@ public final class Main {
         }
     }
 
-    private static void logStart(Logger log, ServerConfiguration configuration) {
+    static void logStart(Logger log, ServerConfiguration configuration) {
         Release release = Release.current();
         log.info(
                 "synod {} on Java {}, process {}",
