@@ -1,6 +1,7 @@
 package synod.server.disk;
 
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import synod.replica.disk.SnapshotWork;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.server.process.ExitCode;
 import synod.server.process.FatalExit;
+import synod.server.process.RateLimitedLog;
 import synod.snapshot.SnapshotInfo;
 
 /**
@@ -119,6 +121,9 @@ public final class SnapshotThread implements AutoCloseable {
     }
 
     private static final class LoggedProblems implements SnapshotWork.Problems {
+        /** A growing journal asks for a snapshot several times a second. */
+        private final RateLimitedLog fullLines = new RateLimitedLog(TimeUnit.MINUTES.toNanos(1));
+
         @Override
         public void onDamaged(String snapshot) {
             log.error("ignored a damaged snapshot: {}", snapshot);
@@ -126,9 +131,11 @@ public final class SnapshotThread implements AutoCloseable {
 
         @Override
         public void onFull(DiskFullException cause) {
-            log.error(
-                    "cannot write snapshot, disk full: {}. Free disk space; the journal keeps growing until then",
-                    cause.getMessage());
+            if (fullLines.allows("", System.nanoTime()) >= 0) {
+                log.error(
+                        "cannot write snapshot, disk full: {}. Free disk space; the journal keeps growing until then",
+                        cause.getMessage());
+            }
         }
 
         @Override

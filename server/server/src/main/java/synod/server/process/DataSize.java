@@ -23,6 +23,7 @@ public final class DataSize {
     private final Path file;
     private final Executor background;
     private long recordedBytes = -1;
+    private volatile boolean isFailing;
 
     public DataSize(Path file, Executor background) {
         this.file = file;
@@ -57,8 +58,12 @@ public final class DataSize {
             } else {
                 Files.writeString(file, bytes + "\n");
             }
+            isFailing = false;
         } catch (IOException e) {
-            log.info("cannot record the size of the data for synod doctor: {}", e.toString());
+            if (!isFailing) {
+                log.info("cannot record the size of the data for synod doctor: {}", e.toString());
+            }
+            isFailing = true;
         }
     }
 }
