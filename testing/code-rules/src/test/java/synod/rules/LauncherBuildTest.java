@@ -46,6 +46,7 @@ class LauncherBuildTest {
         builder.command().addAll(List.of(words));
         builder.environment().put("JAVA_HOME", home.resolve("tools").toString());
         builder.environment().put("PATH", home.resolve("tools/bin") + ":" + System.getenv("PATH"));
+        builder.environment().remove("SYNOD_PLAYGROUND");
         return builder.redirectErrorStream(true).start();
     }
 
