@@ -74,6 +74,13 @@ final class LeaderElection {
         propose(now, out);
     }
 
+    /** Leaves the present leadership or round without beginning another. The caller passes on no votes until {@link #start}. */
+    void suspend() {
+        state = ServerState.LOOKING;
+        finalizeAt = Long.MAX_VALUE;
+        resendAt = Long.MAX_VALUE;
+    }
+
     /** After a synchronization, the vote names the new epoch. Otherwise later servers would see votes that differ. */
     void onSynchronized(long epoch) {
         if (settledVote.peerEpoch() != epoch) {

@@ -392,7 +392,7 @@ final class Learner {
         fail("the leader has violated " + rule.id(), out);
     }
 
-    private void fail(String reason, Effects<Message, Record, Transaction> out) {
+    void fail(String reason, Effects<Message, Record, Transaction> out) {
         failure = reason;
         // The end of a connection promises nothing.
         out.sendAhead(leader, new Message.Closed(connection));

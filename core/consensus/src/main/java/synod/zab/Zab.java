@@ -31,6 +31,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     private boolean needsSnapshot;
 
     private boolean isStarted;
+    private boolean isWithdrawn;
 
     /**
      * Restores a server.
@@ -161,6 +162,34 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     }
 
     /**
+     * Ends the role of this server, and keeps it out of elections until {@link #rejoin}. For the others it is down. Otherwise a server
+     * whose disk takes nothing could win each election, because votes do not wait for the disk.
+     */
+    public void withdraw(Effects<Message, Record, Transaction> out) {
+        if (leader != null) {
+            leader.end(out);
+            leader = null;
+        }
+        if (learner != null) {
+            learner.fail("this server withdraws", out);
+            endLearning(learner);
+        }
+        election.suspend();
+        isWithdrawn = true;
+    }
+
+    /** Begins an election after {@link #withdraw}. */
+    public void rejoin(long now, Effects<Message, Record, Transaction> out) {
+        isWithdrawn = false;
+        election.start(now, history.last(), epochs.current(), out);
+    }
+
+    /** Returns true between {@link #withdraw} and {@link #rejoin}. */
+    public boolean isWithdrawn() {
+        return isWithdrawn;
+    }
+
+    /**
      * Replaces the unknown history of a server without data by an empty one, and begins a new round of the election. The host
      * must know that no voter has data.
      *
@@ -172,7 +201,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         }
         history.beginEmpty();
         isStarted = true;
-        election.start(now, history.last(), epochs.current(), out);
+        rejoin(now, out);
     }
 
     // Events.
@@ -244,9 +273,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         } else if (learning != null) {
             learning.checkRole(self, out);
             if (learning.failure() != null) {
-                connection = learning.connection();
-                needsSnapshot = learning.isSnapshotNeeded();
-                learner = null;
+                endLearning(learning);
                 look(now, learning.failure(), learning.successor(), out);
             }
         }
@@ -270,6 +297,12 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         }
     }
 
+    private void endLearning(Learner learning) {
+        connection = learning.connection();
+        needsSnapshot = learning.isSnapshotNeeded();
+        learner = null;
+    }
+
     private void look(
             long now, @Nullable String reason, @Nullable NodeId successor, Effects<Message, Record, Transaction> out) {
         out.note(new ZabNote.LookingAgain(String.valueOf(reason)));
@@ -285,6 +318,9 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     @Override
     public void onNotification(
             long now, NodeId from, Message.Notification message, Effects<Message, Record, Transaction> out) {
+        if (isWithdrawn) {
+            return;
+        }
         ZabMembers committed = message.members();
         if (committed != null && election.state() == ServerState.LOOKING && members.activate(committed, out)) {
             election.start(now, history.last(), epochs.current(), out);

@@ -106,11 +106,13 @@ public record ZabSettings(
                 isEnabled);
     }
 
-    long initNanos() {
+    /** Returns the maximum duration of discovery and of synchronization. */
+    public long initNanos() {
         return initTicks * tickNanos;
     }
 
-    long syncNanos() {
+    /** Returns the time without a message after which a connection ends. */
+    public long syncNanos() {
         return syncTicks * tickNanos;
     }
 

@@ -106,6 +106,9 @@ public interface Node {
      */
     void onSnapshotWanted();
 
+    /** The journal still waits for space. Multi-Paxos ignores this, because its servers report their disks to each other. */
+    default void onJournalFull() {}
+
     /** The disk has taken a block of the snapshot that is being written. */
     void onSnapshotBlockWritten();
 

@@ -12,10 +12,13 @@ import synod.zab.Record;
 
 /** The records of a server that uses ZAB, and the messages that wait for them. */
 final class ZabJournal {
+    /** @param zxid the transaction of the record; {@link Long#MAX_VALUE} for other records */
+    private record Unwritten(long bytes, long zxid) {}
+
     private final JournalPort port;
 
-    /** The memory of each record that is not durable, and their sum. */
-    private final ArrayDeque<Long> recordBytes = new ArrayDeque<>();
+    /** The records that are not durable, and the sum of their memory. */
+    private final ArrayDeque<Unwritten> unwritten = new ArrayDeque<>();
 
     private long unwrittenBytes;
 
@@ -58,6 +61,14 @@ final class ZabJournal {
         return unwrittenBytes;
     }
 
+    /** Returns the part of {@link #unwrittenBytes} that belongs to the transactions up to this one. */
+    long unwrittenBytesUpTo(long zxid) {
+        return unwritten.stream()
+                .filter(each -> each.zxid <= zxid)
+                .mapToLong(Unwritten::bytes)
+                .sum();
+    }
+
     void persist(Record entry) {
         write(ZabRecordCodec.kind(entry), ZabRecordCodec.number(entry), ZabRecordCodec.body(entry));
         remember(written, entry);
@@ -66,8 +77,9 @@ final class ZabJournal {
     /** Writes a record that changes nothing in the core. */
     void write(int kind, long number, Bytes body) {
         written++;
-        recordBytes.addLast(ZabMemory.cost(body.length()));
-        unwrittenBytes += recordBytes.getLast();
+        unwritten.addLast(new Unwritten(
+                ZabMemory.cost(body.length()), kind == ZabRecordCodec.APPENDED ? number : Long.MAX_VALUE));
+        unwrittenBytes += unwritten.getLast().bytes;
         port.persist(new JournalRecord(kind, number, 0, 0, body));
     }
 
@@ -105,8 +117,8 @@ final class ZabJournal {
 
     void onDurable(long position) {
         durable = Math.max(durable, position);
-        while (recordBytes.size() > written - durable) {
-            unwrittenBytes -= recordBytes.removeFirst();
+        while (unwritten.size() > written - durable) {
+            unwrittenBytes -= unwritten.removeFirst().bytes;
         }
         outbox.onDurable(position);
     }

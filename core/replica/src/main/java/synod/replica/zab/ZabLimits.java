@@ -5,10 +5,14 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Effects;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
+import synod.zab.Message;
+import synod.zab.Record;
 import synod.zab.Transaction;
 import synod.zab.Zab;
+import synod.zab.ZabNote;
 
 /** Applies the {@link ZabMemory limits} that concern the history and the connections of a server. */
 final class ZabLimits {
@@ -22,6 +26,7 @@ final class ZabLimits {
     private final LearnerConnections learners;
     private final ZabStorage storage;
     private final LongConsumer drop;
+    private final JournalStall stall;
 
     /** The memory of the transactions that were applied since the history was last shortened. */
     private long appliedBytes;
@@ -49,6 +54,7 @@ final class ZabLimits {
         this.learners = learners;
         this.storage = storage;
         this.drop = drop;
+        this.stall = storage.watchJournal(settings.zab());
     }
 
     /** Returns true if the leader may propose another transaction. */
@@ -138,7 +144,28 @@ final class ZabLimits {
     /** Returns the next time at which a batch of inputs must end. */
     long deadline(long now) {
         long ofStalled = deadline == Long.MAX_VALUE && !learners.full().isEmpty() ? now : deadline;
-        return pausedLearners.isEmpty() ? ofStalled : Math.min(ofStalled, pausedUntil);
+        return Math.min(stall.deadline(), pausedLearners.isEmpty() ? ofStalled : Math.min(ofStalled, pausedUntil));
+    }
+
+    void onJournalFull() {
+        stall.onFull();
+    }
+
+    /** Withdraws this server while its journal {@linkplain JournalStall stalls}. Returns true if its role has changed. */
+    boolean checkDisk(long now, Effects<Message, Record, Transaction> out) {
+        Zab zab = core.get();
+        boolean isStalled = stall.check(now, zab);
+        if (isStalled == zab.isWithdrawn()) {
+            return false;
+        }
+        if (isStalled) {
+            ports.note(new ZabReplicaNote.Withdrawn());
+            zab.withdraw(out);
+        } else {
+            ports.note(new ZabNote.LookingAgain("the disk takes records again"));
+            zab.rejoin(now, out);
+        }
+        return true;
     }
 
     /** Shortens the history, and reads from the leader only as fast as the disk writes. */

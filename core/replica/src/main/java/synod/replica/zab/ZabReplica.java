@@ -244,7 +244,7 @@ public final class ZabReplica implements Node {
                     drop(message.connection());
                     return;
                 }
-                if (core.state() == ServerState.LOOKING) {
+                if (isElecting()) {
                     // The others may know the result of the election before this server.
                     early.removeIf(waiting -> waiting.from.equals(from));
                     early.addLast(new Early(from, message));
@@ -361,7 +361,7 @@ public final class ZabReplica implements Node {
         while (!own.isEmpty()) {
             stepCore(new Event.Received(settings.self(), own.removeFirst()));
         }
-        while (!early.isEmpty() && core.state() != ServerState.LOOKING) {
+        while (!early.isEmpty() && !isElecting()) {
             Early first = early.removeFirst();
             stepCore(new Event.Received(first.from, first.message));
         }
@@ -369,6 +369,10 @@ public final class ZabReplica implements Node {
             changeLeadership();
         }
         service.serveWith(core, now);
+    }
+
+    private boolean isElecting() {
+        return core.state() == ServerState.LOOKING && !core.isWithdrawn();
     }
 
     private void changeLeadership() {
@@ -537,6 +541,9 @@ public final class ZabReplica implements Node {
     public void endOfBatch(long freshNow) {
         now = Math.max(now, freshNow);
         front.clients().advance(now, wallMillis);
+        if (!switcher.hasLeft() && limits.checkDisk(now, effects)) {
+            takeOwn();
+        }
         service.forwardWrites(membership());
         ProtocolSwitch due = switcher.takeDue();
         if (due != null) {
@@ -576,6 +583,11 @@ public final class ZabReplica implements Node {
     public void onDurable(long position) {
         storage.onDurable(position);
         takeOwn();
+    }
+
+    @Override
+    public void onJournalFull() {
+        limits.onJournalFull();
     }
 
     @Override

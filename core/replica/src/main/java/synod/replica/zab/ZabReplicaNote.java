@@ -11,7 +11,8 @@ public sealed interface ZabReplicaNote extends Note {
         MALFORMED,
         DATA_LOST,
         LOADED,
-        LIMIT_REACHED
+        LIMIT_REACHED,
+        WITHDRAWN
     }
 
     /** Returns the constant of this record. */
@@ -74,6 +75,21 @@ public sealed interface ZabReplicaNote extends Note {
                             + " Add new servers to the members one after the other";
             };
             return LogLine.warn(text, server.value(), maximum).limitedPer(limit.name());
+        }
+    }
+
+    /** The journal takes no records. This server has no role until it does. */
+    record Withdrawn() implements ZabReplicaNote {
+        @Override
+        public Kind kind() {
+            return Kind.WITHDRAWN;
+        }
+
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "the journal takes no records, so the disk is full or does not respond: this server leaves its"
+                            + " clients and the elections to the others until that changes. Check the disk");
         }
     }
 

@@ -9,6 +9,7 @@ import synod.replica.snapshot.SnapshotNote;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.snapshot.SnapshotInfo;
 import synod.zab.Record;
+import synod.zab.ZabSettings;
 
 /**
  * The journal and the snapshots of a server that uses ZAB. Messages wait here for the records before them.
@@ -73,6 +74,11 @@ final class ZabStorage {
         int half = Math.max(1, settings.requests() / 2);
         this.transactionsBetween = half + (int) Long.remainderUnsigned(coin, half);
         this.journal = new ZabJournal(ports, position);
+    }
+
+    /** Returns a new watch on the journal. */
+    JournalStall watchJournal(ZabSettings zab) {
+        return new JournalStall(journal, zab, memory);
     }
 
     /** Remembers a record that was read at the start. */

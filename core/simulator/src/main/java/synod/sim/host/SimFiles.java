@@ -113,6 +113,9 @@ final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Probl
         } else {
             server.owner.count(
                     journal.fullDisk() == null ? "journal waits for a snapshot" : "disk full during a journal write");
+            if (journal.fullDisk() != null && server.usesZab()) {
+                process.input(Node::onJournalFull);
+            }
             process.after(JournalWriter.RETRY_NANOS, this::resume);
         }
     }

@@ -10,7 +10,9 @@ import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
+import synod.replica.zab.ZabReplicaNote;
 import synod.server.process.Seconds;
+import synod.zab.ZabNote;
 
 /**
  * Log of leader changes and outages. A change of leader that ends before clients are disconnected is normal and gets
@@ -37,6 +39,7 @@ final class LeadershipLog {
 
     private boolean isOutage;
     private boolean isRemoved;
+    private boolean isWithdrawn;
     private boolean hasReminded;
     private long nextReminder;
 
@@ -68,6 +71,8 @@ final class LeadershipLog {
             onNotHeard(notHeard, now);
         } else if (note instanceof ReplicaNote.Removed) {
             isRemoved = true;
+        } else if (note instanceof ZabReplicaNote.Withdrawn || note instanceof ZabNote.LookingAgain) {
+            isWithdrawn = note instanceof ZabReplicaNote.Withdrawn;
         }
     }
 
@@ -178,10 +183,9 @@ final class LeadershipLog {
                     "not serving clients yet: a new ensemble starts when all its voters are connected. {}", nextStep());
         } else if (known != null) {
             log.info(
-                    "not serving clients yet: catching up with server {}, applied slot {} of {}",
+                    "not serving clients yet: catching up with server {}, at slot {}",
                     known.value(),
-                    status.appliedSlot(),
-                    status.chosenSlot());
+                    status.appliedSlot());
         } else if (isOutage) {
             log.warn("still no leader after {}. {}", Seconds.text(now - outageBegan), nextStep());
         } else if (isFirst) {
@@ -192,6 +196,9 @@ final class LeadershipLog {
     }
 
     private String nextStep() {
+        if (isWithdrawn) {
+            return "Check the disk of this server";
+        }
         List<NodeId> missing = disconnectedVoters.get();
         if (missing.isEmpty()) {
             return "The connections to all voters are open, but may carry nothing: check the network and their logs";

@@ -233,7 +233,7 @@ final class OperatorLogTest {
                                 + " is not connected: start it, or check the network",
                         "WARN no leader since the start of this server: clients cannot write. Server 2 is not connected:"
                                 + " start it, or check the network",
-                        "INFO not serving clients yet: catching up with server 1, applied slot 400 of 900");
+                        "INFO not serving clients yet: catching up with server 1, at slot 400");
     }
 
     @Test
