@@ -66,7 +66,7 @@ final class HttpPorts implements AutoCloseable {
         this.tokens = new TokenFile(configuration.access().tokenFile());
         this.isOpen = configuration.access().isOpen();
         this.http = Sockets.open(configuration.transport(), "synod-http");
-        this.health = new HealthPages(context.state()::latest);
+        this.health = new HealthPages(context.state()::latest, context.node()::waitsForDisk);
         AdminSettings commands = configuration.admin();
         this.api = commands == null ? null : api(commands);
         this.admin = commands == null || api == null ? null : admin(commands, api, refusals);

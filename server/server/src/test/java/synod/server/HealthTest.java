@@ -71,7 +71,7 @@ final class HealthTest extends ServersTestCase {
     @Test
     void startOfTenMinutesIsNoHang() {
         PublishedState old = PublishedState.loading(System.nanoTime() - TimeUnit.MINUTES.toNanos(10));
-        AdminPage live = new HealthPages(() -> old)
+        AdminPage live = new HealthPages(() -> old, () -> false)
                 .all().stream()
                         .filter(page -> page.path().equals("/health/live"))
                         .findFirst()

@@ -14,6 +14,7 @@ import synod.server.process.ExitCode;
 import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
+import synod.testkit.Http;
 import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
@@ -137,9 +138,30 @@ class DiskFaultsIT {
         }
     }
 
-    private static Cluster startWithHttp(List<Integer> ports) {
+    /** The limits are so long that only the report of the full disk can end the leadership. */
+    @Test
+    void withZabALeaderWithAFullDiskMakesWayAndNamesTheReason() throws Exception {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        try (Cluster cluster = startWithHttp(ports, "synod.protocol=zab", "syncLimit=1000", "initLimit=1000");
+                Load load = Load.start(cluster, 14)) {
+            load.awaitAcknowledged(BEFORE);
+            ServerProcess leader = cluster.awaitLeader();
+            Http admin = Http.at(ports.get(leader.id() - 1));
+
+            leader.inject("full");
+
+            Await.text(() -> admin.get("/health/ready").body(), "\"reason\":\"disk\"");
+            load.awaitAcknowledged(BEFORE);
+            leader.inject("room");
+            cluster.awaitServing();
+            load.audit();
+        }
+    }
+
+    private static Cluster startWithHttp(List<Integer> ports, String... lines) {
         Cluster cluster = Cluster.prepare(THREE, List.of("tickTime=" + TICK_MILLIS, "snapCount=400"));
         for (ServerProcess server : cluster.servers()) {
+            List.of(lines).forEach(server::configure);
             Backup.settings(ports.get(server.id() - 1)).forEach(server::configure);
         }
         return cluster.startAndWait();

@@ -31,7 +31,7 @@ public record ServerStatus(Servers.Address server, @Nullable String error, Map<S
                 addLines(figures, reply, ": ");
             } else {
                 error = reply.startsWith(NOT_SERVING)
-                        ? "not serving clients: it has no connection to a leader, or is behind"
+                        ? "not serving clients: it has no connection to a leader, is behind, or waits for its disk"
                         : reply.strip();
             }
             if (mayAskMonitor(server, transport, timeoutMillis, figures.get("Zookeeper version"))) {

@@ -94,7 +94,7 @@ final class StatusVerbTest {
                         "HOST leader yes 0x20000000f 0 3 zookeeper-3.9.5",
                         "HOST follower no 0x20000000c 3 0 zookeeper-3.9.5",
                         "HOST follower yes 0x1000000ff old epoch 0 1.0-3cfc6202",
-                        "HOST looking yes - - - - not serving clients: it has no connection to a leader, or is behind",
+                        "HOST looking yes - - - - not serving clients: it has no connection to a leader, is behind, or waits for its disk",
                         "HOST - - - - - - no server listens there (Connection refused)");
     }
 

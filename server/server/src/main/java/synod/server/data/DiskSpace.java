@@ -84,11 +84,15 @@ public final class DiskSpace {
         floorBytes = bytes;
     }
 
-    /** Returns the state of the fullest disk. */
-    public DiskState next(DiskState before) {
+    /**
+     * Returns the state of the fullest disk.
+     *
+     * @param isJournalFull true if the journal waits for space
+     */
+    public DiskState next(DiskState before, boolean isJournalFull) {
         Volume.Pair now = volumes;
         DiskState ofData = before.next(now.snapshots(), dataBytes);
-        DiskState ofJournal = before.next(now.journal(), dataBytes);
+        DiskState ofJournal = before.nextOfJournal(now.journal(), dataBytes, isJournalFull);
         return ofData.compareTo(ofJournal) >= 0 ? ofData : ofJournal;
     }
 

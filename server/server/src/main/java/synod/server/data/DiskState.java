@@ -30,6 +30,11 @@ public enum DiskState {
         return entered.compareTo(this) >= 0 ? entered : min(this, of(volume, snapshot, MARGIN));
     }
 
+    /** The same for the disk of the journal. If that waits for space, no free byte is a true measurement. */
+    DiskState nextOfJournal(Volume volume, long snapshot, boolean isJournalFull) {
+        return isJournalFull && volume.isKnown() && volume.free() == 0 ? FULL : next(volume, snapshot);
+    }
+
     private static DiskState min(DiskState one, DiskState other) {
         return one.compareTo(other) <= 0 ? one : other;
     }

@@ -86,6 +86,7 @@ public final class Upkeep implements AutoCloseable {
         }
         updateState();
         reportToOthers();
+        node.reportFullJournal();
         if (backups != null) {
             backups.tick(System.currentTimeMillis(), lastBackupMillis);
         }
@@ -110,7 +111,7 @@ public final class Upkeep implements AutoCloseable {
                 size.onData(memory.data().bytes());
             }
         }
-        DiskState next = disks.next(state);
+        DiskState next = disks.next(state, node.isJournalFull());
         if (next != state) {
             report(next);
             state = next;

@@ -52,6 +52,7 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
 
     private volatile boolean isParked;
     private volatile boolean isClosing;
+    private volatile boolean isDiskFull;
 
     /** The start of the current fsync; 0 if none is running. */
     private volatile long fsyncBegan;
@@ -88,6 +89,11 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
     public long runningFsyncNanos(long now) {
         long since = fsyncBegan;
         return since == 0 ? 0 : Math.max(0, now - since);
+    }
+
+    /** Returns true while a record waits for space. Any thread may call it. */
+    public boolean isDiskFull() {
+        return isDiskFull;
     }
 
     /** Sets the limit for the growth of the journal. Call it before {@link #start}. */
@@ -218,14 +224,13 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
     }
 
     private void writeGroup() {
-        boolean wasFull = false;
         while (true) {
             boolean isWhole = writer.append(isClosing);
             force(durable);
             boolean hasTrimmed = writer.trim();
             DiskFullException full = writer.fullDisk();
-            if (wasFull && full == null) {
-                wasFull = false;
+            if (isDiskFull && full == null) {
+                isDiskFull = false;
                 log.info("the disk has free space again: writing the journal");
             }
             if (isWhole) {
@@ -237,8 +242,8 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
             if (full != null && isClosing) {
                 throw full;
             }
-            if (full != null && !wasFull) {
-                wasFull = true;
+            if (full != null && !isDiskFull) {
+                isDiskFull = true;
                 log.error(
                         "cannot write journal, disk full: {}. Free disk space; this server accepts no writes until then",
                         full.getMessage());

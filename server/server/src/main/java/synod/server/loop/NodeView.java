@@ -39,6 +39,8 @@ import synod.tree.Paths;
  * loaded. For the event loop only, unless a method says otherwise.
  */
 public final class NodeView {
+    private static final long HANGING_FSYNC_NANOS = 3_000_000_000L;
+
     private final SingleThreadEventLoop executor;
     private final Supplier<NodeState> states;
     private final NodeEvents events;
@@ -290,6 +292,25 @@ public final class NodeView {
     /** Asks for a snapshot of the present state, or of a later one. */
     public void requestSnapshot() {
         loop().take("snapshot wanted", 0, Node::onSnapshotWanted);
+    }
+
+    /** Returns true while the journal waits for space. */
+    public boolean isJournalFull() {
+        JournalThread writer = journal();
+        return writer != null && writer.isDiskFull();
+    }
+
+    /** Returns true if the journal waits for space, or an fsync hangs. */
+    public boolean waitsForDisk() {
+        JournalThread writer = journal();
+        return isJournalFull() || (writer != null && writer.runningFsyncNanos(System.nanoTime()) > HANGING_FSYNC_NANOS);
+    }
+
+    /** Tells the node if its journal waits for space. For the event loop only. */
+    public void reportFullJournal() {
+        if (isJournalFull()) {
+            loop().take("journal full", 0, Node::onJournalFull);
+        }
     }
 
     /** Returns the last snapshot that was saved since the start. */

@@ -1,6 +1,7 @@
 package synod.server.state;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +30,12 @@ public final class HealthPages {
     private static final Problem HANGS = new Problem("hangs", "the event loop has not turned for 10 seconds");
 
     private final Supplier<PublishedState> state;
+    private final BooleanSupplier waitsForDisk;
     private volatile boolean isStopping;
 
-    public HealthPages(Supplier<PublishedState> state) {
+    public HealthPages(Supplier<PublishedState> state, BooleanSupplier waitsForDisk) {
         this.state = state;
+        this.waitsForDisk = waitsForDisk;
     }
 
     /** Makes the readiness check fail from now on. */
@@ -104,8 +107,11 @@ public final class HealthPages {
             return new Problem(
                     "joining", "this server has no data yet. If it is new, add it with bin/synod member add");
         }
-        Problem quorum = quorum(latest);
         Status status = latest.status();
+        if (status != null && !status.serving() && waitsForDisk.getAsBoolean()) {
+            return new Problem("disk", "the disk of this server is full or does not respond: see its log");
+        }
+        Problem quorum = quorum(latest);
         if (quorum != null || status == null || status.serving()) {
             return quorum;
         }

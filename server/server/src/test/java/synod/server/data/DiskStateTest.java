@@ -23,6 +23,14 @@ final class DiskStateTest {
 
     /** Item 76: the states follow each other, and end only when there is clearly more space. */
     @Test
+    void aDiskThatFillsAtOnceIsFullWhenTheJournalConfirmsIt() {
+        Volume filled = volume(1_000, 0, 30);
+
+        assertThat(DiskState.OK.nextOfJournal(filled, SNAPSHOT, false)).isEqualTo(DiskState.OK);
+        assertThat(DiskState.OK.nextOfJournal(filled, SNAPSHOT, true)).isEqualTo(DiskState.FULL);
+    }
+
+    @Test
     void statesFollowTheFreeSpaceInBothDirections() {
         assertThat(next(DiskState.OK, 201)).isEqualTo(DiskState.OK);
         assertThat(next(DiskState.OK, 199)).isEqualTo(DiskState.LOW);
