@@ -101,6 +101,7 @@ final class Follower {
 
     private void accept(Message.Accept message, Effects<Message, Record, Value> out) {
         acceptor.follow(message.ballot(), out);
+        learner.onAccepted(message.firstSlot());
         for (int i = 0; i < message.values().size(); i++) {
             long slot = message.firstSlot() + i;
             Value value = message.values().get(i);

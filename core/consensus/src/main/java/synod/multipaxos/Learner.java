@@ -44,6 +44,9 @@ final class Learner {
 
     private long watermark;
 
+    /** A slot that was accepted while earlier ones were not delivered. Later proposals have usually arrived too. */
+    private long acceptedAhead;
+
     private long lastWatermarkRecord;
     private long bytesSinceWatermarkRecord;
 
@@ -177,10 +180,19 @@ final class Learner {
      * Delivers slots up to the watermark if this replica has accepted them under the leader's ballot or a higher one.
      */
     void advance(Effects<Message, Record, Value> out) {
-        while (chosenUpTo < watermark
-                && log.isIntact(chosenUpTo + 1)
-                && !log.ballotAt(chosenUpTo + 1).isBelow(watermarkBallot)) {
+        while (hasChosenValue(chosenUpTo + 1)) {
             deliverNext(out);
+        }
+    }
+
+    private boolean hasChosenValue(long slot) {
+        return slot <= watermark && log.isIntact(slot) && !log.ballotAt(slot).isBelow(watermarkBallot);
+    }
+
+    /** Notes that this replica has accepted the proposals from this slot on. */
+    void onAccepted(long firstSlot) {
+        if (acceptedAhead <= chosenUpTo + 1) {
+            acceptedAhead = firstSlot;
         }
     }
 
@@ -279,7 +291,12 @@ final class Learner {
     private void ask(long now, NodeId peer, long expectedBytes, Effects<Message, Record, Value> out) {
         timer.onAsked(now, peer, chosenUpTo + 1, expectedBytes);
         // Safe before the disk: the request depends on no durable state.
-        out.sendAhead(peer, new Message.LearnRequest(chosenUpTo + 1, knownChosenUpTo));
+        out.sendAhead(peer, new Message.LearnRequest(chosenUpTo + 1, lastWantedSlot()));
+    }
+
+    /** Leaves out the proposals that have arrived during a catch-up, so that they do not cross the link twice. */
+    private long lastWantedSlot() {
+        return acceptedAhead > chosenUpTo + 1 && hasChosenValue(acceptedAhead) ? acceptedAhead - 1 : knownChosenUpTo;
     }
 
     /**

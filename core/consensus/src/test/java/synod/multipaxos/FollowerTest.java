@@ -99,6 +99,33 @@ final class FollowerTest {
                 .hasSize(1);
     }
 
+    @Test
+    void asksOnlyForTheSlotsBeforeTheProposalsThatItHas() {
+        TestReplica replica = TestReplica.voter();
+        replica.receive(2, new Message.Accept(ballot(1, 2), 3, List.of(command("c")), 2));
+        replica.receive(2, new Message.Accept(ballot(1, 2), 4, List.of(command("d")), 3));
+        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 6, List.of()));
+
+        assertThat(requestsAfterPage(replica, 1, "a")).containsExactly(new Message.LearnRequest(2, 2));
+        assertThat(requestsAfterPage(replica, 2, "b")).containsExactly(new Message.LearnRequest(5, 6));
+        assertThat(replica.core.chosenUpTo()).isEqualTo(4);
+    }
+
+    /** A later leader may have chosen another value for the slot. */
+    @Test
+    void asksForTheProposalsOfAFormerLeaderToo() {
+        TestReplica replica = TestReplica.voter();
+        replica.receive(2, new Message.Accept(ballot(1, 2), 3, List.of(command("c")), 2));
+        replica.receive(3, new Message.Heartbeat(ballot(2, 3), 1, 6, List.of()));
+
+        assertThat(requestsAfterPage(replica, 1, "a")).containsExactly(new Message.LearnRequest(2, 6));
+    }
+
+    private static List<Message.LearnRequest> requestsAfterPage(TestReplica replica, long slot, String text) {
+        Message page = new Message.Learned(slot, List.of(entry(slot, ballot(1, 2), command(text))), 1, 6);
+        return messages(Message.LearnRequest.class, replica.receive(2, page));
+    }
+
     /** One of the two peers may be lost without notice. Random choices alone could ask it many times in a row. */
     @Test
     void asksEachPeerForMissingSlotsBeforeItAsksOneAgain() {
