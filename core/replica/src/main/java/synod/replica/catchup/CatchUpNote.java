@@ -10,8 +10,8 @@ public sealed interface CatchUpNote extends Note {
     /** The reason why a server does not catch up. */
     enum Reason {
         DISK("its disk is too slow or full. Check the disk"),
-        SPEED(
-                "the ensemble writes faster than this server receives and applies. Check its network and its processor, or write less"),
+        SPEED("it receives and applies fewer slots than the ensemble adds. The missing values are large, or there are"
+                + " many writes. Check its network and its processor"),
         SNAPSHOT(
                 "the transfer of a snapshot keeps starting again. Check the network, and the disks of the other servers"),
         SOURCE("no other server sends them. Check the connections, and the logs of the other servers");
