@@ -1,6 +1,7 @@
 package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,20 @@ final class RefusalsTest extends ServersTestCase {
     void pageListsExactlyTheRefusedKeysAndRoutes() throws IOException {
         assertThat(documented("the server refuses to start;")).isEqualTo(missingWithZab(Need.OfKey.class));
         assertThat(documented("the routes refuse")).isEqualTo(missingWithZab(Need.OfRoutes.class));
+    }
+
+    @Test
+    void zabNamesItsKeyIfMultiPaxosHasWrittenTheData() throws IOException {
+        Files.writeString(folder.resolve("myid"), "1");
+        String lines = "standaloneEnabled=false\ndataDir=" + folder + "\nserver.1=127.0.0.1:" + Ports.free() + ":"
+                + Ports.free() + "\n";
+        Server server = start(lines);
+        awaitReady(server);
+        close(server);
+
+        assertThatThrownBy(() -> start("synod.protocol=zab\n" + lines))
+                .hasMessageContaining("If Multi-Paxos has written the data, remove synod.protocol=zab");
+        awaitReady(start(lines));
     }
 
     @Test

@@ -81,7 +81,8 @@ public final class ZabStart implements DiskReader {
 
     private static UnusableStateException unreadable(String what, MalformedBytesException cause) {
         return new UnusableStateException(what + " cannot be read (" + cause.getMessage()
-                + "). Start with an empty data directory, or with the release and the protocol that wrote it");
+                + "). If Multi-Paxos has written the data, remove synod.protocol=zab from zoo.cfg and from the options of Java."
+                + " If a newer release has written it, start that release");
     }
 
     @Override
