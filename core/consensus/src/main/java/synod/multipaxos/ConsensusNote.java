@@ -454,7 +454,7 @@ public sealed interface ConsensusNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.info(
-                    "the ensemble has other members from slot {} on: voters {}, observers {}",
+                    "the members and their addresses are set anew from slot {} on: voters {}, observers {}",
                     slot + 1,
                     membership.voters().stream()
                             .map(voter -> voter.id().value())

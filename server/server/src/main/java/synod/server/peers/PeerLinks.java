@@ -431,8 +431,10 @@ public final class PeerLinks implements ServerLinks {
                     said,
                     connection.isDialled()
                             ? "does not find this server at its address for server."
-                                    + settings.self().value() + ". If it belongs to another ensemble, correct server."
-                                    + peer.value() + " here. If this server has moved, correct that line there"
+                                    + settings.self().value() + ". Use the same line server."
+                                    + settings.self().value()
+                                    + " on both. If it belongs to another ensemble, correct server." + peer.value()
+                                    + " here"
                             : "names itself server " + peer.value() + ", but does not answer at " + link.address
                                     + ". If it belongs to another ensemble, correct its server lines. If it has moved, correct server."
                                     + peer.value() + " here");

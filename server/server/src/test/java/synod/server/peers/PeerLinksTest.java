@@ -641,7 +641,7 @@ final class PeerLinksTest {
         Side one = side(ONE, first, ENSEMBLE, TWO, Ports.free());
         Side two = side(TWO, moved, ENSEMBLE, ONE, first);
         awaitLogLine("names itself server 2, but does not answer at");
-        awaitLogLine("does not find this server at its address for server.2");
+        awaitLogLine("does not find this server at its address for server.2. Use the same line server.2 on both");
         assertThat(one.events).isEmpty();
         assertThat(two.events).isEmpty();
 
