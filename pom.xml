@@ -148,6 +148,9 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
+                  <!-- Only here: each JDK has other warnings and other names for them, and neither may stop the build of a user. -->
+                  <arg>-Xlint:all,-processing,-classfile,-requires-automatic,-options</arg>
+                  <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne -Xep:MissingCasesInEnumSwitch:ERROR -XepExcludedPaths:.*/generated-.*-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF</arg>
@@ -701,8 +704,6 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-classfile,-requires-automatic,-options</arg>
-              <arg>-Werror</arg>
               <!-- Joining strings through the indy machinery makes each shape anew at every start. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
