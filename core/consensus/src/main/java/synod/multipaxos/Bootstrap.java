@@ -3,9 +3,13 @@ package synod.multipaxos;
 import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.Effects;
+import synod.kernel.FlexibleQuorums;
+import synod.kernel.HierarchicalQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.kernel.Quorums;
+import synod.kernel.WeightedQuorums;
 import synod.multipaxos.ConsensusNote.IgnoreReason;
 import synod.multipaxos.ConsensusNote.Ignored;
 
@@ -206,11 +210,28 @@ final class Bootstrap {
         return diskId == 0 ? 1 : diskId;
     }
 
+    /** Servers compare this value, so it must be the same in all releases and with every Java. */
     private static long digest(Membership membership, long seed) {
-        long digest = membership.quorums().hashCode();
+        long digest = digest(membership.quorums());
         for (Member voter : membership.voters()) {
             digest = TickRandom.mixed(digest ^ voter.id().value());
         }
         return seed == 0 ? digest : TickRandom.mixed(digest ^ seed);
+    }
+
+    /** Java specifies the hash code of a list of integers, but not that of a record. */
+    private static int digest(Quorums quorums) {
+        return switch (quorums.kind()) {
+            case MAJORITY -> quorums.voters();
+            case WEIGHTED -> ((WeightedQuorums) quorums).weights().hashCode();
+            case HIERARCHICAL -> {
+                HierarchicalQuorums hierarchy = (HierarchicalQuorums) quorums;
+                yield 31 * hierarchy.groups().hashCode() + hierarchy.weights().hashCode();
+            }
+            case FLEXIBLE -> {
+                FlexibleQuorums sizes = (FlexibleQuorums) quorums;
+                yield 31 * (31 * sizes.voters() + sizes.prepareSize()) + sizes.acceptSize();
+            }
+        };
     }
 }

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import synod.kernel.FlexibleQuorums;
+import synod.kernel.HierarchicalQuorums;
+import synod.kernel.MajorityQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.kernel.Quorums;
+import synod.kernel.WeightedQuorums;
 import synod.multipaxos.ConsensusNote.IgnoreReason;
 import synod.multipaxos.ConsensusNote.Ignored;
 import synod.multipaxos.RecordedEffects.Persisted;
@@ -288,5 +293,25 @@ class BootstrapTest {
         List<Object> effects = blank(2).receive(5, new Message.Heartbeat(TestReplica.ballot(9, 5), 1, 30, List.of()));
 
         assertThat(effects).contains(new Sent(5, new Message.IdentityRequest(0)));
+    }
+
+    /** The values are those that release 0.1.0 sends. */
+    @Test
+    void digestOfEachKindOfQuorumIsThatOfEarlierReleases() {
+        assertThat(digest(new MajorityQuorums(3))).isEqualTo(-308820500446630279L);
+        assertThat(digest(new WeightedQuorums(List.of(2, 1, 0)))).isEqualTo(-8740177714855820081L);
+        assertThat(digest(new WeightedQuorums(List.of(2_000_000_000, 1, 7)))).isEqualTo(7640779864672465501L);
+        assertThat(digest(new HierarchicalQuorums(List.of(1, 1, 2), List.of(3, 1, 2))))
+                .isEqualTo(7096034398342869510L);
+        assertThat(digest(new HierarchicalQuorums(List.of(100_000, 1, 2), List.of(3, 1, 2))))
+                .isEqualTo(961999466016703679L);
+        assertThat(digest(new FlexibleQuorums(3, 3, 1))).isEqualTo(9073579340002971L);
+        assertThat(digest(new FlexibleQuorums(3, 1, 3))).isEqualTo(6762871411342707135L);
+    }
+
+    private static long digest(Quorums quorums) {
+        Membership members = new Membership(THREE.voters(), List.of(), quorums);
+        Restored empty = new Restored(members, 0, null, List.of(), Damage.NONE, true, 101);
+        return request(new TestReplica(1, PaxosSettings.defaults(), empty)).initialDigest();
     }
 }

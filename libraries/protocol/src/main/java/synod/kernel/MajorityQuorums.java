@@ -34,7 +34,6 @@ public record MajorityQuorums(int voters) implements Quorums {
         return other instanceof MajorityQuorums that && voters == that.voters;
     }
 
-    /** The founders of an ensemble put this value into a digest, so it must be the same in all releases. */
     @Override
     public int hashCode() {
         return voters;

@@ -27,12 +27,6 @@ class QuorumsTest {
     }
 
     @Test
-    void hashOfAMajorityIsThatOfEarlierReleases() {
-        assertThat(new MajorityQuorums(3).hashCode()).isEqualTo(3);
-        assertThat(new MajorityQuorums(64).hashCode()).isEqualTo(64);
-    }
-
-    @Test
     void everyPrepareQuorumMeetsEveryAcceptQuorum() {
         for (Quorums quorums : samples()) {
             for (long prepare = 0; prepare <= quorums.allVoters(); prepare++) {
