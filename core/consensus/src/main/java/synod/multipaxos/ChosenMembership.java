@@ -1,7 +1,5 @@
 package synod.multipaxos;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Membership;
 import synod.paxos.Ballot;
 
@@ -16,20 +14,4 @@ import synod.paxos.Ballot;
  * @param generations the generation of each voter. A new voter has a higher one than all earlier disks of its number
  */
 public record ChosenMembership(
-        long slot, Ballot ballot, Membership membership, NodeNumbers diskIds, NodeNumbers generations) {
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ChosenMembership that
-                && slot == that.slot
-                && ballot.equals(that.ballot)
-                && membership.equals(that.membership)
-                && diskIds.equals(that.diskIds)
-                && generations.equals(that.generations);
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(slot, ballot, membership, diskIds, generations);
-    }
-}
+        long slot, Ballot ballot, Membership membership, NodeNumbers diskIds, NodeNumbers generations) {}

@@ -1,7 +1,6 @@
 package synod.multipaxos;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Quorums;
@@ -116,23 +115,5 @@ public record ReplicaIdentity(
 
     ReplicaIdentity withMembership(ChosenMembership newest) {
         return new ReplicaIdentity(diskId, founderDiskIds, diskIds, quorums, newest, generations, isVoting);
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ReplicaIdentity that
-                && diskId == that.diskId
-                && founderDiskIds.equals(that.founderDiskIds)
-                && diskIds.equals(that.diskIds)
-                && Objects.equals(quorums, that.quorums)
-                && Objects.equals(membership, that.membership)
-                && generations.equals(that.generations)
-                && isVoting == that.isVoting;
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(diskId, founderDiskIds, diskIds, quorums, membership, generations, isVoting);
     }
 }

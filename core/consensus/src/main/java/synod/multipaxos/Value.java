@@ -1,6 +1,5 @@
 package synod.multipaxos;
 
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.paxos.Ballot;
@@ -107,17 +106,6 @@ public sealed interface Value {
         @Override
         public int weight() {
             return 16 + bytes.length();
-        }
-
-        // Java would build the implicit methods at run time, which delays each start.
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Command that && bytes.equals(that.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            return bytes.hashCode();
         }
     }
 

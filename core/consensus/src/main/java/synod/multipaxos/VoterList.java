@@ -2,8 +2,6 @@ package synod.multipaxos;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Member;
 import synod.kernel.Membership;
@@ -50,16 +48,5 @@ public record VoterList(List<NodeId> voters, Quorums quorums) {
     @Override
     public String toString() {
         return Membership.votersText(voters, quorums);
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof VoterList that && voters.equals(that.voters) && quorums.equals(that.quorums);
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(voters, quorums);
     }
 }

@@ -1,7 +1,5 @@
 package synod.paxos;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Number of a proposal. Ballots are ordered by round and then by node. Each proposer uses only ballots with its own node
  * number, so two proposers never use the same ballot.
@@ -28,17 +26,6 @@ public record Ballot(long round, int node) implements Comparable<Ballot> {
     /** Returns true if this ballot is higher than {@code other}. */
     public boolean isAbove(Ballot other) {
         return compareTo(other) > 0;
-    }
-
-    // Java builds the implicit methods of a record at run time, and they are slow until it has compiled them.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Ballot that && round == that.round && node == that.node;
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * Long.hashCode(round) + node;
     }
 
     @Override

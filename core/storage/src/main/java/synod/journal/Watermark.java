@@ -1,7 +1,6 @@
 package synod.journal;
 
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,21 +39,6 @@ final class Watermark {
         /** The content for a new journal. */
         static Claim blank(long identity) {
             return new Claim(identity, 0, 0, 1);
-        }
-
-        // Java would build the implicit methods at run time, which delays each start.
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Claim that
-                    && identity == that.identity
-                    && forced == that.forced
-                    && newest == that.newest
-                    && oldest == that.oldest;
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(identity, forced, newest, oldest);
         }
     }
 

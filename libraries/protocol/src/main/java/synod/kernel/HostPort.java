@@ -1,8 +1,5 @@
 package synod.kernel;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-
 /**
  * Name or IP address, and a port. Each new connection looks up the name again, because its IP address can change.
  *
@@ -15,17 +12,6 @@ public record HostPort(String host, int port) {
         if (port < 0 || port > 0xffff) {
             throw new IllegalArgumentException("a port must be 0 to 65535, not " + port);
         }
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof HostPort that && host.equals(that.host) && port == that.port;
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(host, port);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package synod.kernel;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Quorums with more than half of the voters, for both phases.
  *
@@ -26,16 +24,5 @@ public record MajorityQuorums(int voters) implements Quorums {
     @Override
     public Kind kind() {
         return Kind.MAJORITY;
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof MajorityQuorums that && voters == that.voters;
-    }
-
-    @Override
-    public int hashCode() {
-        return voters;
     }
 }

@@ -2,9 +2,7 @@ package synod.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Voters and observers of an ensemble, and the quorums. The membership is a value in the log.
@@ -115,20 +113,5 @@ public record Membership(List<Member> voters, List<NodeId> observers, Quorums qu
             return numbers + " (in groups " + its.groups() + " with weights " + its.weights() + ")";
         }
         return numbers + " (" + quorums + ")";
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Membership that
-                && voters.equals(that.voters)
-                && observers.equals(that.observers)
-                && quorums.equals(that.quorums)
-                && addresses.equals(that.addresses);
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(voters, observers, quorums, addresses);
     }
 }

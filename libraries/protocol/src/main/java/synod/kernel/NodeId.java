@@ -1,7 +1,5 @@
 package synod.kernel;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Number of a server in its ensemble, as in its {@code myid} file.
  *
@@ -39,17 +37,6 @@ public record NodeId(int value) implements Comparable<NodeId> {
     @Override
     public int compareTo(NodeId other) {
         return Integer.compare(value, other.value);
-    }
-
-    // Java builds the implicit methods of a record at run time, and they are slow until it has compiled them.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof NodeId that && value == that.value;
-    }
-
-    @Override
-    public int hashCode() {
-        return value;
     }
 
     @Override

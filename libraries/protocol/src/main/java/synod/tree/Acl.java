@@ -2,7 +2,6 @@ package synod.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
@@ -54,20 +53,5 @@ public record Acl(
      */
     public boolean lacksId() {
         return id == null && scheme != null && SCHEMES_WITH_ID.contains(scheme);
-    }
-
-    // Each create compares access lists. The generated methods of a record are slow until Java has fully compiled their
-    // callers.
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Acl acl
-                && perms == acl.perms
-                && Objects.equals(scheme, acl.scheme)
-                && Objects.equals(id, acl.id);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * (31 * perms + Objects.hashCode(scheme)) + Objects.hashCode(id);
     }
 }

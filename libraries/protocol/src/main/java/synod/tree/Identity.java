@@ -1,7 +1,6 @@
 package synod.tree;
 
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
 /**
@@ -22,16 +21,5 @@ public record Identity(Bytes scheme, Bytes id) {
     public static Identity of(String scheme, String id) {
         return new Identity(
                 Bytes.wrap(scheme.getBytes(StandardCharsets.UTF_8)), Bytes.wrap(id.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Identity that && scheme.equals(that.scheme) && id.equals(that.id);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * scheme.hashCode() + id.hashCode();
     }
 }

@@ -1,7 +1,5 @@
 package synod.replica.log;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Identifies the run of a server that numbered a request batch. A server that starts takes the next counter after the
  * one in the state, and draws random bits. So a batch that an earlier run sent late is never taken for one of its own.
@@ -16,16 +14,5 @@ public record Incarnation(int counter, long coin) {
     /** Returns true if this incarnation is newer than the known one, so that it replaces it. */
     public boolean succeeds(Incarnation known) {
         return counter > known.counter;
-    }
-
-    // Java builds the implicit methods of a record at run time, and they are slow until it has compiled them.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Incarnation that && counter == that.counter && coin == that.coin;
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * counter + Long.hashCode(coin);
     }
 }

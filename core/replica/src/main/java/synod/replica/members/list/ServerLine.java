@@ -2,7 +2,6 @@ package synod.replica.members.list;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
@@ -145,21 +144,5 @@ public record ServerLine(
     @Override
     public String toString() {
         return "server." + id.value() + "=" + value();
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ServerLine that
-                && id.equals(that.id)
-                && peerAddress.equals(that.peerAddress)
-                && electionPort == that.electionPort
-                && isObserver == that.isObserver
-                && Objects.equals(clientAddress, that.clientAddress);
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(id, peerAddress, electionPort, isObserver, clientAddress);
     }
 }

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -214,19 +213,5 @@ public record ServerList(
             weightOf.add(weight(voter));
         }
         return new HierarchicalQuorums(groupOf, weightOf);
-    }
-
-    // Java would build the implicit methods at run time, which delays each start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ServerList that
-                && servers.equals(that.servers)
-                && groups.equals(that.groups)
-                && weights.equals(that.weights);
-    }
-
-    @Override
-    public int hashCode() {
-        return Objects.hash(servers, groups, weights);
     }
 }

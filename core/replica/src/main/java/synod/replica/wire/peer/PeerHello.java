@@ -2,9 +2,7 @@ package synod.replica.wire.peer;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.LevelRange;
@@ -90,17 +88,6 @@ public record PeerHello(
     public record Start(long folder, long number) {
         /** No start is known. */
         public static final Start NONE = new Start(0, 0);
-
-        // Java would build the implicit methods at run time, which delays each start.
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Start that && folder == that.folder && number == that.number;
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(folder, number);
-        }
     }
 
     /** The length of a hello in bytes. */
