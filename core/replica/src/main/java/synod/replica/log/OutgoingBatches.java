@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 
 /**
@@ -78,9 +79,10 @@ public final class OutgoingBatches {
         if (incarnation.equals(Incarnation.NONE)) {
             beginIncarnation(appliedBatches);
         }
-        RequestBatch requestBatch = RequestBatch.copyOf(self, incarnation, nextSequence++, openCount, open);
+        Bytes requests = open.toBytes();
+        RequestBatch requestBatch = new RequestBatch(self, incarnation, nextSequence++, openCount, requests);
         sealed.addLast(new Sealed(requestBatch, Arrays.copyOf(openWaiters, openCount)));
-        sealedBytes += open.length();
+        sealedBytes += requests.length();
         if (open.array().length > KEPT_BYTES) {
             open = new ByteWriter(requestBatchBytes);
         }

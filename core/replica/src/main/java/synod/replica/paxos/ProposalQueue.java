@@ -117,7 +117,7 @@ public final class ProposalQueue {
             size += requestBatch.encodedLength();
             count++;
         }
-        ByteWriter out = new ByteWriter(waiting.getFirst().headroom().take(ValueCodec.COMMAND_HEADER_BYTES + size));
+        ByteWriter out = new ByteWriter(ValueCodec.COMMAND_HEADER_BYTES + size);
         ValueCodec.beginCommand(out);
         LogApplier.beginBatches(out, wallMillis);
         for (int i = 0; i < count; i++) {

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteReader;
-import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
@@ -32,27 +31,6 @@ final class ProposalQueueTest {
         assertThat(proposals.offer(requestBatch(LIFE, 1, 10), appliedBatches)).isEqualTo(NEXT);
         assertThat(proposals.offer(requestBatch(LIFE, 1, 10), appliedBatches)).isEqualTo(REPEATED);
         assertThat(proposals.offer(requestBatch(LIFE, 2, 10), appliedBatches)).isEqualTo(NEXT);
-    }
-
-    @Test
-    void onlyTheFirstCommandOfAnOwnBatchSharesItsArray() {
-        ByteWriter requests = new ByteWriter(8);
-        requests.writeLong(0x0102_0304_0506_0708L);
-        RequestBatch own = RequestBatch.copyOf(SELF, LIFE, 1, 1, requests);
-        RequestBatch plain = new RequestBatch(SELF, LIFE, 1, 1, requests.toBytes());
-
-        Bytes first = commandOf(own, 7);
-        Bytes second = commandOf(own, 8);
-
-        assertThat(first.array()).isSameAs(own.requests().array());
-        assertThat(first).isEqualTo(commandOf(plain, 7));
-        assertThat(second).isEqualTo(commandOf(plain, 8)).isNotEqualTo(first);
-    }
-
-    private Bytes commandOf(RequestBatch requestBatch, long wallMillis) {
-        proposals.reset();
-        assertThat(proposals.offer(requestBatch, appliedBatches)).isEqualTo(NEXT);
-        return proposals.nextCommand(wallMillis);
     }
 
     @Test
