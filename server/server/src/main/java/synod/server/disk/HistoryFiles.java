@@ -120,7 +120,8 @@ public final class HistoryFiles implements AutoCloseable {
         try {
             disk = FileDisk.open(path);
             Scratch.clear(disk);
-            HistoryLog.Folder folder = folderOf(disk, path);
+            HistoryLog.Folder folder =
+                    new HistoryLog.Folder(disk, name -> FileDisk.readOnly(path.resolve(name)), new BlockCompressor());
             HistoryLog files = new HistoryLog(folder, settings.keepMillis, limitBytes());
             isConverted = !settings.isOff() && HistoryLog.isUnused(disk);
             if (isConverted) {
@@ -137,21 +138,6 @@ public final class HistoryFiles implements AutoCloseable {
                 disk.close();
             }
         }
-    }
-
-    private HistoryLog.Folder folderOf(FileDisk disk, Path path) {
-        DirectWrites direct = new DirectWrites(DirectWrites::openDirect, this::isBehind, System::nanoTime);
-        return new HistoryLog.Folder(
-                disk,
-                name -> FileDisk.readOnly(path.resolve(name)),
-                name -> direct.wrap(disk.open(name), path.resolve(name)),
-                DirectWrites.newBuffer(),
-                new BlockCompressor(System::nanoTime));
-    }
-
-    private boolean isBehind() {
-        Open now = open;
-        return now != null && now.thread.isBehind();
     }
 
     /** The data has priority: as it grows, the history gives all its room back. */

@@ -24,7 +24,7 @@ import synod.service.zookeeper.history.Reach;
  * Thread that owns the files of the history of znodes. A failure of these files costs the history, and never ends the process.
  *
  * <p>The queue has a fixed size. If it is full, the event loop waits, because one lost block ends the whole history. This thread
- * runs no fsync for a block, and waits only for a fast disk, so the wait is short. If it makes no progress for half a second, the block is lost.
+ * runs no fsync for a block, so the wait is short. If it makes no progress for half a second, the block is lost.
  */
 final class HistoryThread implements HistorySink, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
@@ -113,11 +113,6 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         }
         isStalled = true;
         return false;
-    }
-
-    /** Returns true if so many blocks wait that there is no time to wait for the disk. */
-    boolean isBehind() {
-        return room.availablePermits() < queueBytes / 2;
     }
 
     @Override

@@ -6,9 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
@@ -57,7 +54,7 @@ final class HistoryThreadTest {
 
     @Test
     void onlyBlocksThatGetShorterAreCompressed() throws MalformedBytesException {
-        BlockCompressor compressor = new BlockCompressor(() -> 0);
+        BlockCompressor compressor = new BlockCompressor();
         Bytes text = Bytes.wrap("/app/config=on;".repeat(20_000).getBytes(StandardCharsets.UTF_8));
         byte[] noise = new byte[65_536];
         new Random(1).nextBytes(noise);
@@ -70,22 +67,14 @@ final class HistoryThreadTest {
     }
 
     @Test
-    void compressionTakesOnlyItsShareOfTheTime() {
-        // A compression reads the clock twice, and so takes a millisecond.
-        AtomicLong now = new AtomicLong();
-        BlockCompressor compressor = new BlockCompressor(() -> now.addAndGet(1_000_000));
-        Bytes zeros = Bytes.wrap(new byte[1_000]);
-        LongPredicate isCompressedAfter = nanos -> {
-            now.addAndGet(nanos);
-            return compressor.compress(zeros).length() < zeros.length();
-        };
+    void everyBlockOfABurstIsCompressed() {
+        BlockCompressor compressor = new BlockCompressor();
+        Bytes zeros = Bytes.wrap(new byte[65_536]);
 
-        assertThat(LongStream.generate(() -> 0)
-                        .limit(3_200)
-                        .filter(isCompressedAfter)
-                        .count())
-                .isBetween(38L, 46L);
-        assertThat(LongStream.generate(() -> 110_000_000).limit(100).allMatch(isCompressedAfter))
-                .isTrue();
+        for (int block = 0; block < 1_000; block++) {
+            assertThat(compressor.compress(zeros).length())
+                    .as("block %d", block)
+                    .isLessThan(1_000);
+        }
     }
 }

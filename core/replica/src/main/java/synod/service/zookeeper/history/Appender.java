@@ -5,7 +5,12 @@ import synod.journal.DiskFile;
 
 /** Gathers the bytes at the end of a file, and writes them in whole buffers that end at a page. Not thread-safe. */
 final class Appender {
-    private static final int PAGE_BYTES = HistoryLog.PAGE_BYTES;
+    /** The unit in which the system reads and writes files. */
+    private static final int PAGE_BYTES = 4_096;
+
+    /** Java copies each write to direct memory and keeps that memory, so a long value must not be one write. */
+    private static final int MAX_BUFFER_PAGES = 32;
+
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     private final DiskFile file;
@@ -16,12 +21,13 @@ final class Appender {
     private long start;
 
     /**
-     * @param buffer has a length of whole pages
+     * @param fileBytes the planned length of the file
      * @param oldBytes the end of the old content that the file has after {@code position}
      */
-    Appender(DiskFile file, ByteBuffer buffer, long position, long oldBytes) {
+    Appender(DiskFile file, long fileBytes, long position, long oldBytes) {
         this.file = file;
-        this.buffer = buffer;
+        this.buffer =
+                ByteBuffer.allocate(PAGE_BYTES * (int) Math.max(1, Math.min(MAX_BUFFER_PAGES, fileBytes / PAGE_BYTES)));
         this.oldBytes = oldBytes;
         beginAt(position);
     }

@@ -1,6 +1,5 @@
 package synod.service.zookeeper.history;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +22,6 @@ import synod.kernel.Bytes;
  * <p>After a {@link DiskFailureException}, the caller must {@link #restart} the log.
  */
 public final class HistoryLog implements AutoCloseable {
-    /** The unit in which the system reads and writes files. */
-    public static final int PAGE_BYTES = 4_096;
-
     private static final String PREFIX = "changes-";
 
     /** A file expires as a whole. So it has the changes of at most this time, or of a share of a long kept time. */
@@ -40,20 +36,8 @@ public final class HistoryLog implements AutoCloseable {
      * The folder of a history.
      *
      * @param reader opens a file without creating it, for any thread
-     * @param writer opens or creates the file to which the log appends
-     * @param buffer gathers the blocks for one write; its length is a multiple of {@link #PAGE_BYTES}
      */
-    public record Folder(
-            Disk disk,
-            Function<String, DiskFile> reader,
-            Function<String, DiskFile> writer,
-            ByteBuffer buffer,
-            Compressor compressor) {
-        /** Creates a folder that is written page by page. */
-        public Folder(Disk disk, Function<String, DiskFile> reader, Compressor compressor) {
-            this(disk, reader, disk::open, ByteBuffer.allocate(PAGE_BYTES), compressor);
-        }
-    }
+    public record Folder(Disk disk, Function<String, DiskFile> reader, Compressor compressor) {}
 
     /** One file. */
     private static final class Segment {
@@ -281,7 +265,7 @@ public final class HistoryLog implements AutoCloseable {
     private Appender appenderOf(Segment newest) {
         Appender appender = open;
         if (appender == null) {
-            appender = new Appender(folder.writer().apply(newest.name), folder.buffer(), newest.bytes, newest.oldBytes);
+            appender = new Appender(disk.open(newest.name), fileBytes(), newest.bytes, newest.oldBytes);
             open = appender;
         }
         return appender;
