@@ -6,7 +6,6 @@ import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
 import synod.server.config.PropertiesText.Entry;
 import synod.server.gateway.GatewaySettings;
-import synod.server.net.IoThreads;
 import synod.server.net.Sockets;
 
 /** The configuration keys of the port for clients. */
@@ -49,13 +48,12 @@ final class ClientPortKeys {
             Sockets.Kind.AUTO,
             "network interface: `epoll` (Linux) or `nio`. `auto` uses `epoll` if it is available");
     static final Key<Integer> IO_THREADS = Key.number(
-                    "synod.ioThreads",
-                    IoThreads.countFor(Runtime.getRuntime().availableProcessors()),
-                    0,
-                    32,
-                    "threads that read and write the sockets of clients together with the event loop; at most 32. They need"
-                            + " `epoll`, and serve no port that accepts TLS")
-            .defaultIs("half of the cores minus 1, at most 7");
+            "synod.ioThreads",
+            0,
+            0,
+            32,
+            "threads that read and write the sockets of clients together with the event loop; at most 32. They need"
+                    + " `epoll`, and serve no port that accepts TLS");
 
     static final List<Key<?>> KEYS = List.of(
             PORT,

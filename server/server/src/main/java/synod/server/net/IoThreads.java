@@ -15,8 +15,6 @@ public final class IoThreads implements AutoCloseable {
     /** To wake a thread takes about as long as some calls, so each thread needs this many. */
     private static final int CALLS_PER_THREAD = 8;
 
-    private static final int MAX_DEFAULT_COUNT = 7;
-
     /** A thread waits this long before it parks. Under load, the writes of a turn follow its reads within this time. */
     private static final long SPIN_NANOS = 50_000;
 
@@ -108,11 +106,6 @@ public final class IoThreads implements AutoCloseable {
             thread.setDaemon(true);
             threads.add(thread);
         }
-    }
-
-    /** Returns the default number of threads. With the event loop they use half of the cores; the journal and the collector need cores too. */
-    public static int countFor(int cores) {
-        return Math.max(0, Math.min(MAX_DEFAULT_COUNT, cores / 2 - 1));
     }
 
     /** Starts the threads. */

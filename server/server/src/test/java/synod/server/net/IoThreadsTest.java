@@ -11,8 +11,6 @@ import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import synod.testkit.Await;
 
 // A thread that waits for the state of another one must give it the core.
@@ -48,12 +46,6 @@ final class IoThreadsTest {
 
     private static void awaitParked(Thread thread) {
         Await.until(() -> thread.getState() == Thread.State.WAITING);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 0", "4, 1", "8, 3", "16, 7", "128, 7"})
-    void numberFollowsTheCores(int cores, int count) {
-        assertThat(IoThreads.countFor(cores)).isEqualTo(count);
     }
 
     @Test
