@@ -110,7 +110,7 @@ public record Contender(Kind kind, Path home) {
         return kind.main;
     }
 
-    /** Java options that only this system needs. A build of Synod gets the options for the compiler from its own start script. */
+    /** Java options that only this system needs. A baseline gets the options for the compiler that its start script has. */
     List<String> ownOptions() throws IOException {
         if (!kind.ownOption.isEmpty()) {
             return List.of(kind.ownOption);
