@@ -1,0 +1,87 @@
+package synod.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.condition.OS.LINUX;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how {@code bin/synod} checks the options of the real Java. The release has no jars, so a start ends at the main class. */
+@EnabledOnOs(LINUX)
+class LauncherOptionsTest {
+    private static final String STARTED = "ClassNotFoundException: synod.";
+
+    @TempDir
+    Path home;
+
+    private record Outcome(int code, String output) {}
+
+    @BeforeEach
+    void writeRelease() throws IOException {
+        for (String folder : List.of("bin", "lib", "logs", "other logs")) {
+            Files.createDirectory(home.resolve(folder));
+        }
+        Files.copy(Path.of("..", "..", "bin", "synod"), home.resolve("bin/synod"), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+
+    private Outcome run(String verb, String variable, String options) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "bin/synod", verb).directory(home.toFile());
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("SYNOD_CACHE", "");
+        builder.environment().put(variable, options);
+        Process process = builder.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Outcome(process.waitFor(), output);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server, SYNOD_OPTS, -Xmx4gb, -Xmx4gb",
+        "server, JAVA_TOOL_OPTIONS, -XX:+UseConcMarkSweepGC, options in JAVA_TOOL_OPTIONS:",
+        "server, SYNOD_OPTS, -XX:GCPauseIntervalMillis=10, MaxGCPauseMillis",
+        "server, SYNOD_OPTS, -Xlog:nothing:file=logs/gc.log, nothing",
+        "server, SYNOD_OPTS, -Xlog:gc*:file=missing/gc.log:time, cannot be written",
+        "server, SYNOD_OPTS, -Xloggc:missing/gc.log, cannot be written",
+        "server, SYNOD_OPTS, -javaagent:missing.jar=9404, cannot be read",
+        "ensemble, SYNOD_OPTS, -Xms200m -Xmx100m, heap size",
+        "get, JDK_JAVA_OPTIONS, --nothing, --nothing",
+        "get, _JAVA_OPTIONS, -Xss1, options in _JAVA_OPTIONS:"
+    })
+    void rejectedOptionGivesCodeTwo(String verb, String variable, String options, String cause) throws Exception {
+        Outcome outcome = run(verb, variable, options);
+
+        assertThat(outcome.code()).as(outcome.output()).isEqualTo(2);
+        assertThat(outcome.output()).startsWith("synod: ").contains(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SYNOD_OPTS, -Xmx64m -XX:+UseSerialGC",
+        "SYNOD_OPTS, -XX:GCPauseIntervalMillis=100",
+        "SYNOD_OPTS, -Xlog:disable -Xlog:gc::time -Xlog::stderr",
+        "JAVA_TOOL_OPTIONS, -XX:OnOutOfMemoryError=\"kill -9 %p\"",
+        "JAVA_TOOL_OPTIONS, -Xloggc:\"other logs/gc.log\"",
+        "JDK_JAVA_OPTIONS, \"-Xloggc:other logs/gc.log\""
+    })
+    void acceptedOptionStarts(String variable, String options) throws Exception {
+        assertThat(run("server", variable, options).output()).contains(STARTED).doesNotContain("synod: ");
+    }
+
+    @Test
+    void checkRotatesNoLog() throws Exception {
+        assertThat(run("server", "SYNOD_OPTS", "-Xlog:gc:logs/gc.log").output()).contains(STARTED);
+
+        assertThat(home.resolve("logs").toFile().list()).containsExactly("gc.log");
+    }
+}
