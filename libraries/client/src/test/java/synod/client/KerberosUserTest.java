@@ -107,6 +107,7 @@ final class KerberosUserTest {
     void unknownRealmNamesTheConfiguration() throws IOException {
         Path keytab = keytabOfBob();
         Files.writeString(keytab, Files.readString(keytab).replace('R', 'S'));
-        assertFails(options(keytab, "bob@S"), "Cannot locate KDC, with " + folder.resolve("krb5.conf"));
+        // Newer JDKs name the realm between these parts.
+        assertFails(options(keytab, "bob@S"), "Cannot locate KDC", ", with " + folder.resolve("krb5.conf"));
     }
 }
