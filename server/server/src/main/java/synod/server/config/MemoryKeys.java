@@ -142,8 +142,14 @@ public final class MemoryKeys {
         return set > 0 ? set : heap;
     }
 
-    private static @Nullable String javaOption(String name) {
-        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        return options == null ? null : options.getVMOption(name).getValue();
+    /** Returns the value of an option of HotSpot; null if this Java does not have it. */
+    static @Nullable String javaOption(String name) {
+        try {
+            HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return options == null ? null : options.getVMOption(name).getValue();
+        } catch (IllegalArgumentException unknown) {
+            // Another virtual machine, such as OpenJ9, can lack the option or the whole bean.
+            return null;
+        }
     }
 }

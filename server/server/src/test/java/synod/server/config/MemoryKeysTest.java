@@ -128,4 +128,9 @@ final class MemoryKeysTest {
         assertThat(shell.waitFor()).as(out).isZero();
         return Long.parseLong(out.strip());
     }
+
+    @Test
+    void anOptionThatThisJavaLacksHasNoValue() {
+        assertThat(MemoryKeys.javaOption("OptionOfAnotherJava")).isNull();
+    }
 }
