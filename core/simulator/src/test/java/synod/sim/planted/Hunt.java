@@ -232,4 +232,9 @@ public final class Hunt {
     public static @Nullable String majority(long seed) {
         return foundBy("MajorityChecker", seed, WorkloadKind.MEMBERS);
     }
+
+    /** Stands for a simulation whose checker notices nothing. */
+    public static @Nullable String blind(long seed) {
+        return null;
+    }
 }

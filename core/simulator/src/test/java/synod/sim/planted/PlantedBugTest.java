@@ -1,6 +1,7 @@
 package synod.sim.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,10 +48,18 @@ final class PlantedBugTest extends BugListsTestCase {
                 .flatMap(lists -> lists);
     }
 
-    /** This simulation tries all states, so no seed can become stale and excuse a miss. */
+    /** This simulation tries all states, so it needs no search. */
     @Test
     void bugOfTheDecreeIsFoundWithoutASeed() throws Exception {
         PlantedBug bug = CorePlantedBugTest.bugsOfTheDecree().findFirst().orElseThrow();
         assertThat(Hunt.SEARCH.isFound("decree", bug, 1)).isTrue();
+    }
+
+    @Test
+    void missedBugFailsAndIsNotSkipped() {
+        PlantedBug bug = CorePlantedBugTest.bugsOfTheDecree().findFirst().orElseThrow();
+        assertThatThrownBy(() -> Hunt.SEARCH.assertFound("blind", bug))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("did not break");
     }
 }

@@ -1,7 +1,6 @@
 package synod.testkit.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.reflect.Method;
 import java.util.HashSet;
@@ -13,19 +12,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches for a seed that finds a planted bug: first the remembered seed, then the seeds from 1 on.
  *
- * <p>Most changes of a protocol make some seeds stale, and a search takes minutes. So a test with a stale seed is skipped, unless
+ * <p>A miss always fails, because a stale seed and a blind checker look the same. The search is short, unless
  * {@code -Dsynod.search=true} is set.
  *
  * <p>{@code -Dsynod.hunt=true} ignores the remembered seeds. {@code -Dsynod.rewrite=true} records the seeds that a search finds.
  */
 public final class BugSearch {
     /** The rarest bugs show in one of a few thousand runs. */
-    private static final int SEEDS = 10_000;
+    private static final int LONG_SEARCH = 10_000;
+
+    /** Most changes of a protocol make some seeds stale. Nearly all bugs show again in this many runs. */
+    private static final int SHORT_SEARCH = 200;
 
     private static final boolean REWRITES = Boolean.getBoolean("synod.rewrite");
     private static final boolean HUNTS = Boolean.getBoolean("synod.hunt");
 
-    private static final boolean SEARCHES = HUNTS || REWRITES || Boolean.getBoolean("synod.search");
+    private static final int SEEDS =
+            HUNTS || REWRITES || Boolean.getBoolean("synod.search") ? LONG_SEARCH : SHORT_SEARCH;
 
     private final Class<?> simulations;
 
@@ -69,13 +72,15 @@ public final class BugSearch {
             assertPassesWithoutBug(simulation, known.getAsLong());
             return;
         }
-        assumeTrue(SEARCHES, "no remembered seed finds '" + key + "'; .ci/soak planted searches for one");
         long seed = 1;
         while (seed <= SEEDS && !bug.isShownBy(run.invoke(null, seed))) {
             seed++;
         }
         assertThat(seed)
-                .as("'%s' did not break '%s' in %d runs of the simulation '%s'", bug, bug.rule(), SEEDS, simulation)
+                .withFailMessage(
+                        "'%s' did not break '%s' in %d runs of the simulation '%s'. Either a checker is blind, or the bug"
+                                + " is rare: CONTRIBUTING.md has the command that searches longer and records the seed",
+                        bug, bug.rule(), SEEDS, simulation)
                 .isLessThanOrEqualTo(SEEDS);
         assertPassesWithoutBug(simulation, seed);
         if (REWRITES) {
