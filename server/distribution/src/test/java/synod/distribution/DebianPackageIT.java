@@ -110,7 +110,7 @@ final class DebianPackageIT extends PodTestCase {
 
     @Test
     void theLastReleaseIsUpgradedAndComesBack() throws Exception {
-        Path former = FormerRelease.get().files();
+        Path former = FormerRelease.last().files();
         Pod machine = machine();
         BuiltRelease.run(
                 "sh",

@@ -7,17 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The package, the image and the chart of the last released commit, as its own build makes them. They stay in {@code target} for later
+ * The package, the image and the chart of a released commit, as its own build makes them. They stay in {@code target} for later
  * runs. The build needs the whole history of git.
  *
  * @param files the files of the release, and its folder {@code deploy}
  */
-record FormerRelease(Path files) {
-    private static final String COMMIT = "3cfc6202164e6e2ed827c0c618cd5be7c6ab9017";
-
-    /** It has two parts, so that the command which sets the version of a release leaves it alone. */
-    private static final String VERSION = "0.1.0" + "-SNAPSHOT";
-
+record FormerRelease(Path files, String version) {
     private static final String BUILD = """
             draft=$1.draft
             rm -rf "$draft"
@@ -31,8 +26,17 @@ record FormerRelease(Path files) {
             rm -rf "$draft"
             """;
 
-    static FormerRelease get() throws IOException {
-        Path files = BuiltRelease.FOLDER.resolveSibling(COMMIT);
+    static FormerRelease last() throws IOException {
+        return of("18bc6bc38a36a09742f9535ab4becadde3aca7c8", "0.1.0");
+    }
+
+    /** Returns the last release whose servers do not follow the replicas of the chart. */
+    static FormerRelease withFixedReplicas() throws IOException {
+        return of("3cfc6202164e6e2ed827c0c618cd5be7c6ab9017", "0.1.0-SNAPSHOT");
+    }
+
+    private static FormerRelease of(String commit, String version) throws IOException {
+        Path files = BuiltRelease.FOLDER.resolveSibling(commit);
         if (!Files.exists(files)) {
             ExternalProgram.run(
                     List.of(
@@ -41,20 +45,20 @@ record FormerRelease(Path files) {
                             BUILD,
                             BuiltRelease.PROJECT.toString(),
                             files.toString(),
-                            COMMIT,
+                            commit,
                             BuiltRelease.CACHE.toString()),
                     Map.of("SYNOD_IMAGE", "yes", "MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"));
         }
-        return new FormerRelease(files);
+        return new FormerRelease(files, version);
     }
 
     /** Returns a pod with the image of this release. */
     Pod pod(PodTestCase test, String host) throws IOException {
-        Path root = BuiltRelease.FOLDER.resolve("former-image");
-        Path settings = root.resolveSibling("former-image.json");
+        Path root = BuiltRelease.FOLDER.resolve("image-" + version);
+        Path settings = root.resolveSibling("image-" + version + ".json");
         if (!Files.exists(settings)) {
-            Path tar = files.resolve("synod-" + VERSION + "-image.tar");
-            Files.writeString(settings, BuiltRelease.unpackImage(tar, root.resolveSibling("former-layout"), root));
+            Path tar = files.resolve("synod-" + version + "-image.tar");
+            Files.writeString(settings, BuiltRelease.unpackImage(tar, root.resolveSibling("layout-" + version), root));
         }
         Pod pod = test.pod(host, root);
         BuiltRelease.texts(Files.readString(settings), "Env").forEach(pod::env);

@@ -249,8 +249,8 @@ final class KubernetesIT extends PodTestCase {
     }
 
     @Test
-    void theLastReleaseIsUpgradedAndComesBack() throws Exception {
-        run("helm install synod " + FormerRelease.get().files()
+    void anEarlierChartIsUpgradedAndComesBack() throws Exception {
+        run("helm install synod " + FormerRelease.withFixedReplicas().files()
                 + "/deploy/helm/synod -n synod --create-namespace --set image.tag=former" + SMALL);
         check(3);
         List<String> former = versions();

@@ -242,8 +242,13 @@ class LevelOneIT {
             assertThat(last.stop()).isZero();
             last.useClasspath(old);
             last.start();
-            last.expectEnd();
-            assertThat(last.awaitEnd()).isEqualTo(OTHER_RELEASE);
+            if (level() == FeatureLevel.SUPPORTED.highest()) {
+                // The finish had no level to raise, so the way back stays open.
+                cluster.awaitServing();
+            } else {
+                last.expectEnd();
+                assertThat(last.awaitEnd()).isEqualTo(OTHER_RELEASE);
+            }
         }
     }
 

@@ -24,7 +24,9 @@ enum Release {
     /** It supports only feature level 1. */
     LEVEL_ONE("ac03590dd2c11fb077092d2e8451aa9b3cadcdbd"),
     /** It supports the feature levels 1 and 2, and binds no data. */
-    LEVEL_TWO("3cfc6202164e6e2ed827c0c618cd5be7c6ab9017");
+    LEVEL_TWO("3cfc6202164e6e2ed827c0c618cd5be7c6ab9017"),
+    /** Version 0.1.0. It supports the feature levels 1 to 3, and its history is an undo log. */
+    LEVEL_THREE("18bc6bc38a36a09742f9535ab4becadde3aca7c8");
 
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES = List.of(
