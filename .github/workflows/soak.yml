@@ -46,7 +46,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - if: matrix.part == 'kubernetes'
+      - if: matrix.part == 'kubernetes' || matrix.part == 'javas'
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.Verb;
 import synod.cli.Verbs;
+import synod.testkit.Jdks;
 
 /** The tarball and the Debian package, built with no program but Java, and used outside the checkout. */
 @Tag("full")
@@ -88,10 +89,7 @@ final class InstallIT {
 
     @Test
     void tarballServesWithoutWarningsOfTheNewestJava() throws IOException {
-        String newest = shell.run(
-                "grep -H ^JAVA_VERSION= \"$JAVA_HOME\"/../*/release | grep -v '\"1\\.' | sort -t= -k2V | tail -n 1",
-                Map.of());
-        String home = newest.substring(0, newest.indexOf("/release:"));
+        String home = Jdks.newest().toString();
         assertThat(shell.useServer("tarball/bin/synod", Map.of("JAVA_HOME", home)))
                 .doesNotContain("WARNING:", "[warning]", "VM warning");
     }

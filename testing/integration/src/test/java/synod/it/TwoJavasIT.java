@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.testkit.Jdks;
 
 /** Compares simulations between two Java versions. The test needs a second JDK on this machine. */
 @Tag("full")
@@ -21,42 +20,13 @@ class TwoJavasIT {
     @Test
     void aSeedGivesTheSameResultInEveryJava() throws Exception {
         Path here = Path.of(System.getProperty("java.home"));
-        Optional<Path> other = otherThan(here);
+        Optional<Path> other = Jdks.byVersion().descendingMap().values().stream()
+                .filter(home -> !home.equals(here))
+                .findFirst();
         Assumptions.assumeTrue(other.isPresent(), "only one Java, 17 or newer, is installed in " + here.getParent());
         List<String> mine = worlds(here);
         assertThat(mine).hasSize(SEEDS);
         assertThat(worlds(other.orElseThrow())).isEqualTo(mine);
-    }
-
-    private static Optional<Path> otherThan(Path here) throws IOException {
-        Path home = here.toRealPath();
-        Path folder = home.getParent();
-        if (folder == null) {
-            return Optional.empty();
-        }
-        try (Stream<Path> homes = Files.list(folder)) {
-            return homes.filter(candidate -> Files.isExecutable(candidate.resolve("bin/java")))
-                    .filter(candidate -> feature(candidate) >= 17 && feature(candidate) != feature(home))
-                    .findFirst();
-        }
-    }
-
-    /** Returns the major version in the release file of a JDK, or 0 if there is none. */
-    private static int feature(Path home) {
-        Path release = home.resolve("release");
-        if (!Files.exists(release)) {
-            return 0;
-        }
-        try (Stream<String> lines = Files.lines(release, StandardCharsets.UTF_8)) {
-            return lines.filter(line -> line.startsWith("JAVA_VERSION=\""))
-                    .map(line -> line.substring(14).split("[.\"]", -1)[0])
-                    .filter(number -> number.matches("\\d{1,4}"))
-                    .mapToInt(Integer::parseInt)
-                    .findFirst()
-                    .orElse(0);
-        } catch (IOException e) {
-            return 0;
-        }
     }
 
     private static List<String> worlds(Path home) throws IOException, InterruptedException {
