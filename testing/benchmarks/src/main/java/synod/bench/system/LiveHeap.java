@@ -22,15 +22,22 @@ public final class LiveHeap {
         if (!Files.isExecutable(jcmd)) {
             throw new IOException("cannot measure the heap without " + jcmd + ": run the benchmark with a JDK");
         }
-        // This command runs a full garbage collection first.
-        Process process = new ProcessBuilder(jcmd.toString(), String.valueOf(pid), "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String histogram = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int code = process.waitFor();
-        return total(histogram)
-                .orElseThrow(() -> new IOException("jcmd of process " + pid + " ended with code " + code
-                        + " without a total: " + histogram.substring(0, Math.min(200, histogram.length()))));
+        // Java 25 stays paused until its output is taken, so a process that measures itself cannot read a pipe.
+        Path output = Files.createTempFile("synod-histogram", ".txt");
+        try {
+            // This command runs a full garbage collection first.
+            int code = new ProcessBuilder(jcmd.toString(), String.valueOf(pid), "GC.class_histogram")
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start()
+                    .waitFor();
+            String histogram = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+            return total(histogram)
+                    .orElseThrow(() -> new IOException("jcmd of process " + pid + " ended with code " + code
+                            + " without a total: " + histogram.substring(0, Math.min(200, histogram.length()))));
+        } finally {
+            Files.delete(output);
+        }
     }
 
     /** Returns the bytes from the last line of a histogram. The line contains "Total", the number of objects and their bytes. */
