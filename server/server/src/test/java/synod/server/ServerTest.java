@@ -189,7 +189,9 @@ final class ServerTest extends ServersTestCase {
         new SavedState(stopped.content().zookeeper(), "test").writeZooKeeper(folder, null);
         assertThatThrownBy(() -> withoutHttp("")).hasMessageContaining("synod.import=auto");
         Files.writeString(folder.resolve("myid"), "1");
-        assertThatThrownBy(() -> withoutHttp("synod.import=auto\nserver.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n"))
+        String members = "server.1=127.0.0.1:" + Ports.free() + ":" + Ports.free() + "\nserver.2=127.0.0.1:"
+                + Ports.free() + ":" + Ports.free() + "\n";
+        assertThatThrownBy(() -> withoutHttp("synod.import=auto\n" + members))
                 .as("item 86: a member of an ensemble")
                 .isInstanceOf(DataFolderException.class)
                 .hasMessageContaining("set synod.protocol=zab");
