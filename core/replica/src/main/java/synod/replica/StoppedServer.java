@@ -225,23 +225,33 @@ public final class StoppedServer implements DiskReader {
         LogApplier log = java.util.Objects.requireNonNull(applier);
         OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
         long last = decided.isEmpty() ? chosenUpTo() : decided.lastKey();
+        boolean hasGap = false;
         for (long slot = log.appliedSlot() + 1; slot <= last; slot++) {
             Entry entry = slot <= chosenUpTo() ? accepted.get(slot) : decided.get(slot);
             if (entry == null || entry.value().kind() == Value.Kind.DAMAGED) {
                 throw new UnusableStateException(
                         "slot " + slot + " is lost on this disk: use the disk of another server");
             }
-            if (log.followsLostSlot() && log.featureLevel() == FeatureLevel.NONE && timeOf(entry.value()) > 0) {
+            if (slot > chosenUpTo()) {
+                // A loss need not leave a gap: the disks may have an earlier proposal for that slot.
+                log.allowLostSlots();
+            }
+            // Only the requests of a converted journal come before the first feature level.
+            boolean needsLevel = hasGap ? timeOf(entry.value()) > 0 : isOfKind(entry.value(), BATCHES);
+            if (log.followsLostSlot() && log.featureLevel() == FeatureLevel.NONE && needsLevel) {
                 throw new UnusableStateException("these disks have no snapshot, and lack the beginning of the log:"
                         + " inspect the disk of another server, or restore a backup");
             }
-            if (entry.ballot().equals(Ballot.ZERO) && entry.value().kind() == Value.Kind.NO_OP) {
-                log.skipLost(slot);
-            } else {
-                apply(log, slot, entry.value(), nobody);
-            }
+            hasGap |= entry.ballot().equals(Ballot.ZERO) && entry.value().kind() == Value.Kind.NO_OP;
+            apply(log, slot, entry.value(), nobody);
         }
         return log;
+    }
+
+    private static boolean isOfKind(Value value, int kind) {
+        return value instanceof Value.Command command
+                && command.bytes().length() > 0
+                && command.bytes().at(0) == kind;
     }
 
     /** Applies one chosen value. */

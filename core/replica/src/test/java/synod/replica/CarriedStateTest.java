@@ -4,16 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
+import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.multipaxos.Entry;
 import synod.multipaxos.Message;
+import synod.multipaxos.Value;
+import synod.paxos.Ballot;
+import synod.replica.log.Incarnation;
+import synod.replica.log.LogApplier;
+import synod.replica.log.RequestBatch;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.RecoveryPlan;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.PeerMessage;
+import synod.service.locks.master.LockService;
+import synod.service.locks.state.LockCommand;
+import synod.service.locks.state.LockCommandCodec;
 import synod.service.zookeeper.tree.Znode;
 import synod.snapshot.SnapshotFile;
 import synod.tree.Paths;
@@ -117,5 +131,43 @@ final class CarriedStateTest {
                 .isTrue();
         // The lost servers may have seen a switch to another site and back.
         assertThat(observer.zookeeper().zxid() >>> 32).isGreaterThan(2 << 16);
+    }
+
+    /** The disk has missed the election in a slot, and still has an earlier proposal there. So the log has no gap. */
+    @Test
+    void recoveryPassesAStaleValueInThePlaceOfAnElection() {
+        Ensemble ensemble = Ensemble.of(1);
+        ensemble.runUntilServing();
+        StoppedServer server = read(ensemble.node(1));
+        long chosen = server.chosenUpTo();
+
+        LogApplier recovered = server.recover(staleValueAndLockCommand(chosen + 1));
+
+        assertThat(recovered.appliedSlot()).isEqualTo(chosen + 2);
+    }
+
+    @Test
+    void recoveryNamesABeginningThatAStaleValueHides() {
+        StoppedServer observer = read(withObserverThatGetsNoSlot().node(2));
+
+        assertThatThrownBy(() -> observer.recover(staleValueAndLockCommand(1)))
+                .hasMessageContaining("lack the beginning of the log");
+    }
+
+    /** Returns a proposal of the first leader, and after it a command that the second one has admitted. */
+    private static SortedMap<Long, Entry> staleValueAndLockCommand(long slot) {
+        ByteWriter lock = new ByteWriter(64);
+        LockCommandCodec.write(lock, 2, new LockCommand.SetStretch(1));
+        ByteWriter request = new ByteWriter(64);
+        request.writeByte(LockService.ID);
+        request.writeSized(lock.toBytes());
+        ByteWriter command = new ByteWriter(64);
+        LogApplier.beginBatches(command, 1);
+        new RequestBatch(NodeId.of(3), new Incarnation(1, 1), 1, 1, request.toBytes()).encode(command);
+        return new TreeMap<>(Map.of(
+                slot,
+                new Entry(slot, new Ballot(1, 1), Value.NO_OP),
+                slot + 1,
+                new Entry(slot + 1, new Ballot(2, 3), new Value.Command(command.toBytes()))));
     }
 }

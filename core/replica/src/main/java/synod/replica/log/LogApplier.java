@@ -131,10 +131,9 @@ public final class LogApplier implements Turn {
         appliedSlot = skipped;
     }
 
-    /** Passes over a slot whose value is lost, in a recovery. */
-    public void skipLost(long lost) {
+    /** Notes that a recovery has left the slots that are known to be chosen. From here on, a chosen value can be missing. */
+    public void allowLostSlots() {
         hasLostSlot = true;
-        skip(lost);
     }
 
     @Override
