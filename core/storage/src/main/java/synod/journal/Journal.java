@@ -332,7 +332,7 @@ public final class Journal implements AutoCloseable {
             if (group < settings.bufferBytes() / SMALL_GROUP_DIVISOR) {
                 next.onSmallGroup(group);
             }
-            next.keepPace(written, segment.length());
+            next.keepPace(written, segment.length(), wholePages(settings.bufferBytes()));
             isCramped = false;
         } catch (DiskFullException full) {
             // This is not a failure yet: the current segment has room, and the host checks isCramped().

@@ -5,7 +5,8 @@ package synod.journal;
  *
  * @param segmentBytes the length of a segment; the first segments are shorter, and each has at most twice the length of
  *     the previous one
- * @param bufferBytes the number of bytes to collect in memory before they are written without an fsync
+ * @param bufferBytes the number of bytes to collect in memory before they are written without an fsync; also the step in
+ *     which the next segment is prepared
  * @param maxBodyBytes the maximum length of a record's body
  * @param identity a random number that identifies a new journal; an existing journal keeps its own
  */

@@ -9,8 +9,6 @@ package synod.journal;
  * and end with a hole.
  */
 final class NextSegment {
-    private static final long SLICE_BYTES = 1024L * 1024;
-
     private final Disk disk;
     private final String name;
     private final long planned;
@@ -52,10 +50,10 @@ final class NextSegment {
      *
      * @throws DiskFullException if there is no space; the caller may try again later
      */
-    void keepPace(long used, long total) {
+    void keepPace(long used, long total, long sliceBytes) {
         long due = Math.min(planned, planned * (mayHaveHole ? smallGroupBytes : used) / total * 5 / 4);
         if (prepared < due) {
-            prepare(Math.min(planned, (due + SLICE_BYTES - 1) / SLICE_BYTES * SLICE_BYTES));
+            prepare(Math.min(planned, (due + sliceBytes - 1) / sliceBytes * sliceBytes));
         }
     }
 
