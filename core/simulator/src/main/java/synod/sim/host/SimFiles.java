@@ -145,10 +145,18 @@ final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Probl
         if (server.machine.failsFsync()) {
             server.disk().failNextFsync();
         }
-        journal.force(position -> {
-            server.owner.onForced(server, position);
-            listener.accept(position);
-        });
+        try {
+            journal.force(position -> {
+                server.owner.onForced(server, position);
+                listener.accept(position);
+            });
+        } catch (DiskFullException full) {
+            // A disk that loses writes can also lose those that took the space.
+            if (server.mayLoseDisk()) {
+                throw full;
+            }
+            throw new ViolationException(server + " has appended a record without space for it: " + full.getMessage());
+        }
     }
 
     // ---- snapshots

@@ -1,6 +1,7 @@
 package synod.sim.world;
 
 import org.jspecify.annotations.Nullable;
+import synod.journal.JournalSettings;
 import synod.kernel.Membership;
 import synod.kernel.Note;
 import synod.replica.ReplicaSettings;
@@ -66,6 +67,11 @@ public interface Workload {
     /** Returns the settings with which a node starts now. */
     default ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
         return settings;
+    }
+
+    /** Returns the settings of the journal of a node that starts now. */
+    default JournalSettings journal(SimServer node, JournalSettings usual) {
+        return usual;
     }
 
     /** Returns the limits of the client port and the disk of a node that starts now. */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.journal.JournalSettings;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.log.ReplyBacklog;
@@ -94,6 +95,14 @@ public final class Workloads {
             settings = workload.settings(node, settings);
         }
         return settings;
+    }
+
+    JournalSettings journal(SimServer node, JournalSettings usual) {
+        JournalSettings journal = usual;
+        for (Workload workload : all) {
+            journal = workload.journal(node, journal);
+        }
+        return journal;
     }
 
     HostLimits limits(SimServer node) {

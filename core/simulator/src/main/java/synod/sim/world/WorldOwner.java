@@ -70,7 +70,7 @@ final class WorldOwner implements ServerOwner {
         return new ServerSetup(
                 own,
                 world.workloads.services(own),
-                isTiny ? JournalSettings.tiny() : LARGE_JOURNAL,
+                world.workloads.journal(node, isTiny ? JournalSettings.tiny() : LARGE_JOURNAL),
                 world.workloads.protocols(own));
     }
 

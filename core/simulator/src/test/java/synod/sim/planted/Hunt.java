@@ -229,6 +229,10 @@ public final class Hunt {
         return foundBy("SavedMoment", seed, WorkloadKind.HISTORY);
     }
 
+    public static @Nullable String holes(long seed) {
+        return foundBy("SimFiles", seed, WorkloadKind.KEYS, WorkloadKind.LARGE_VALUES, WorkloadKind.JOURNAL_SIZES);
+    }
+
     public static @Nullable String majority(long seed) {
         return foundBy("MajorityChecker", seed, WorkloadKind.MEMBERS);
     }

@@ -80,6 +80,14 @@ final class WorkloadPlantedBugTest {
                                         "2 * Long.bitCount(window.votes(slot)) >= members.voters().size();")
                                 .and("multipaxos.Leader", "                requireQuorum(slot, votes);\n", ""))),
                 new BugList(
+                        "holes",
+                        List.of(PlantedBug.of(
+                                "a hole in a segment counts as space",
+                                "without space for it",
+                                "NextSegment",
+                                "length, prepared, isReused, file)",
+                                "length, length, isReused, file)"))),
+                new BugList(
                         "all",
                         List.of(
                                 PlantedBug.of(

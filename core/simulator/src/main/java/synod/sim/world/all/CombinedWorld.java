@@ -1,6 +1,7 @@
 package synod.sim.world.all;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -106,6 +107,13 @@ public final class CombinedWorld {
         return kinds.contains(WorkloadKind.LOCKS) || kinds.contains(WorkloadKind.LOCK_LISTINGS);
     }
 
+    /** Several constants of a server are 64 KiB. Only its default limits have room for longer values, and some workloads lower them. */
+    private static int largeValueBytes(Set<WorkloadKind> kinds) {
+        boolean hasRoom = kinds.contains(WorkloadKind.DEFAULT_LIMITS)
+                && Collections.disjoint(kinds, Set.of(WorkloadKind.OVERLOAD, WorkloadKind.SWITCH, WorkloadKind.MIRROR));
+        return hasRoom ? 150_000 : 6_000;
+    }
+
     private static Workload create(WorkloadKind kind, Set<WorkloadKind> kinds, long seed, @Nullable Workload mirror) {
         return switch (kind) {
             case SWITCH -> new SwitchWorkload(seed);
@@ -116,7 +124,7 @@ public final class CombinedWorld {
             case MEMBERS -> new MemberWorkload(seed);
             case UPGRADE -> new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L));
             case OVERLOAD -> new OverloadWorkload(seed, 2, hasLockSessions(kinds) ? LOCK_SESSION_BYTES : 0);
-            case LARGE_VALUES -> new LargeValueWorkload(seed);
+            case LARGE_VALUES -> new LargeValueWorkload(seed, largeValueBytes(kinds));
             case MIRROR -> Objects.requireNonNull(mirror);
             case XA -> new RegistryWorkload(seed);
             case LOCKS -> new LockWorkload(seed, 2, 2);
@@ -133,6 +141,8 @@ public final class CombinedWorld {
             case BACKUP -> new BackupWorkload(seed);
             case RECOVERY -> new RecoveryWorkload(seed);
             case HISTORY -> new HistoryWorkload(seed);
+            case DEFAULT_LIMITS -> new DefaultLimits(seed);
+            case JOURNAL_SIZES -> new JournalSizes(seed);
             case UNEQUAL_SETTINGS -> new UnequalSettings(seed);
             case SMALL_HOSTS -> new SmallHostWorkload(seed);
             case LASTING_FAULTS -> new LastingFaults(seed);

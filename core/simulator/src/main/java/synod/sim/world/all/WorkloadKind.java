@@ -57,6 +57,10 @@ public enum WorkloadKind {
     RECOVERY(4),
     /** The changes of znodes, from a replay of the journal. */
     HISTORY(4),
+    /** The sizes of a real server instead of tiny ones. */
+    DEFAULT_LIMITS(5),
+    /** Segments of the journal that have holes. */
+    JOURNAL_SIZES(2),
     /** Limits that differ between the servers, and between their starts. */
     UNEQUAL_SETTINGS(3),
     /** Little memory for requests, a throttle, and a journal that waits for snapshots. */

@@ -39,7 +39,7 @@ import synod.snapshot.SnapshotStore;
 public final class RecoveryWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final List<CrashStyle> STYLES = List.of(CrashStyle.values());
-    private static final JournalSettings JOURNAL = JournalSettings.tiny();
+    private static final JournalSettings JOURNAL = JournalSettings.defaults();
 
     private record Remaining(SimServer node, StoppedServer content, RecoveryPlan.Disk facts) {}
 

@@ -23,14 +23,13 @@ import synod.wire.zookeeper.ClientRequest;
  */
 public final class LargeValueWorkload implements Workload {
 
-    private static final int MAX_BYTES = 6_000;
-
     /** A server limits its requests to this part of the memory for its log, and of that for replies. */
     private static final int SHARE = 4;
 
     private static final String PATH = "/large";
 
     private final SplittableRandom random;
+    private final int maxBytes;
 
     /** The length of each value that was sent, by its first word. */
     private final Map<String, Integer> lengths = new HashMap<>();
@@ -39,13 +38,14 @@ public final class LargeValueWorkload implements Workload {
     private boolean isStopped;
 
     /** Creates the clients of a seed. */
-    public LargeValueWorkload(long seed) {
+    public LargeValueWorkload(long seed, int maxBytes) {
+        this.maxBytes = maxBytes;
         random = new SplittableRandom(seed ^ 0x1a26eL);
     }
 
     @Override
     public int longestValueBytes() {
-        return MAX_BYTES;
+        return maxBytes;
     }
 
     @Override
@@ -53,7 +53,7 @@ public final class LargeValueWorkload implements Workload {
         ClientLimits old = usual.zookeeper().limits();
         ClientLimits limits = new ClientLimits(
                 old.stateBytes(),
-                Math.max(old.replyBytes(), SHARE * MAX_BYTES),
+                Math.max(old.replyBytes(), (long) SHARE * maxBytes),
                 old.submittedBytes(),
                 old.watchBytes(),
                 old.identityBytes(),
@@ -63,7 +63,7 @@ public final class LargeValueWorkload implements Workload {
                 usual.self(),
                 usual.membership(),
                 usual.leaderlessNanos(),
-                paxos.withSizes(paxos.windowBytes(), paxos.retainedBytes(), SHARE * MAX_BYTES),
+                paxos.withSizes(paxos.windowBytes(), paxos.retainedBytes(), (long) SHARE * maxBytes),
                 usual.log(),
                 usual.upgrade(),
                 usual.snapshots(),
@@ -75,7 +75,7 @@ public final class LargeValueWorkload implements Workload {
     /** A mirror needs the same limits. It has no clients of its own. */
     @Override
     public Workload atMirror() {
-        return new LargeValueWorkload(random.nextLong());
+        return new LargeValueWorkload(random.nextLong(), maxBytes);
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class LargeValueWorkload implements Workload {
     }
 
     private void write(World world, SimClient client, String word) {
-        int length = random.nextInt(MAX_BYTES / 10, MAX_BYTES);
+        int length = random.nextInt(maxBytes / 10, maxBytes);
         lengths.put(word, length);
         if (versions.isEmpty()) {
             client.send(

@@ -55,6 +55,8 @@ final class CombinedSimTest {
             case BACKUP -> Check.BACKUP.rule();
             case RECOVERY -> Check.RECOVERY.rule();
             case HISTORY -> Check.HISTORY.rule();
+            case DEFAULT_LIMITS -> DefaultLimits.START;
+            case JOURNAL_SIZES -> JournalSizes.HOLE;
             case UNEQUAL_SETTINGS -> "start with other limits";
             case SMALL_HOSTS -> Check.REQUEST_MEMORY.rule();
             case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
