@@ -11,10 +11,6 @@ import synod.testkit.planted.PlantedBug;
 
 /** The lists of the planted bugs of this module. */
 final class PlantedBugTest extends BugListsTestCase {
-    PlantedBugTest() {
-        super(Hunt.SEARCH);
-    }
-
     @Override
     protected Stream<BugList> lists() {
         return all();

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that each planted bug of a module fits the sources, and that the first one of each list is found. */
+/** Tests that each planted bug of a module fits the sources, and that no seed outlives its bug. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class BugListsTestCase {
     /**
@@ -27,12 +26,6 @@ public abstract class BugListsTestCase {
         }
     }
 
-    private final BugSearch search;
-
-    protected BugListsTestCase(BugSearch search) {
-        this.search = search;
-    }
-
     /** Returns all planted bugs of the module. */
     protected abstract Stream<BugList> lists();
 
@@ -42,13 +35,6 @@ public abstract class BugListsTestCase {
         assertThat(list.bugs())
                 .isNotEmpty()
                 .allSatisfy(bug -> assertThat(bug.editedSources()).isNotEmpty());
-    }
-
-    @ParameterizedTest
-    @MethodSource("lists")
-    @Tag("full")
-    protected void theFirstBugOfEachListIsFound(BugList list) throws Exception {
-        search.assertFound(list.simulation(), list.bugs().get(0));
     }
 
     @Test

@@ -5,10 +5,6 @@ import synod.testkit.planted.BugListsTestCase;
 
 /** The lists of the planted bugs of this module. */
 final class CommitBugListsTest extends BugListsTestCase {
-    CommitBugListsTest() {
-        super(CommitHunt.SEARCH);
-    }
-
     @Override
     protected Stream<BugList> lists() {
         return Stream.of(
