@@ -13,6 +13,7 @@ import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Message;
@@ -25,6 +26,7 @@ import synod.replica.members.list.ServerList;
 import synod.replica.paxos.RecoveryPlan;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.PeerMessage;
+import synod.service.capacity.CapacityService;
 import synod.service.locks.master.LockService;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockCommandCodec;
@@ -154,13 +156,32 @@ final class CarriedStateTest {
                 .hasMessageContaining("lack the beginning of the log");
     }
 
+    @Test
+    void recoveryPassesAStaleValueInThePlaceOfARaise() {
+        StoppedServer observer = read(withObserverThatGetsNoSlot().node(2));
+        ByteWriter capacity = new ByteWriter(12);
+        capacity.writeInt(3);
+        capacity.writeLong(1 << 20);
+        SortedMap<Long, Entry> log = staleValueAndCommand(2, CapacityService.ID, capacity);
+        log.put(1L, new Entry(1, new Ballot(1, 1), new Value.Command(LogApplier.raise(FeatureLevel.FIRST))));
+
+        LogApplier recovered = observer.recover(log);
+
+        assertThat(recovered.appliedSlot()).isEqualTo(3);
+        assertThat(recovered.featureLevel()).isEqualTo(FeatureLevel.FIRST);
+    }
+
     /** Returns a proposal of the first leader, and after it a command that the second one has admitted. */
     private static SortedMap<Long, Entry> staleValueAndLockCommand(long slot) {
         ByteWriter lock = new ByteWriter(64);
         LockCommandCodec.write(lock, 2, new LockCommand.SetStretch(1));
+        return staleValueAndCommand(slot, LockService.ID, lock);
+    }
+
+    private static SortedMap<Long, Entry> staleValueAndCommand(long slot, int service, ByteWriter content) {
         ByteWriter request = new ByteWriter(64);
-        request.writeByte(LockService.ID);
-        request.writeSized(lock.toBytes());
+        request.writeByte(service);
+        request.writeSized(content.toBytes());
         ByteWriter command = new ByteWriter(64);
         LogApplier.beginBatches(command, 1);
         new RequestBatch(NodeId.of(3), new Incarnation(1, 1), 1, 1, request.toBytes()).encode(command);

@@ -23,7 +23,7 @@ public interface Turn {
      */
     int featureLevel();
 
-    /** Returns true if a recovery may have passed over a chosen value that no disk has. A leadership may have begun there, and is then not counted. */
+    /** Returns true if a recovery may have passed over a chosen value that no disk has. A leadership or a feature level may have begun there. */
     default boolean followsLostSlot() {
         return false;
     }

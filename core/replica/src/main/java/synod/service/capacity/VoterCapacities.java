@@ -55,6 +55,11 @@ public final class VoterCapacities implements StateMachine {
     @Override
     public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
         if (turn.featureLevel() < FeatureLevel.SECOND) {
+            if (turn.followsLostSlot()) {
+                // The raise of the level is lost. The voters announce their capacities again after the next one.
+                command.skip(command.remaining());
+                return;
+            }
             throw new MalformedBytesException("a capacity at feature level " + turn.featureLevel());
         }
         read(command);
