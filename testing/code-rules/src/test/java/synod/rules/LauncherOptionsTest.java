@@ -31,6 +31,17 @@ class LauncherOptionsTest {
         for (String folder : List.of("bin", "lib", "logs", "other logs")) {
             Files.createDirectory(home.resolve(folder));
         }
+        Files.writeString(home.resolve("good"), """
+                # The operator's options
+                "-Dtext=a \\"b c\\" #d" -Xss1m # -Xss1
+                "-Dlong=one \\
+                    two"
+                '-Xlog:gc:other logs/gc.log:time:filecount=5'\r
+                --add-opens java.base/java.lang=ALL-UNNAMED
+                -Dopen=it's a café
+                """, StandardCharsets.ISO_8859_1);
+        Files.writeString(home.resolve("bad"), "\"-XX:+UseConcMarkSweepGC\"");
+        Files.writeString(home.resolve("loop"), "@loop");
         Files.copy(Path.of("..", "..", "bin", "synod"), home.resolve("bin/synod"), StandardCopyOption.COPY_ATTRIBUTES);
     }
 
@@ -51,9 +62,17 @@ class LauncherOptionsTest {
         "server, JAVA_TOOL_OPTIONS, -XX:+UseConcMarkSweepGC, options in JAVA_TOOL_OPTIONS:",
         "server, SYNOD_OPTS, -XX:GCPauseIntervalMillis=10, MaxGCPauseMillis",
         "server, SYNOD_OPTS, -Xlog:nothing:file=logs/gc.log, nothing",
-        "server, SYNOD_OPTS, -Xlog:gc*:file=missing/gc.log:time, cannot be written",
-        "server, SYNOD_OPTS, -Xloggc:missing/gc.log, cannot be written",
-        "server, SYNOD_OPTS, -javaagent:missing.jar=9404, cannot be read",
+        "server, SYNOD_OPTS, -Xlog:gc*:file=missing/gc.log:time, cannot write its log",
+        "server, SYNOD_OPTS, -Xloggc:missing/gc.log, cannot write its log",
+        "server, SYNOD_OPTS, -javaagent:missing.jar=9404, cannot read the agent",
+        "server, SYNOD_OPTS, -Xlog:gc:logs, cannot write its log",
+        "server, SYNOD_OPTS, -Xlog:gc:logs/gc.log:tme, tme",
+        "server, SYNOD_OPTS, -Xlog:gc:logs/gc.log:time:filesize=10MB, filesize",
+        "server, SYNOD_OPTS, -Xmx4gb @good, -Xmx4gb",
+        "server, SYNOD_OPTS, @bad, UseConcMarkSweepGC",
+        "server, SYNOD_OPTS, @missing, options in missing",
+        "server, SYNOD_OPTS, @loop, options in loop",
+        "server, SYNOD_OPTS, \"-Xmx1g\", -Xmx1g",
         "ensemble, SYNOD_OPTS, -Xms200m -Xmx100m, heap size",
         "get, JDK_JAVA_OPTIONS, --nothing, --nothing",
         "get, _JAVA_OPTIONS, -Xss1, options in _JAVA_OPTIONS:"
@@ -67,6 +86,9 @@ class LauncherOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "SYNOD_OPTS, @good",
+        "SYNOD_OPTS, -Xlog:gc:file=\"logs/gc.log\" -Xloggc:logs/12:00.log",
+        "JAVA_TOOL_OPTIONS, -Dchild=\"-Xmx1g -javaagent:missing.jar -Dx=1\"",
         "SYNOD_OPTS, -Xmx64m -XX:+UseSerialGC",
         "SYNOD_OPTS, -XX:GCPauseIntervalMillis=100",
         "SYNOD_OPTS, -Xlog:disable -Xlog:gc::time -Xlog::stderr",
