@@ -80,6 +80,10 @@ final class FreshClone {
     void assertEnsembleServes() throws Exception {
         // Other tests have servers with deadlines meanwhile.
         assertThat(run("nice", "bin/synod", "--version")).contains("synod: building");
+        // The launcher leaves an archive of classes empty if Java cannot create it.
+        assertThat(run("find", "server/cli/target", "-maxdepth", "1", "-name", "cli-*", "-empty"))
+                .isEmpty();
+        run("env", "SYNOD_OPTS=-Xshare:off", "bin/synod", "--version");
         int base = Ports.rows(0, 100, 200, 1000);
         Path log = folder.resolve("ensemble.log");
         Process ensemble = start(log, "bin/synod", "ensemble", "--base-port", Integer.toString(base));
