@@ -28,6 +28,7 @@ public final class HistoryLog implements AutoCloseable {
     private static final long FILE_MILLIS = 600_000;
 
     private static final long NO_JOURNAL = 0;
+    private static final long NO_CHECKPOINT = Long.MAX_VALUE;
     private static final int FILES_IN_TIME = 144;
     private static final int FILES_IN_SIZE = 16;
     private static final long MAX_FILE_BYTES = 64 << 20;
@@ -78,6 +79,9 @@ public final class HistoryLog implements AutoCloseable {
     private long nextNumber;
     private long lastZxid;
     private long lastMillis;
+
+    /** The number of the last block with a checkpoint, while the log has that block. */
+    private long lastCheckpoint = NO_CHECKPOINT;
 
     public HistoryLog(Folder folder, long keepMillis, long maxBytes) {
         this.folder = folder;
@@ -204,6 +208,7 @@ public final class HistoryLog implements AutoCloseable {
     private void continueAfter(BlockHeader block) {
         isResumed = true;
         nextNumber = block.number() + 1;
+        lastCheckpoint = block.checkpoint().isPresent() ? block.number() : lastCheckpoint;
         lastZxid = block.lastZxid();
         lastMillis = block.lastMillis();
     }
@@ -213,6 +218,7 @@ public final class HistoryLog implements AutoCloseable {
         reach = next;
         isNew = false;
         isResumed = true;
+        lastCheckpoint = NO_CHECKPOINT;
         lastZxid = next.zxid();
         lastMillis = next.millis();
         segments.clear();
@@ -327,6 +333,11 @@ public final class HistoryLog implements AutoCloseable {
             } else {
                 disk.delete(removeOldest().name);
             }
+        }
+        if (isResumed && !segments.isEmpty() && segments.getFirst().first.number() > lastCheckpoint) {
+            // A crash can take all remaining files. The next start would then mistake the missing checkpoint for a gap.
+            lastCheckpoint = NO_CHECKPOINT;
+            ReachFile.write(disk, journal, reach);
         }
     }
 

@@ -62,6 +62,23 @@ final class HistoryLogTest {
     }
 
     @Test
+    void crashAfterTheLimitHasTakenTheLastCheckpointIsNoGap() {
+        server.maxBytes = 64 << 10;
+        server.load(new Tree(), RecordedTree.JOURNAL);
+        server.create("/a");
+        server.recorder.checkpoint(server.zxid());
+        while (server.log.reach().zxid() == 0) {
+            server.set("/a", "x".repeat(3_000));
+        }
+        // None of these files has had an fsync.
+        files().forEach(server.disk::delete);
+
+        server.load(stateAfter("/a"), RecordedTree.JOURNAL);
+
+        assertThat(server.log.reach().limit()).isEqualTo(Reach.Limit.SIZE);
+    }
+
+    @Test
     void snapshotOfAnotherStateIsAGap() {
         for (Tree copied : List.of(stateAfter("/a", "/b", "/c"), stateAfter("/a", "/wrong"))) {
             server.load(new Tree(), RecordedTree.JOURNAL + copied.lastZxid());
