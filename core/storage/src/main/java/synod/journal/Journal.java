@@ -20,10 +20,7 @@ public final class Journal implements AutoCloseable {
     private static final long SHORTEST_SEGMENT_BYTES = 64L * 1024;
     private static final int PAGE_BYTES = 4096;
 
-    /** A group is small below this part of the buffer. For a larger one, zeros would take longer than the metadata of a hole. */
-    private static final int SMALL_GROUP_DIVISOR = 4;
-
-    /** A hole is filled in steps of this part of the buffer. The records of a large group replace most zeros before they reach the disk. */
+    /** A hole is filled in steps of this part of the buffer. Release 0.1.0 and copies can leave one in the newest segment. */
     private static final int FILL_DIVISOR = 16;
 
     private final Disk disk;
@@ -328,11 +325,7 @@ public final class Journal implements AutoCloseable {
         long group = groupBytes;
         groupBytes = 0;
         try {
-            NextSegment next = spare();
-            if (group < settings.bufferBytes() / SMALL_GROUP_DIVISOR) {
-                next.onSmallGroup(group);
-            }
-            next.keepPace(written, segment.length(), wholePages(settings.bufferBytes()));
+            spare().keepPace(written, segment.length(), group, wholePages(settings.bufferBytes()));
             isCramped = false;
         } catch (DiskFullException full) {
             // This is not a failure yet: the current segment has room, and the host checks isCramped().
@@ -344,16 +337,10 @@ public final class Journal implements AutoCloseable {
         NextSegment next = spare;
         if (next == null) {
             NextSegment used = retired.poll();
-            next = used != null ? used : fresh();
+            next = used != null ? used : NextSegment.fresh(disk, freshLength());
             spare = next;
         }
         return next;
-    }
-
-    /** On a disk with little room, the journal takes all space of a new segment in advance, so that no snapshot can take it. */
-    private NextSegment fresh() {
-        long length = freshLength();
-        return NextSegment.fresh(disk, length, length > fillStep() && retired.hasAmpleRoom());
     }
 
     /** Returns the length of a new segment. On an almost full disk it is short, and leaves room for the snapshot that frees space. */

@@ -192,7 +192,7 @@ final class JournalOpener {
 
     /** Starts a new segment, because there is none or because the last one is damaged. */
     private OpenedJournal begin(Watermark watermark, long next, List<Long> firsts) {
-        NextSegment spare = NextSegment.fresh(disk, Journal.plannedLength(settings, 0), false);
+        NextSegment spare = NextSegment.fresh(disk, Journal.plannedLength(settings, 0));
         spare.prepareAll(0);
         Segment segment = spare.complete(identity, next);
         firsts.add(next);

@@ -5,53 +5,47 @@ package synod.journal;
  * file that is filled with zeros in small steps. The change to the next segment therefore does not wait for the disk.
  * Later writes into the file change only data, no metadata.
  *
- * <p>That saving is not worth the zeros if records come in bulk, as in a catch-up. So a new file may keep pace only with the small groups,
- * and end with a hole.
+ * <p>A start deletes the new file. On a full disk, that makes room for the snapshots which let the journal shrink.
  */
 final class NextSegment {
+    /** A segment can be twice as long as the one before, and is ready at four fifths of that. This many zeros for each byte keep up. */
+    private static final int MAX_PACE = 3;
+
     private final Disk disk;
     private final String name;
     private final long planned;
     private final boolean isReused;
-    private final boolean mayHaveHole;
     private final DiskFile file;
     private long prepared;
-    private long length;
-    private long smallGroupBytes;
 
-    private NextSegment(Disk disk, String name, long planned, boolean isReused, boolean mayHaveHole) {
+    private NextSegment(Disk disk, String name, long planned, boolean isReused) {
         this.disk = disk;
         this.name = name;
         this.planned = planned;
         this.isReused = isReused;
-        this.mayHaveHole = mayHaveHole;
         this.file = disk.open(name);
         this.prepared = isReused ? planned : 0;
     }
 
     /** Starts a new segment of this length. */
-    static NextSegment fresh(Disk disk, long planned, boolean mayHaveHole) {
-        return new NextSegment(disk, Segment.SPARE, planned, false, mayHaveHole);
+    static NextSegment fresh(Disk disk, long planned) {
+        return new NextSegment(disk, Segment.SPARE, planned, false);
     }
 
     /** Reuses a trimmed segment. */
     static NextSegment reused(Disk disk, String retired, long length) {
-        return new NextSegment(disk, retired, length, true, false);
-    }
-
-    /** Notes that an fsync has covered few records, of this length together. */
-    void onSmallGroup(long bytes) {
-        smallGroupBytes += bytes;
+        return new NextSegment(disk, retired, length, true);
     }
 
     /**
      * Prepares more slices if the preparation is behind the use of the current segment, of which {@code used} of {@code
      * total} bytes are full. It is complete when four fifths of the current segment are full.
      *
+     * @param groupBytes the bytes since the last call. They limit this one, so that the first write after a start does not wait long
      * @throws DiskFullException if there is no space; the caller may try again later
      */
-    void keepPace(long used, long total, long sliceBytes) {
-        long due = Math.min(planned, planned * (mayHaveHole ? smallGroupBytes : used) / total * 5 / 4);
+    void keepPace(long used, long total, long groupBytes, long sliceBytes) {
+        long due = Math.min(planned, Math.min(planned * used / total * 5 / 4, prepared + MAX_PACE * groupBytes));
         if (prepared < due) {
             prepare(Math.min(planned, (due + sliceBytes - 1) / sliceBytes * sliceBytes));
         }
@@ -64,28 +58,20 @@ final class NextSegment {
      * @throws DiskFullException if there is no space; the caller may try again later
      */
     void prepareAll(long atLeast) {
-        length = Math.max(prepared, Math.max(planned, atLeast));
-        if (prepared == length) {
-            return;
-        }
-        if (!mayHaveHole) {
+        long length = Math.max(planned, atLeast);
+        if (prepared < length) {
             prepare(length);
-            return;
         }
-        // A record waits, so this shares the fsync of the header.
-        file.preallocate(atLeast);
-        prepared = Math.max(prepared, atLeast);
-        file.extend(length);
     }
 
     /** Renames the file to a segment. The segment is durable when this method returns. */
     Segment complete(long identity, long first) {
-        new Segment.Header(Segment.FORMAT_VERSION, isReused, identity, first, length).write(file);
+        new Segment.Header(Segment.FORMAT_VERSION, isReused, identity, first, prepared).write(file);
         file.fsync();
         String segmentName = Segment.nameOf(first);
         disk.rename(name, segmentName);
         disk.fsyncDirectory();
-        return new Segment(segmentName, first, length, prepared, isReused, file);
+        return new Segment(segmentName, first, prepared, prepared, isReused, file);
     }
 
     void close() {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Trimmed segments that the journal can use again. Their blocks are already allocated, so the journal writes each byte
- * once. For small groups of records, a new file is filled with zeros first and therefore written twice.
+ * once. A new file is filled with zeros first and therefore written twice.
  *
  * <p>Only segments of full length are kept, and at most as many as one snapshot usually makes unnecessary.
  */
@@ -54,13 +54,8 @@ final class ReusableSegments {
         return name == null ? null : NextSegment.reused(disk, name, length);
     }
 
-    /** Returns true if the journal and the snapshots do not compete for space. */
-    boolean hasAmpleRoom() {
-        return disk.freeBytes() / MIN_FREE >= length;
-    }
-
     private boolean isWanted(String name) {
-        return names.size() < MOST && sizeOf(name) == length && hasAmpleRoom();
+        return names.size() < MOST && sizeOf(name) == length && disk.freeBytes() / MIN_FREE >= length;
     }
 
     private long sizeOf(String name) {

@@ -193,11 +193,6 @@ public final class SimDisk implements Disk {
         return openOperations().length;
     }
 
-    /** Returns true if a part of a file has no space on the disk yet. */
-    public boolean hasHole() {
-        return files.values().stream().anyMatch(file -> file.usedBytes() < file.size());
-    }
-
     /** Sets the probabilities of faults from now on. */
     public void faults(DiskFaults newFaults) {
         faults = newFaults;

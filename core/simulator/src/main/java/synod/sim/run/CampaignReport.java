@@ -22,7 +22,6 @@ final class CampaignReport {
             "connection closed for memory",
             "connection of another release refused",
             "connection waits for memory",
-            "crash with a hole in the journal",
             "damaged backup noticed",
             "disk full during a journal write",
             "disk full during a snapshot",

@@ -26,8 +26,8 @@ import synod.kernel.Bytes;
 class JournalCrashTest {
     private static final JournalSettings TINY = JournalSettings.tiny().withIdentity(99);
 
-    /** A segment has two pages, and all groups but the smallest leave the second one as a hole. */
-    private static final JournalSettings WITH_HOLES = new JournalSettings(8192, 1024, 64 * 1024, 99);
+    /** A segment is prepared in two steps, and a start fills its second page again. */
+    private static final JournalSettings TWO_PAGES = new JournalSettings(8192, 1024, 64 * 1024, 99);
 
     private static final int DRAWS = 8;
 
@@ -128,8 +128,8 @@ class JournalCrashTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void survivesAPowerLossAtEveryBoundary(boolean hasHoles) {
-        settings = hasHoles ? WITH_HOLES : TINY;
+    void survivesAPowerLossAtEveryBoundary(boolean hasTwoPages) {
+        settings = hasTwoPages ? TWO_PAGES : TINY;
         for (List<Operation> sequence : sequences()) {
             Scene scene = new Scene();
             int before = scene.moments.size();

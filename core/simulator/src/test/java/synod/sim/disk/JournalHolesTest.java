@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.journal.DiskFile;
 import synod.journal.DiskFullException;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
@@ -16,7 +17,7 @@ import synod.journal.JournalSettings;
 import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
 
-/** Zeros in advance pay only for small groups of records. A hole must not turn a full disk into a failed one. */
+/** The journal takes its space in advance. A hole that it finds at a start must not turn a full disk into a failed one. */
 final class JournalHolesTest {
     private static final int MIB = 1 << 20;
     private static final long CAPACITY = 1L << 30;
@@ -31,24 +32,14 @@ final class JournalHolesTest {
         disk.capacity(CAPACITY);
     }
 
-    @Test
-    void largeGroupsReachTheDiskOnce() {
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL, LARGE})
+    void groupsFindTheNextSegmentFilled(int groupBytes) {
         Journal journal = open(GROWING);
-
-        write(journal, 14 * MIB, LARGE);
-
-        assertThat(usedBytes()).isLessThan(15 * MIB);
-        assertThat(disk.usage().syncedBytes()).isLessThan(15 * MIB);
-        assertNothingIsLost(journal, GROWING);
-    }
-
-    @Test
-    void smallGroupsFindTheNextSegmentFilled() {
-        Journal journal = open(GROWING);
-        write(journal, MIB * 9 / 10, SMALL);
+        write(journal, MIB * 9 / 10, groupBytes);
         disk.capacity(0);
 
-        write(journal, 2 * MIB, SMALL);
+        write(journal, 2 * MIB, groupBytes);
 
         assertNothingIsLost(journal, GROWING);
     }
@@ -65,15 +56,16 @@ final class JournalHolesTest {
         assertNothingIsLost(journal, EVEN);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aHoleOnAFullDiskLetsTheRecordWait(boolean isRestarted) {
-        Journal first = open(GROWING);
-        write(first, 4 * MIB, LARGE);
-        if (isRestarted) {
-            disk.crash(CrashStyle.LOST);
+    @Test
+    void aHoleOnAFullDiskLetsTheRecordWait() {
+        write(open(GROWING), LARGE, LARGE);
+        disk.crash(CrashStyle.LOST);
+        try (DiskFile segment = disk.open("journal-0000000000000001")) {
+            segment.truncate(25 * 4_096);
+            segment.extend(MIB);
+            segment.fsync();
         }
-        Journal journal = isRestarted ? open(GROWING) : first;
+        Journal journal = open(GROWING);
         long last = journal.append(record(SMALL));
         disk.capacity(0);
 

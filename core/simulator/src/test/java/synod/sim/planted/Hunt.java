@@ -229,7 +229,7 @@ public final class Hunt {
         return foundBy("SavedMoment", seed, WorkloadKind.HISTORY);
     }
 
-    public static @Nullable String holes(long seed) {
+    public static @Nullable String journalSpace(long seed) {
         return foundBy("SimFiles", seed, WorkloadKind.KEYS, WorkloadKind.LARGE_VALUES, WorkloadKind.JOURNAL_SIZES);
     }
 

@@ -80,13 +80,13 @@ final class WorkloadPlantedBugTest {
                                         "2 * Long.bitCount(window.votes(slot)) >= members.voters().size();")
                                 .and("multipaxos.Leader", "                requireQuorum(slot, votes);\n", ""))),
                 new BugList(
-                        "holes",
+                        "journalSpace",
                         List.of(PlantedBug.of(
-                                "a hole in a segment counts as space",
+                                "a new segment is sparse",
                                 "without space for it",
                                 "NextSegment",
-                                "length, prepared, isReused, file)",
-                                "length, length, isReused, file)"))),
+                                "file.preallocate(size);",
+                                "file.extend(size);"))),
                 new BugList(
                         "all",
                         List.of(

@@ -7,17 +7,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.NodeId;
-import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 
 /**
- * Gives each server other sizes for the segments and the buffer of its journal. A segment of one page never has a hole, and a run
- * seldom fills one of a real server. The sizes between them have both.
+ * Gives each server other sizes for the segments and the buffer of its journal. A segment of one page is never prepared or
+ * filled in steps, and a run seldom reaches the end of a real one.
  */
 final class JournalSizes implements Workload {
-    static final String HOLE = "fsync of a journal with a hole";
+    static final String START = "start with longer segments";
 
     private final SplittableRandom random;
 
@@ -42,27 +41,12 @@ final class JournalSizes implements Workload {
 
     @Override
     public JournalSettings journal(SimServer node, JournalSettings usual) {
+        Objects.requireNonNull(created).count(START);
         return drawn.computeIfAbsent(node.id, id -> {
             int segmentBytes = 8_192 << random.nextInt(5);
-            // Only groups of a quarter of the buffer leave a hole, so most buffers are short.
+            // Most buffers are so short that a group overflows them.
             int bufferBytes = 256 << random.nextInt(random.nextInt(4) == 0 ? 10 : 2);
             return new JournalSettings(segmentBytes, bufferBytes, usual.maxBodyBytes(), usual.identity());
         });
-    }
-
-    @Override
-    public void onForced(SimServer node, long position) {
-        countIfHole(node, HOLE);
-    }
-
-    @Override
-    public void onEnded(SimServer node, CrashStyle style) {
-        countIfHole(node, "crash with a hole in the journal");
-    }
-
-    private void countIfHole(SimServer node, String effect) {
-        if (node.disk().hasHole()) {
-            Objects.requireNonNull(created).count(effect);
-        }
     }
 }

@@ -59,7 +59,7 @@ public enum WorkloadKind {
     HISTORY(4),
     /** The sizes of a real server instead of tiny ones. */
     DEFAULT_LIMITS(5),
-    /** Segments of the journal that have holes. */
+    /** Segments of the journal with many pages. */
     JOURNAL_SIZES(2),
     /** Limits that differ between the servers, and between their starts. */
     UNEQUAL_SETTINGS(3),

@@ -56,7 +56,7 @@ final class CombinedSimTest {
             case RECOVERY -> Check.RECOVERY.rule();
             case HISTORY -> Check.HISTORY.rule();
             case DEFAULT_LIMITS -> DefaultLimits.START;
-            case JOURNAL_SIZES -> JournalSizes.HOLE;
+            case JOURNAL_SIZES -> JournalSizes.START;
             case UNEQUAL_SETTINGS -> "start with other limits";
             case SMALL_HOSTS -> Check.REQUEST_MEMORY.rule();
             case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
