@@ -109,10 +109,6 @@ final class JournalHolesTest {
         return Journal.open(disk, settings, (position, record) -> {}).journal();
     }
 
-    private long usedBytes() {
-        return CAPACITY - disk.freeBytes();
-    }
-
     /** Writes about this many bytes, with an fsync for each record. */
     private static void write(Journal journal, int totalBytes, int recordBytes) {
         for (int i = 0; i < totalBytes / recordBytes; i++) {
