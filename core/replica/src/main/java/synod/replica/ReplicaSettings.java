@@ -22,7 +22,7 @@ import synod.zab.ZabMembers;
  *
  * @param self this server
  * @param membership the ensemble as its configuration file lists it; the same on all servers
- * @param leaderlessNanos after this time without a leader, a server takes no new clients and begins to send its clients away
+ * @param leaderlessNanos after this time without a leader, a server takes no new clients
  * @param paxos the settings of the protocol that orders the log
  * @param log the settings of the way into the log
  * @param upgrade the settings of feature levels
@@ -169,10 +169,7 @@ public record ReplicaSettings(
                 newFlow);
     }
 
-    /**
-     * Returns how long a leader may not hear this server before this server begins to send its clients away: half a tick, so that
-     * they reach another server before the shortest session ends.
-     */
+    /** Returns how long a leader may not hear this server before this server takes no new clients and renews the link. */
     public long unheardNanos() {
         return zookeeper.tickNanos() / 2;
     }

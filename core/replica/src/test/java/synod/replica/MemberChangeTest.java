@@ -31,6 +31,7 @@ final class MemberChangeTest {
         ensemble.runUntil("the members have changed", () -> {
             ensemble.all().stream()
                     .filter(node -> node.isUp() && node.status().role() == Status.Role.LEADER)
+                    .filter(node -> !node.replica().membership().equals(membership))
                     .forEach(node -> node.replica().changeMembership(membership));
             return ensemble.all().stream()
                     .filter(Ensemble.Node::isUp)

@@ -80,6 +80,8 @@ final class RecordedLog {
     /** Copies the records of the first server to a new journal, which has no spare files and no old content. */
     private MemoryDisk journal() {
         Ensemble.Node node = ensemble.node(ReplayTest.SELF.value());
+        node.replica().onStop();
+        ensemble.run(1);
         String digest = Long.toHexString(node.replica().stateDigest());
         node.crash();
         MemoryDisk copy = new MemoryDisk();
@@ -90,6 +92,27 @@ final class RecordedLog {
         // The replay must have the state that the server had.
         assertThat(ReplayTest.replay(copy)).last().asString().endsWith(digest);
         return copy;
+    }
+
+    /** A write, an upgrade and an attachment wait at the third server, while their clients go on at the first. */
+    private void sendLateCommands(TestClient moving) {
+        List<TestClient> locals = List.of(connect(3), connect(3));
+        locals.get(0).create("/in-time", "", 0);
+        ensemble.node(3).mute = true;
+        locals.get(0).send(OpCode.CREATE, TestClient.createBody("/late", "", 0));
+        locals.get(1).send(OpCode.CREATE, TestClient.createBody("/late", "", 1));
+        TestClient.begin(ensemble, ensemble.node(3), TIMEOUT, moving.session, moving.password);
+        ensemble.run(100);
+        for (TestClient local : locals) {
+            assertThat(TestClient.resume(ensemble, ensemble.node(1), TIMEOUT, local.session, local.password).closed)
+                    .isTrue();
+        }
+        TestClient moved = TestClient.resume(ensemble, ensemble.node(1), TIMEOUT, moving.session, moving.password);
+        ensemble.node(3).mute = false;
+        ensemble.runUntil(
+                "the late commands are applied",
+                () -> !ensemble.node(3).replica().figures().hasUnappliedBatches());
+        assertThat(moved.get("/late", false).error()).isEqualTo(ErrorCode.NO_NODE.code());
     }
 
     private void run() {
@@ -119,6 +142,7 @@ final class RecordedLog {
         first.disconnect();
         TestClient moved = TestClient.resume(ensemble, ensemble.node(2), TIMEOUT, first.session, first.password);
         assertThat(moved.create("/moved", "", 0).error()).isZero();
+        sendLateCommands(moved);
         second.call(OpCode.CLOSE_SESSION, new ByteWriter(1));
         third.disconnect();
         ensemble.run(2 * TIMEOUT);

@@ -197,22 +197,20 @@ final class ReplicaTest {
         TestClient client = TestClient.connect(ensemble, other, 1_000);
         client.create("/e", "", 1);
         // The old leader proposes to end the session, but its messages are lost. Then another server leads.
-        ensemble.lost = message -> message instanceof PeerMessage.Touches
-                || (message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.Accept);
+        ensemble.lost =
+                message -> message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.Accept;
         ensemble.runUntil("decided", () -> old.replica().figures().hasUnappliedBatches());
         old.cut = true;
         ensemble.lost = message -> false;
-        for (int i = 0; i < 20; i++) {
-            client.ping();
-            ensemble.run(200);
-        }
+        ensemble.runUntil(
+                "another server leads",
+                () -> other.status().leader() != null
+                        && !old.id.equals(other.status().leader()));
         old.cut = false;
-        for (int i = 0; i < 20; i++) {
-            client.ping();
-            ensemble.run(200);
-        }
-        assertThat(client.closed).isFalse();
-        assertThat(client.get("/e", false).error()).isZero();
+        ensemble.runUntil(
+                "the old decision is applied", () -> !old.replica().figures().hasUnappliedBatches());
+        TestClient back = TestClient.resume(ensemble, other, 1_000, client.session, client.password);
+        assertThat(back.get("/e", false).error()).isZero();
     }
 
     @Test
@@ -284,9 +282,10 @@ final class ReplicaTest {
         Ensemble ensemble = three();
         TestClient client = TestClient.connect(ensemble, ensemble.follower(), 1_000);
         for (int i = 0; i < 20 && !client.closed; i++) {
-            assertThat(client.auth("digest", "user:word").error()).isZero();
+            client.send(OpCode.AUTH, TestClient.authBody("digest", "user:word"));
             ensemble.run(250);
         }
+        assertThat(client.answers).isNotEmpty().allMatch(answer -> answer.error() == 0);
         assertThat(client.closed).isTrue();
     }
 

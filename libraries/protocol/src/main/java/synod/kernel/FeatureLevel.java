@@ -32,8 +32,14 @@ public final class FeatureLevel {
      */
     public static final int THIRD = 3;
 
+    /**
+     * A late command cannot overtake its client: an attachment names the one that it replaces, and the write of a local session is void
+     * once another server has refused that session. Servers that support this level confirm the reports about sessions at any level.
+     */
+    public static final int FOURTH = 4;
+
     /** The levels that this release supports. */
-    public static final LevelRange SUPPORTED = new LevelRange(FIRST, THIRD);
+    public static final LevelRange SUPPORTED = new LevelRange(FIRST, FOURTH);
 
     private FeatureLevel() {}
 }

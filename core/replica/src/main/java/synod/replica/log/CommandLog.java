@@ -39,4 +39,9 @@ public interface CommandLog {
      * @param waiter a connection or call; not 0
      */
     ReadBarrier awaitRead(long waiter);
+
+    /** Like {@link #awaitRead}, but a leader with {@code synod.reads=lease} may rely on its lease instead of a quorum. */
+    default ReadBarrier awaitLeasedRead(long waiter) {
+        return awaitRead(waiter);
+    }
 }

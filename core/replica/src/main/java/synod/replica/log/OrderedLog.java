@@ -82,7 +82,7 @@ public interface OrderedLog {
     void propose(long now, Bytes command);
 
     /** Asks up to which slot a state must be applied to contain everything chosen before now. Only for a leader. */
-    void readIndex(long token);
+    void readIndex(long token, boolean needsQuorum);
 
     /** Takes the events that calls of {@link #readIndex} have left. */
     void run(long now);

@@ -32,6 +32,12 @@ public final class ReadBarrier {
     /** True if this server waits for the barrier before it serves clients. */
     public boolean opensService;
 
+    /** True if the answer must not rely on clocks. */
+    public boolean needsQuorum;
+
+    /** All questions for this barrier have one token, because the answer to any of them is new enough. */
+    long token;
+
     /** The time of the last question. */
     long askedAtNanos;
 
@@ -65,9 +71,5 @@ public final class ReadBarrier {
     /** Sets the slot up to which the state must be applied. */
     public void confirm(long confirmedSlot) {
         slot = confirmedSlot;
-    }
-
-    boolean isConfirmed() {
-        return slot != UNKNOWN;
     }
 }

@@ -3,8 +3,13 @@ package synod.replica.log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
 import synod.kernel.LongMap;
 import synod.kernel.NodeId;
 import synod.replica.wire.peer.PeerMessage;
@@ -16,7 +21,9 @@ import synod.replica.wire.peer.PeerMessage;
  * inputs. So an answer that depends on a lease is valid at a time after all reads of the barrier had arrived.
  */
 public final class ReadBarriers {
-    private record Remote(NodeId peer, long token) {}
+    private record Remote(NodeId peer, long token, boolean needsQuorum) {}
+
+    private static final long[] NO_SESSIONS = {};
 
     /** The maximum number of open questions from other servers. Further ones are refused and asked again later. */
     private static final int MAX_REMOTES = 10_000;
@@ -27,17 +34,30 @@ public final class ReadBarriers {
     private final PeerPort ports;
     private final OrderedLog log;
     private final LongSupplier appliedSlot;
+    private final Map<NodeId, LevelRange> linked;
     private final List<ReadBarrier> unconfirmed = new ArrayList<>();
     /** Questions of other servers that arrived in this batch of inputs. */
     private final List<Long> arrived = new ArrayList<>();
 
     private final ArrayDeque<ReadBarrier> confirmed = new ArrayDeque<>();
-    private final LongMap<ReadBarrier> asked = new LongMap<>();
+    private final LongMap<LongConsumer> asked = new LongMap<>();
     private final LongMap<Remote> remotes = new LongMap<>();
     private @Nullable ReadBarrier open;
     private long lastToken;
 
-    public ReadBarriers(NodeId self, PeerPort ports, OrderedLog log, LongSupplier appliedSlot) {
+    /**
+     * @param linked shows the feature levels that the linked peers support
+     * @param coin 64 random bits, so that a late answer to an earlier start of this server fits no question
+     */
+    public ReadBarriers(
+            NodeId self,
+            PeerPort ports,
+            OrderedLog log,
+            LongSupplier appliedSlot,
+            Map<NodeId, LevelRange> linked,
+            long coin) {
+        this.linked = linked;
+        this.lastToken = coin >>> 2;
         this.self = self;
         this.ports = ports;
         this.log = log;
@@ -60,17 +80,18 @@ public final class ReadBarriers {
         if (barrier != null) {
             open = null;
             unconfirmed.add(barrier);
+            barrier.token = ++lastToken;
+            asked.put(barrier.token, slot -> confirm(barrier, slot));
             ask(barrier, now);
         }
         for (long token : arrived) {
-            log.readIndex(token);
+            log.readIndex(token, Objects.requireNonNull(remotes.find(token)).needsQuorum);
         }
         arrived.clear();
     }
 
     /** Asks again about every unanswered barrier. To be called for a new leader, or a new link to it. */
     public void askAgain(long now) {
-        asked.clear();
         for (ReadBarrier barrier : unconfirmed) {
             ask(barrier, now);
         }
@@ -96,31 +117,59 @@ public final class ReadBarriers {
 
     private void ask(ReadBarrier barrier, long now) {
         barrier.askedAtNanos = now;
-        NodeId current = log.leader();
+        ask(barrier.token, barrier.needsQuorum, NO_SESSIONS);
+    }
+
+    /**
+     * Reports sessions to another leader, and asks the leader for a slot that a quorum confirms afterwards.
+     *
+     * @param answer receives the slot, or -1, unless a message is lost
+     * @return the token for {@link #forget}
+     */
+    public long askOnce(long[] sessions, LongConsumer answer) {
+        asked.put(++lastToken, answer);
+        ask(lastToken, true, sessions);
+        return lastToken;
+    }
+
+    /** Ignores further answers to a question. */
+    public void forget(long token) {
+        asked.remove(token);
+    }
+
+    private void ask(long token, boolean needsQuorum, long[] sessions) {
+        NodeId leader = log.leader();
         if (log.isLeading()) {
-            asked.put(++lastToken, barrier);
-            log.readIndex(lastToken);
-        } else if (current != null && !current.equals(self)) {
-            asked.put(++lastToken, barrier);
-            ports.send(current, new PeerMessage.Barrier(lastToken));
+            log.readIndex(token, needsQuorum);
+        } else if (leader != null && !leader.equals(self)) {
+            LevelRange levels = linked.get(leader);
+            if (needsQuorum && (levels == null || levels.supports(FeatureLevel.FOURTH))) {
+                ports.send(leader, new PeerMessage.QuorumBarrier(token, new PeerMessage.Touches(sessions)));
+                return;
+            }
+            // An earlier release has two messages. The second one arrives alone only if a full buffer drops the first.
+            if (sessions.length > 0) {
+                ports.send(leader, new PeerMessage.Touches(sessions));
+            }
+            ports.send(leader, new PeerMessage.Barrier(token));
         }
     }
 
     /** Another server asks this one. */
-    public void onAsked(NodeId peer, long token) {
+    public void onAsked(NodeId peer, long token, boolean needsQuorum) {
         if (!log.isLeading() || remotes.size() >= MAX_REMOTES) {
             ports.send(peer, new PeerMessage.BarrierReply(token, REFUSED));
             return;
         }
-        remotes.put(++lastToken, new Remote(peer, token));
+        remotes.put(++lastToken, new Remote(peer, token, needsQuorum));
         arrived.add(lastToken);
     }
 
     /** The leader has answered. A barrier that was refused is asked about again later. */
     public void onAnswered(long token, long slot) {
-        ReadBarrier barrier = asked.remove(token);
-        if (slot >= 0) {
-            confirm(barrier, slot);
+        LongConsumer answer = asked.find(token);
+        if (answer != null) {
+            answer.accept(slot);
         }
     }
 
@@ -131,14 +180,12 @@ public final class ReadBarriers {
             ports.send(remote.peer, new PeerMessage.BarrierReply(remote.token, slot));
             return;
         }
-        ReadBarrier barrier = asked.remove(token);
-        if (slot != REFUSED) {
-            confirm(barrier, slot);
-        }
+        onAnswered(token, slot);
     }
 
-    private void confirm(@Nullable ReadBarrier barrier, long slot) {
-        if (barrier != null && !barrier.isConfirmed()) {
+    private void confirm(ReadBarrier barrier, long slot) {
+        if (slot >= 0) {
+            forget(barrier.token);
             barrier.confirm(slot);
             unconfirmed.remove(barrier);
             confirmed.addLast(barrier);

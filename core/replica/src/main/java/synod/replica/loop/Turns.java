@@ -8,7 +8,8 @@ import synod.replica.disk.JournalQueue;
 import synod.replica.migration.ProtocolEnd;
 
 /**
- * Gives a node its inputs in turns. The first input opens a turn and sets its time. After the inputs that are ready, the host calls
+ * Gives a node its inputs in turns. The first input opens a turn. Each input gets a time that was read after its arrival, because a
+ * process can stand still anywhere, and a lease must not begin before its request. After the inputs that are ready, the host calls
  * {@link #endBatch} and {@link #endTurn}, which wake the journal once and flush each connection once.
  *
  * <p>Exceptions of the node pass through this class. The host must then {@link #drop} the node.
@@ -25,6 +26,7 @@ public final class Turns<N extends Node> {
     private @Nullable N node;
     private @Nullable JournalQueue journal;
 
+    private long openedAt;
     private long now;
     private long wallMillis;
     private boolean isOpen;
@@ -75,12 +77,12 @@ public final class Turns<N extends Node> {
         return isRetired;
     }
 
-    /** Returns the time of the present turn, in monotonic nanoseconds. */
+    /** Returns the time of the present input, in monotonic nanoseconds. */
     public long now() {
         return now;
     }
 
-    /** Returns the time of the present turn, in milliseconds since 1970. */
+    /** Returns the time of the present input, in milliseconds since 1970. */
     public long wallMillis() {
         return wallMillis;
     }
@@ -96,6 +98,7 @@ public final class Turns<N extends Node> {
         clientFrames = 0;
         host.onTurnOpened();
         advance();
+        openedAt = now;
         host.onDelay(timer.lateness(now));
     }
 
@@ -109,6 +112,9 @@ public final class Turns<N extends Node> {
 
     /** Returns the node to which the caller gives one input now; null if none is installed. */
     public @Nullable N forInput() {
+        if (isOpen) {
+            advance();
+        }
         open();
         inputs++;
         // The waiting frames have arrived before this input.
@@ -122,6 +128,7 @@ public final class Turns<N extends Node> {
         inputs++;
         clientFrames++;
         if (frames.add(connection, frame)) {
+            advance();
             takeFrames();
         }
     }
@@ -218,14 +225,16 @@ public final class Turns<N extends Node> {
      */
     public boolean endBatch() {
         isOpen = false;
-        takeFrames();
+        if (frames.hasNext()) {
+            advance();
+            takeFrames();
+        }
         N running = node;
         if (running == null || isReopening) {
             return false;
         }
-        long began = now;
-        now = host.nanos();
-        host.onDelay(now - began);
+        advance();
+        host.onDelay(now - openedAt);
         running.endOfBatch(now);
         host.onBatchEnded();
         boolean hasOnlyFewWrites =

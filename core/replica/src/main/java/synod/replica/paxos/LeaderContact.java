@@ -19,6 +19,7 @@ final class LeaderContact {
     private final LogApplier applier;
     private final BatchRouter batches;
     private final ReadBarriers barriers;
+    private final SessionReports reports;
     private final ServingState serving;
     private final ReadBarrier.Receiver readable;
     private final Runnable beginServing;
@@ -30,6 +31,7 @@ final class LeaderContact {
             LogApplier applier,
             BatchRouter batches,
             ReadBarriers barriers,
+            SessionReports reports,
             ServingState serving,
             ClientSides sides) {
         this.self = settings.self();
@@ -39,6 +41,7 @@ final class LeaderContact {
         this.applier = applier;
         this.batches = batches;
         this.barriers = barriers;
+        this.reports = reports;
         this.serving = serving;
         this.readable = (service, waiter) -> sides.of(service).onReadable(waiter);
         this.beginServing = () -> serving.begin(log.leader());
@@ -46,6 +49,7 @@ final class LeaderContact {
 
     /** Answers the reads whose barriers the applied state has passed. Due after each input of the log. */
     void releaseReads() {
+        reports.release();
         barriers.release(readable, beginServing);
     }
 
@@ -55,6 +59,7 @@ final class LeaderContact {
         if (applier.featureLevel() != FeatureLevel.NONE && serving.onLeaderReachable()) {
             barriers.open().opensService = true;
         }
+        reports.onLeaderReachable();
         barriers.askAgain(now);
         batches.sendAll();
     }
@@ -76,6 +81,7 @@ final class LeaderContact {
 
     /** Asks again if the leader has not answered. */
     void onTick(long now) {
+        reports.onTick(now);
         barriers.onTick(now, retransmitNanos);
     }
 

@@ -131,7 +131,6 @@ final class LogDelivery implements OrderedLog.Listener {
     @Override
     public void onLeader(@Nullable NodeId leader) {
         if (leader != null && !leader.equals(self)) {
-            sessions.onLeader(leader);
             contact.onLeaderReachable(now.getAsLong());
         }
     }

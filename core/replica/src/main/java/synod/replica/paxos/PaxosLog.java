@@ -211,8 +211,8 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public void readIndex(long token) {
-        events.addLast(new Event.ReadIndex(token, isLeaseEnough));
+    public void readIndex(long token, boolean needsQuorum) {
+        events.addLast(new Event.ReadIndex(token, isLeaseEnough && !needsQuorum));
     }
 
     @Override

@@ -70,7 +70,8 @@ final class PeerRouter {
             case FINISH_UPGRADE -> levels.request();
             case TOUCHES -> onTouches(now, from, ((PeerMessage.Touches) message).sessions());
             case SILENT_SESSIONS -> handover.onOffered((PeerMessage.SilentSessions) message);
-            case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token());
+            case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token(), false);
+            case QUORUM_BARRIER -> onQuorumBarrier(from, (PeerMessage.QuorumBarrier) message);
             case BARRIER_REPLY -> {
                 PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
                 barriers.onAnswered(reply.token(), reply.slot());
@@ -119,9 +120,18 @@ final class PeerRouter {
         if (sessions.length == 0) {
             log.onReceiving(now, from);
         } else {
-            handover.onTouched(sessions);
-            front.clients().onTouched(sessions);
+            touch(sessions);
         }
+    }
+
+    private void onQuorumBarrier(NodeId from, PeerMessage.QuorumBarrier barrier) {
+        touch(barrier.touches().sessions());
+        barriers.onAsked(from, barrier.token(), true);
+    }
+
+    private void touch(long[] sessions) {
+        handover.onTouched(sessions);
+        front.clients().onTouched(sessions);
     }
 
     /** A part of a long message has arrived. */

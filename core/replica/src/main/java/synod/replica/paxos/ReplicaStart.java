@@ -27,7 +27,6 @@ import synod.replica.migration.WayBack;
 import synod.replica.snapshot.SnapshotFetch;
 import synod.replica.snapshot.SnapshotSchedule;
 import synod.replica.snapshot.StateLoader;
-import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.Admission;
 import synod.service.flow.FlowHost;
 import synod.service.mirror.tasks.MirrorPort;
@@ -74,7 +73,7 @@ public final class ReplicaStart implements DiskReader {
                 settings.self(),
                 settings.membership(),
                 settings.paxos(),
-                settings.zookeeper().reads() != ReadMode.QUORUM);
+                settings.zookeeper().reads() == ReadMode.LEASE);
     }
 
     /**
@@ -204,6 +203,7 @@ public final class ReplicaStart implements DiskReader {
     private final class Wiring {
         private final NodeId self = settings.self();
         private final ClientSides sides = new ClientSides();
+        private final LevelSchedule levels = new LevelSchedule(self, settings.upgrade());
         private final Ports ports;
         private final OrderedLog log;
         private final LogApplier applier;
@@ -221,7 +221,7 @@ public final class ReplicaStart implements DiskReader {
                     new OutgoingBatches(self, start.coin(), settings.log().requestBatchBytes());
             this.batches =
                     new BatchRouter(self, settings.log(), ports, ports::note, log, outgoing, applier.appliedBatches());
-            this.barriers = new ReadBarriers(self, ports, log, applier::appliedSlot);
+            this.barriers = new ReadBarriers(self, ports, log, applier::appliedSlot, levels.linked(), start.coin());
         }
 
         ReplicaParts parts(long diskId) {
@@ -229,11 +229,11 @@ public final class ReplicaStart implements DiskReader {
             ZooKeeperClients clients = front.clients();
             ServingState serving =
                     new ServingState(settings, clients, ports, ports::note, sides::onServing, start.now());
-            LeaderContact contact = new LeaderContact(settings, ports, log, applier, batches, barriers, serving, sides);
-            clients.reportTouched(
-                    heard -> contact.toLeader(() -> clients.onTouched(heard), new PeerMessage.Touches(heard)));
-            LevelSchedule levels = new LevelSchedule(self, settings.upgrade());
-            MemberChanges members = startMembers(levels);
+            SessionReports reports = new SessionReports(self, log, applier, barriers, clients);
+            clients.leases().reportTo(reports::send);
+            LeaderContact contact =
+                    new LeaderContact(settings, ports, log, applier, batches, barriers, reports, serving, sides);
+            MemberChanges members = startMembers();
             clients.changeMembersWith(members);
             LogSwitcher.Host host = new LogSwitcher.Host(
                     front.state(),
@@ -297,7 +297,7 @@ public final class ReplicaStart implements DiskReader {
             return new ZooKeeperFront(services.zookeeper(), clients, admission);
         }
 
-        private MemberChanges startMembers(LevelSchedule levels) {
+        private MemberChanges startMembers() {
             MemberChanges members = new MemberChanges(
                     self,
                     settings.members(),

@@ -64,6 +64,12 @@ public final class ServiceLog implements CommandLog {
 
     @Override
     public ReadBarrier awaitRead(long waiter) {
+        barriers.open().needsQuorum = true;
+        return awaitLeasedRead(waiter);
+    }
+
+    @Override
+    public ReadBarrier awaitLeasedRead(long waiter) {
         ReadBarrier barrier = barriers.open();
         barrier.await(service, waiter);
         return barrier;

@@ -19,9 +19,9 @@ import synod.service.zookeeper.clients.ZooKeeperClients;
  * was when the leader was found. Without a leader it serves, after a while, clients that only read, if the operator allows
  * it.
  *
- * <p>A server that has not heard a leader for a while takes no new clients. It closes a connection only when its session is in danger,
- * because some applications give up their session with the connection. Only the time in which this server ran counts. The same
- * holds for a server whose disk keeps it from following the log.
+ * <p>A server that has not heard a leader for a while, or whose disk keeps it from following the log, takes no new clients. It keeps its
+ * connections, because some applications give up their session with the connection. No guarantee depends on these times, so only the time
+ * in which this server ran counts. {@link synod.service.zookeeper.clients.SessionLeases} protects the sessions.
  */
 final class ServingState {
     /**
@@ -51,13 +51,11 @@ final class ServingState {
     /** The time without a sign of a leader. */
     private long missedNanos;
 
-    /** True while this server only keeps the connections that it has, and the time since it last reached a leader. */
+    /** True while this server only keeps the connections that it has. */
     private boolean isDraining;
 
-    private long cutOffNanos;
-
-    /** True if the leader has not heard this server since it last began to serve. */
-    private boolean isUnheard;
+    /** True if the state was too old for any client at the last check. */
+    private boolean isTooOld;
 
     /** @param modes receives each change of the clients that are served */
     ServingState(
@@ -114,12 +112,12 @@ final class ServingState {
     /** The state is as new as the ensemble's was when this server found its leader. */
     void begin(@Nullable NodeId leader) {
         isAsked = false;
-        if (serving || leader == null || isOver || isRemoved) {
+        isTooOld = clients.leases().isTooFarBehind();
+        if (serving || leader == null || isOver || isRemoved || isTooOld) {
             return;
         }
         isReadOnly = false;
         isDraining = false;
-        isUnheard = false;
         serving = true;
         announce(ServingMode.ALL);
         notes.accept(new ReplicaNote.Serving(leader));
@@ -148,6 +146,7 @@ final class ServingState {
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
         if (!removed) {
+            returns |= checkAge() && leader != null;
             returns |= checkDisk(log, ranNanos) && isInTouch;
             checkLeader(log, isInTouch, log.isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
         }
@@ -160,6 +159,17 @@ final class ServingState {
         boolean isCounting = isDraining || ((log.leader() == null || missedNanos > 0) && (serving || awaitsReadOnly));
         boolean isStalled = stall.nanos() > 0 || (serving && waitsForDisk(log));
         return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
+    }
+
+    /** Returns true if the state is recent enough again. */
+    private boolean checkAge() {
+        boolean wasTooOld = isTooOld;
+        isTooOld = clients.leases().isTooFarBehind();
+        if (isTooOld && serving) {
+            clients.leases().noteLag();
+            drain();
+        }
+        return wasTooOld && !isTooOld && !serving;
     }
 
     private static boolean waitsForDisk(OrderedLog log) {
@@ -179,32 +189,28 @@ final class ServingState {
         }
         if (serving) {
             notes.accept(new CatchUpNote.WaitsForDisk(log.missingSlots()));
-            drain(stall.nanos());
+            drain();
         }
-        cutOffNanos = Math.max(cutOffNanos, stall.nanos());
         return false;
     }
 
     private void checkLeader(OrderedLog log, boolean isInTouch, long ranNanos) {
         NodeId leader = log.leader();
         missedNanos = isInTouch ? 0 : missedNanos + ranNanos;
-        // A server that hears its leader again serves after the next round trip.
-        cutOffNanos += isInTouch && !isUnheard ? ranNanos / RECOVERY_SLOWNESS : ranNanos;
         if (leader != null && log.unheardNanos() >= settings.unheardNanos()) {
             // The leader learns neither of requests nor of living sessions.
             notes.accept(new ReplicaNote.NotHeard(leader, log.unheardNanos()));
             peers.relink(leader);
-            isUnheard = true;
-            drain(log.unheardNanos());
+            drain();
         }
         if (serving && missedNanos >= leaderlessNanos) {
             notes.accept(new ReplicaNote.NotServing(missedNanos));
-            drain(missedNanos);
+            drain();
         }
         // During a replay, the state is older than the one that this server has shown before its start.
         boolean beginsReadOnly =
                 !serving && !isReadOnly && !isOver && missedNanos >= readOnlyNanos && !log.isReplaying();
-        if (isDraining && (beginsReadOnly || !clients.closeSessionsUpTo(endangeredTimeoutNanos()))) {
+        if (isDraining && (beginsReadOnly || !clients.closeSessionless())) {
             // Each client decides for itself whether it accepts a server that only reads, so it has to connect again.
             stop();
         }
@@ -215,21 +221,11 @@ final class ServingState {
         }
     }
 
-    /**
-     * Returns the longest timeout whose sessions are in danger. The last ping that reached the leader can be a third of the timeout older
-     * than the cut. Of the rest, a client needs a quarter of the timeout, and at least two thirds of a tick, to find another server.
-     */
-    private long endangeredTimeoutNanos() {
-        return Math.max(
-                cutOffNanos * 12 / 5, cutOffNanos * 3 / 2 + settings.zookeeper().tickNanos());
-    }
-
-    /** Takes no new clients, because this server has not reached a leader for this time. */
-    private void drain(long nanos) {
+    /** Takes no new clients. */
+    private void drain() {
         if (serving) {
             serving = false;
             isDraining = true;
-            cutOffNanos = nanos;
             announce(ServingMode.CONNECTED);
         }
     }

@@ -9,7 +9,6 @@ import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
-import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.PeerMessage.SilentSessions;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.session.SessionExpiry;
@@ -18,31 +17,26 @@ import synod.service.zookeeper.session.SessionExpiry;
  * Carries the timers of silent sessions from a leader that hands over to its successor, so that a planned change does not keep the locks
  * of dead clients for another timeout.
  *
- * <p>A client can be answered during the change, and that report reaches no leader. So each server tells a new leader all sessions that it
- * has heard lately, and these get a whole timeout.
+ * <p>Each lease that the leader has confirmed ends before its timer. The servers repeat their other reports to the successor.
  */
 final class SessionHandover {
     private final NodeId self;
     private final PeerPort peers;
     private final OrderedLog log;
     private final LogApplier applier;
-    private final ZooKeeperClients clients;
     private final SessionExpiry timers;
 
     /** By session. */
     private final TreeMap<Long, SilentSessions.Silence> offered = new TreeMap<>();
 
     private long offeringLeadership;
-    private NodeId lastLeader;
 
     SessionHandover(NodeId self, PeerPort peers, OrderedLog log, LogApplier applier, ZooKeeperClients clients) {
         this.self = self;
         this.peers = peers;
         this.log = log;
         this.applier = applier;
-        this.clients = clients;
         this.timers = clients.sessionTimers();
-        this.lastLeader = self;
     }
 
     /** Sends the silent sessions to the voters, one of which will lead next. */
@@ -83,20 +77,7 @@ final class SessionHandover {
         if (!offered.isEmpty() && applier.leadership() == offeringLeadership + 1) {
             offered.values()
                     .forEach(each -> timers.continueSilence(each.session(), each.attachment(), each.silentMillis()));
-            clients.onTouched(timers.abandoned().recentlyHeard());
         }
         offered.clear();
-        lastLeader = self;
-    }
-
-    /** Notes that another server leads. */
-    void onLeader(NodeId leader) {
-        if (!leader.equals(lastLeader)) {
-            lastLeader = leader;
-            long[] heard = timers.abandoned().recentlyHeard();
-            if (heard.length > 0) {
-                peers.send(leader, new PeerMessage.Touches(heard));
-            }
-        }
     }
 }

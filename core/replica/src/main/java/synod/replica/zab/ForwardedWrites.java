@@ -20,6 +20,7 @@ import synod.replica.log.Service;
 import synod.replica.wire.quorum.ForwardedRequest;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
+import synod.service.zookeeper.clients.SessionReport;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.Writes;
 import synod.service.zookeeper.session.Sessions;
@@ -40,7 +41,10 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     /** @param bytes the memory that counts against the window; 0 for a packet that has no transaction as its result */
     private record Unsent(QuorumPacket packet, long bytes) {}
 
-    private record Attach(long session, int timeoutMillis, long waiter) {}
+    /** @param barrier follows the question, so that the client sees the results of all writes that it has sent before */
+    private record Attach(long session, int timeoutMillis, long waiter, ReadBarrier barrier) {}
+
+    private record Answered(Attach attach, boolean isValid) {}
 
     private final SessionIds ids;
     private final Consumer<QuorumPacket> leader;
@@ -55,12 +59,13 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     private final ByteWriter command = new ByteWriter(512);
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private final ArrayDeque<Attach> attaching = new ArrayDeque<>();
+    private final ArrayDeque<Answered> answered = new ArrayDeque<>();
 
     /** Open questions for the end of the leader's history. The leader answers them in order. */
     private final ArrayDeque<ReadBarrier> asked = new ArrayDeque<>();
 
-    /** Sessions whose clients were heard since the last ping, with their timeouts. */
-    private final LongMap<SessionPackets.Touch> touched = new LongMap<>();
+    /** The reports without a receipt. The leader answers them in order, or the connection ends. */
+    private final ArrayDeque<SessionReport> reports = new ArrayDeque<>();
 
     /** Timeouts of sessions that clients have brought to this server. */
     private final LongMap<Integer> timeouts = new LongMap<>();
@@ -95,8 +100,9 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
         sentBytes = 0;
         pendingBytes = 0;
         attaching.clear();
+        answered.clear();
         asked.clear();
-        touched.clear();
+        reports.clear();
         timeouts.clear();
         open = null;
     }
@@ -179,8 +185,8 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     @Override
     public void attachSession(long session, int timeoutMillis, Bytes password) {
         // Only the leader knows whether the session is about to end. A wrong password gets an id that no session has.
-        long wanted = sessions.isPassword(session, password) ? session : 0;
-        attaching.addLast(new Attach(wanted, timeoutMillis, submitter));
+        long wanted = session != SessionPackets.RECEIPT && sessions.isPassword(session, password) ? session : 0;
+        attaching.addLast(new Attach(wanted, timeoutMillis, submitter, openBarrier(submitter)));
         send(SessionPackets.revalidate(wanted, timeoutMillis), 0);
     }
 
@@ -222,20 +228,33 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     }
 
     /** The leader has answered whether a session exists. */
-    void onValidity(SessionPackets.Validity answer, OrderedTransactions state) {
+    void onValidity(SessionPackets.Validity answer) {
+        SessionReport report = answer.session() == SessionPackets.RECEIPT ? reports.pollFirst() : null;
+        if (report != null) {
+            report.onConfirmed();
+            // The receipt has followed all earlier commits on the connection.
+            report.onCaughtUp();
+            return;
+        }
         for (Iterator<Attach> each = attaching.iterator(); each.hasNext(); ) {
             Attach attach = each.next();
             if (attach.session == answer.session()) {
                 each.remove();
-                waiter = attach.waiter;
-                if (answer.isValid()) {
-                    timeouts.put(attach.session, attach.timeoutMillis);
-                }
-                state.attach(attach.session, attach.timeoutMillis, answer.isValid());
-                waiter = 0;
+                answered.addLast(new Answered(attach, answer.isValid()));
                 return;
             }
         }
+    }
+
+    private void finish(Answered answer, OrderedTransactions state) {
+        Attach attach = answer.attach;
+        boolean isValid = answer.isValid && sessions.contains(attach.session);
+        if (isValid) {
+            timeouts.put(attach.session, attach.timeoutMillis);
+        }
+        waiter = attach.waiter;
+        state.attach(attach.session, attach.timeoutMillis, isValid);
+        waiter = 0;
     }
 
     @Override
@@ -247,13 +266,18 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
 
     @Override
     public ReadBarrier awaitRead(long forWaiter) {
+        ReadBarrier barrier = openBarrier(forWaiter);
+        barrier.await(Service.ZOOKEEPER, forWaiter);
+        return barrier;
+    }
+
+    private ReadBarrier openBarrier(long forWaiter) {
         ReadBarrier barrier = open;
         if (barrier == null) {
             barrier = new ReadBarrier(() -> 0);
             open = barrier;
             openWaiter = forWaiter;
         }
-        barrier.await(Service.ZOOKEEPER, forWaiter);
         return barrier;
     }
 
@@ -275,35 +299,35 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     }
 
     /** The leader has answered the oldest question. Everything that was committed before has arrived. */
-    void onSynced(ReadBarrier.Receiver readable) {
+    void onSynced(ReadBarrier.Receiver readable, OrderedTransactions state) {
         ReadBarrier barrier = asked.pollFirst();
         if (barrier != null) {
             barrier.confirm(0);
             barrier.forEachWaiting(readable);
         }
+        while (!answered.isEmpty() && answered.getFirst().attach.barrier.isPassed()) {
+            finish(answered.removeFirst(), state);
+        }
     }
 
     // Signs of clients.
 
-    void onTouched(long[] heard) {
-        for (long session : heard) {
+    /** Sends a report in the form of the answer to a ping. It does not wait behind the writes that have no room. */
+    void report(SessionReport report) {
+        ByteWriter out = new ByteWriter(64);
+        for (long session : report.sessions()) {
             Integer brought = timeouts.find(session);
             int timeoutMillis = brought == null ? sessions.timeoutMillis(session) : brought;
             if (timeoutMillis > 0) {
-                touched.put(session, new SessionPackets.Touch(session, timeoutMillis));
+                out.writeLong(session);
+                out.writeInt(timeoutMillis);
             }
         }
-    }
-
-    /** Returns the sessions whose clients were heard since the last call, for the answer to a ping. */
-    Bytes takeTouched() {
-        ByteWriter out = new ByteWriter(Math.max(1, touched.size() * (Long.BYTES + Integer.BYTES)));
-        touched.forEach(touch -> {
-            out.writeLong(touch.session());
-            out.writeInt(touch.timeoutMillis());
-        });
-        touched.clear();
-        return out.toBytes();
+        if (out.length() > 0) {
+            leader.accept(new QuorumPacket(SessionPackets.PING, 0, out.toBytes()));
+        }
+        reports.addLast(report);
+        leader.accept(SessionPackets.revalidate(SessionPackets.RECEIPT, 0));
     }
 
     // Place of the transaction that is being applied.

@@ -34,7 +34,10 @@ final class Leadership {
         void reply(long connection, QuorumPacket packet);
 
         /** The client of a session was heard. */
-        void onTouched(long session);
+        void onTouched(SessionPackets.Touch touch);
+
+        /** Sends a ping to the learners that are in sync. */
+        void ping(QuorumPacket packet);
 
         /** Returns false while the disk or a learner must catch up before the next proposal. */
         boolean hasRoom();
@@ -49,7 +52,9 @@ final class Leadership {
     /** @param isRefused true if only the header of the request was kept */
     private record Arrived(long connection, QuorumPacket packet, boolean isRefused) {}
 
-    private record Sync(long zxid, long connection) {}
+    private record Sync(long zxid, long round, long connection) {}
+
+    private record Receipt(long round, long connection) {}
 
     private final Host host;
     private final Zab core;
@@ -67,6 +72,8 @@ final class Leadership {
     private final RequestResolver resolver;
     private final ArrayDeque<Arrived> waiting = new ArrayDeque<>();
     private final ArrayDeque<Sync> syncs = new ArrayDeque<>();
+    private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
+    private final PingRounds rounds;
 
     /** Everything up to this transaction is applied. */
     private long applied;
@@ -77,6 +84,11 @@ final class Leadership {
         this.memory = settings.memory();
         this.applied = core.deliveredUpTo();
         this.resolver = new RequestResolver(state, settings.zookeeper(), core);
+        this.rounds = new PingRounds(settings.self(), core);
+    }
+
+    PingRounds rounds() {
+        return rounds;
     }
 
     /**
@@ -90,13 +102,18 @@ final class Leadership {
         switch (packet.type()) {
             case ForwardedRequest.TYPE -> add(admit(connection, packet, ForwardedRequest.of(packet)));
             case SessionPackets.REVALIDATE -> {
-                SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(packet)));
-                add(new Arrived(connection, packet, false));
+                if (SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(packet)))
+                                .session()
+                        == SessionPackets.RECEIPT) {
+                    receipts.addLast(new Receipt(rounds.next(), connection));
+                } else {
+                    add(new Arrived(connection, packet, false));
+                }
             }
             case SessionPackets.PING -> {
                 ByteReader in = new ByteReader(SessionPackets.dataOf(packet));
                 while (in.remaining() > 0) {
-                    host.onTouched(SessionPackets.readTouch(in).session());
+                    host.onTouched(SessionPackets.readTouch(in));
                 }
             }
             default -> {
@@ -107,7 +124,15 @@ final class Leadership {
 
     /** Takes a packet of this server's own clients. */
     void take(QuorumPacket packet) {
-        add(new Arrived(RequestResolver.SELF, packet, false));
+        if (packet.type() == ForwardedRequest.TYPE) {
+            add(new Arrived(RequestResolver.SELF, packet, false));
+            return;
+        }
+        try {
+            take(RequestResolver.SELF, packet);
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("a packet of this server is malformed: " + e.getMessage());
+        }
     }
 
     /**
@@ -188,11 +213,11 @@ final class Leadership {
     }
 
     private void attach(Arrived asked) throws MalformedBytesException {
-        long session = SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(asked.packet)))
-                .session();
+        SessionPackets.Touch touch = SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(asked.packet)));
+        long session = touch.session();
         boolean isValid = resolver.attach(session, asked.connection);
         if (isValid) {
-            host.onTouched(session);
+            host.onTouched(touch);
         }
         host.reply(asked.connection, SessionPackets.validity(new SessionPackets.Validity(session, isValid)));
     }
@@ -201,8 +226,7 @@ final class Leadership {
         long connection = arrived.connection;
         ForwardedRequest request = ForwardedRequest.of(arrived.packet);
         if (request.type() == OpCode.SYNC) {
-            syncs.addLast(new Sync(core.lastLogged(), connection));
-            answerSyncs();
+            syncs.addLast(new Sync(core.lastLogged(), rounds.next(), connection));
         } else {
             OrderedTransaction next = arrived.isRefused
                     ? resolver.throttle(request, core.nextZxid(), wallMillis)
@@ -224,8 +248,19 @@ final class Leadership {
         answerSyncs();
     }
 
+    /** Asks the followers for the syncs and reports of this batch of inputs, and answers those that a quorum has confirmed. */
+    void confirm() {
+        rounds.begin(host::ping);
+        while (!receipts.isEmpty() && rounds.isConfirmed(receipts.getFirst().round)) {
+            host.reply(
+                    receipts.removeFirst().connection,
+                    SessionPackets.validity(new SessionPackets.Validity(SessionPackets.RECEIPT, false)));
+        }
+        answerSyncs();
+    }
+
     private void answerSyncs() {
-        while (!syncs.isEmpty() && syncs.getFirst().zxid <= applied) {
+        while (!syncs.isEmpty() && syncs.getFirst().zxid <= applied && rounds.isConfirmed(syncs.getFirst().round)) {
             host.reply(syncs.removeFirst().connection, new QuorumPacket(SessionPackets.SYNC, 0, null));
         }
     }

@@ -90,6 +90,9 @@ final class RequestResolver {
         boolean isOpen = isOpen(session);
         if (isOpen) {
             owners.put(session, connection);
+        } else if (isLocal(session)) {
+            // Its client learns that it has expired, while its server may still have writes of it.
+            onEnded(session);
         }
         return isOpen;
     }
@@ -172,7 +175,7 @@ final class RequestResolver {
 
     /** Returns the reason why a session must not write over this connection, or OK. */
     private ErrorCode refusal(long connection, long session) {
-        if (!isOpen(session)) {
+        if (!isOpen(session) || ended.contains(session)) {
             return ErrorCode.SESSION_EXPIRED;
         }
         Long owner = owners.find(session);
@@ -261,9 +264,13 @@ final class RequestResolver {
         } else if (change.kind() == Txn.Kind.CLOSE_SESSION) {
             ending.remove(transaction.session());
             owners.remove(transaction.session());
-            if (hasLocalSessions && ended.add(transaction.session()) && ended.size() > MAX_ENDED) {
-                ended.remove(ended.iterator().next());
-            }
+            onEnded(transaction.session());
+        }
+    }
+
+    private void onEnded(long session) {
+        if (hasLocalSessions && ended.add(session) && ended.size() > MAX_ENDED) {
+            ended.remove(ended.iterator().next());
         }
     }
 }

@@ -101,7 +101,7 @@ public final class ZabReplica implements Node {
         this.ports = ports;
         this.now = start.now();
         this.wallMillis = start.wallMillis();
-        this.service = new ZabService(settings, ports, start, stored.commands, this::toLeader, this::onTouched);
+        this.service = new ZabService(settings, ports, start, stored.commands, this::toLeader);
         this.front = service.front();
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
@@ -121,14 +121,6 @@ public final class ZabReplica implements Node {
     @Override
     public ZooKeeperFront front() {
         return front;
-    }
-
-    private void onTouched(long[] sessions) {
-        if (leadership != null) {
-            front.clients().onTouched(sessions);
-        } else {
-            service.writes().onTouched(sessions);
-        }
     }
 
     // Inputs from other servers.
@@ -259,6 +251,9 @@ public final class ZabReplica implements Node {
             Leadership current = leadership;
             if (current != null) {
                 current.take(connection, packet);
+                if (packet.type() == SessionPackets.PING) {
+                    current.rounds().onAnswer(Objects.requireNonNull(learners.serverOf(connection)), packet.zxid());
+                }
                 limits.checkForwarded(connection, current.waitingBytes(connection));
             }
         }
@@ -293,8 +288,18 @@ public final class ZabReplica implements Node {
         }
 
         @Override
-        public void onTouched(long session) {
-            front.clients().onTouched(new long[] {session});
+        public void onTouched(SessionPackets.Touch touch) {
+            front.clients().sessionTimers().onTouched(touch.session(), touch.timeoutMillis(), now);
+        }
+
+        @Override
+        public void ping(QuorumPacket packet) {
+            for (long connection : learners.matching(core::isInSync)) {
+                LearnerOutbox outbox = learners.outbox(connection);
+                if (outbox != null && !outbox.isFull()) {
+                    outbox.add(now, packet);
+                }
+            }
         }
     }
 
@@ -443,14 +448,6 @@ public final class ZabReplica implements Node {
                     }
                     ports.disconnect(message.connection());
                 }
-                case PING -> {
-                    if (isToLeader(message)) {
-                        toLeader(new QuorumPacket(
-                                SessionPackets.PING,
-                                ((Message.Ping) message).zxid(),
-                                service.writes().takeTouched()));
-                    }
-                }
                 default -> {
                     // The connection of a message that has waited for the disk can have ended.
                     if (isToLeader(message)) {
@@ -553,6 +550,9 @@ public final class ZabReplica implements Node {
         limits.closeStalledLearners(now);
         if (leadership != null && !switcher.holdsProposals()) {
             leadership.run(wallMillis);
+        }
+        if (leadership != null && !switcher.hasLeft()) {
+            leadership.confirm();
         }
         if (service.isServing() && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
             storage.begin(front.state().zxid(), service.snapshot());

@@ -30,7 +30,6 @@ final class ZabService {
     private final ZabReplicaSettings settings;
     private final ZabPorts ports;
     private final ServerStart start;
-    private final Consumer<long[]> touched;
     private final SessionIds ids;
     private final ForwardedWrites writes;
     private final ProposalSizes proposals = new ProposalSizes();
@@ -47,21 +46,16 @@ final class ZabService {
      */
     private long leaderlessSince = NEVER;
 
-    /**
-     * @param leader sends a packet to the leader, which can be this server
-     * @param touched receives the sessions whose clients were heard here; the leader counts their time
-     */
+    /** @param leader sends a packet to the leader, which can be this server */
     ZabService(
             ZabReplicaSettings settings,
             ZabPorts ports,
             ServerStart start,
             ZooKeeperCommands first,
-            Consumer<QuorumPacket> leader,
-            Consumer<long[]> touched) {
+            Consumer<QuorumPacket> leader) {
         this.settings = settings;
         this.ports = ports;
         this.start = start;
-        this.touched = touched;
         this.ids = new SessionIds(settings.self().value(), start.wallMillis());
         this.writes = new ForwardedWrites(ids, first.state().sessions(), leader, windowBytes(settings.membership()));
         this.commands = first;
@@ -90,7 +84,11 @@ final class ZabService {
                 settings.zookeeper().tickNanos());
         ZooKeeperClients clients =
                 new ZooKeeperService(settings.zookeeper()).clientSide(commands, locals, writes, ports, start);
-        clients.reportTouched(touched);
+        clients.leases().reportTo(report -> {
+            if (isServing) {
+                writes.report(report);
+            }
+        });
         clients.advance(now, wallMillis);
         return clients;
     }
@@ -163,6 +161,8 @@ final class ZabService {
         front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
         commands.showVersion(core.members().membership(), core.members().version());
         ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
+        front.clients().leases().onElection();
+        front.clients().leases().onLeaderReachable();
         front.clients().onServing(mode());
     }
 
@@ -195,11 +195,11 @@ final class ZabService {
     /** The leader, which can be this server, has answered a question about a session or the end of the history. */
     void onReply(QuorumPacket packet) {
         if (packet.type() == SessionPackets.SYNC) {
-            writes.onSynced((service, waiter) -> front.clients().onReadable(waiter));
+            writes.onSynced((service, waiter) -> front.clients().onReadable(waiter), transactions);
             return;
         }
         try {
-            writes.onValidity(SessionPackets.readValidity(packet), transactions);
+            writes.onValidity(SessionPackets.readValidity(packet));
         } catch (MalformedBytesException e) {
             ports.note(new ZabReplicaNote.Malformed(String.valueOf(e.getMessage())));
         }

@@ -11,7 +11,7 @@ import synod.replica.log.LogSettings;
  * @param minSessionTimeoutMillis the shortest timeout that a session can have
  * @param maxSessionTimeoutMillis the longest timeout that a session can have
  * @param tickNanos a silent session ends at most this time after its timeout
- * @param touchNanos the time between two reports to the leader about the sessions whose clients were heard
+ * @param maxAgeNanos a server answers no client from a state that may be older than this
  * @param connectionRequests a connection is not read while it has this many unanswered requests
  * @param totalRequests a connection with unanswered requests is not read while all connections together have this many
  * @param sessionSecret the secret from which passwords of sessions are derived; the same on all servers
@@ -27,7 +27,7 @@ public record ZooKeeperSettings(
         int minSessionTimeoutMillis,
         int maxSessionTimeoutMillis,
         long tickNanos,
-        long touchNanos,
+        long maxAgeNanos,
         int connectionRequests,
         int totalRequests,
         Bytes sessionSecret,
@@ -38,6 +38,9 @@ public record ZooKeeperSettings(
         ClientLimits limits,
         ProtocolOptions protocol) {
     private static final long MILLISECOND = 1_000_000L;
+
+    /** Short ticks do not make elections or disks faster. */
+    private static final long SHORTEST_MAX_AGE_MILLIS = 10_000;
     /** The secret of all servers, so that a session can move between them, and into an ensemble that begins with a snapshot. */
     public static final Bytes DEFAULT_SESSION_SECRET =
             Bytes.wrap(new byte[] {0x53, 0x79, 0x6e, 0x6f, 0x64, 0x20, 0x31});
@@ -49,7 +52,7 @@ public record ZooKeeperSettings(
                     + maxSessionTimeoutMillis + " ms are no range");
         }
         LogSettings.positive("tickNanos", tickNanos);
-        LogSettings.positive("touchNanos", touchNanos);
+        LogSettings.positive("maxAgeNanos", maxAgeNanos);
         LogSettings.positive("connectionRequests", connectionRequests);
         LogSettings.positive("totalRequests", totalRequests);
     }
@@ -61,7 +64,7 @@ public record ZooKeeperSettings(
                 2 * tickMillis,
                 20 * tickMillis,
                 tickMillis * MILLISECOND,
-                Math.max(1, tickMillis / 4) * MILLISECOND,
+                Math.max(5L * tickMillis, SHORTEST_MAX_AGE_MILLIS) * MILLISECOND,
                 2_000,
                 50_000,
                 DEFAULT_SESSION_SECRET,
@@ -80,7 +83,7 @@ public record ZooKeeperSettings(
                 400,
                 8_000,
                 200 * MILLISECOND,
-                50 * MILLISECOND,
+                SHORTEST_MAX_AGE_MILLIS * MILLISECOND,
                 8,
                 64,
                 DEFAULT_SESSION_SECRET,
@@ -129,7 +132,7 @@ public record ZooKeeperSettings(
                 minSessionTimeoutMillis,
                 maxSessionTimeoutMillis,
                 tickNanos,
-                touchNanos,
+                maxAgeNanos,
                 connectionRequests,
                 totalRequests,
                 sessionSecret,
@@ -153,7 +156,7 @@ public record ZooKeeperSettings(
                 minSessionTimeoutMillis,
                 maxSessionTimeoutMillis,
                 tickNanos,
-                touchNanos,
+                maxAgeNanos,
                 connectionRequests,
                 totalRequests,
                 newSecret,

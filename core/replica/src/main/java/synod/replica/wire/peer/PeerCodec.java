@@ -33,6 +33,7 @@ public final class PeerCodec {
     private static final int DIGEST_REQUEST = 118;
     private static final int DIGEST_REPLY = 119;
     private static final int SILENT_SESSIONS = 120;
+    private static final int QUORUM_BARRIER = 121;
 
     /** The position is the code. */
     private static final List<ChangeMode> CHANGE_MODES =
@@ -49,6 +50,7 @@ public final class PeerCodec {
                 out.writeSized(((PeerMessage.Submit) message).requestBatch());
             }
             case TOUCHES -> write((PeerMessage.Touches) message, out);
+            case QUORUM_BARRIER -> write((PeerMessage.QuorumBarrier) message, out);
             case BARRIER -> {
                 out.writeByte(BARRIER);
                 out.writeLong(((PeerMessage.Barrier) message).token());
@@ -150,6 +152,16 @@ public final class PeerCodec {
 
     private static void write(PeerMessage.Touches touches, ByteWriter out) {
         out.writeByte(TOUCHES);
+        writeSessions(touches, out);
+    }
+
+    private static void write(PeerMessage.QuorumBarrier barrier, ByteWriter out) {
+        out.writeByte(QUORUM_BARRIER);
+        out.writeLong(barrier.token());
+        writeSessions(barrier.touches(), out);
+    }
+
+    private static void writeSessions(PeerMessage.Touches touches, ByteWriter out) {
         out.writeInt(touches.sessions().length);
         for (long session : touches.sessions()) {
             out.writeLong(session);
@@ -209,6 +221,7 @@ public final class PeerCodec {
         return switch (kind) {
             case SUBMIT -> new PeerMessage.Submit(in.readSized());
             case TOUCHES -> decodeTouches(in);
+            case QUORUM_BARRIER -> new PeerMessage.QuorumBarrier(in.readLong(), decodeTouches(in));
             case BARRIER -> new PeerMessage.Barrier(in.readLong());
             case BARRIER_REPLY -> new PeerMessage.BarrierReply(in.readLong(), in.readLong());
             case SNAPSHOT_REQUEST ->
@@ -246,7 +259,7 @@ public final class PeerCodec {
         };
     }
 
-    private static PeerMessage decodeTouches(ByteReader in) throws MalformedBytesException {
+    private static PeerMessage.Touches decodeTouches(ByteReader in) throws MalformedBytesException {
         long[] sessions = new long[in.readCount(Long.BYTES)];
         for (int i = 0; i < sessions.length; i++) {
             sessions[i] = in.readLong();

@@ -38,7 +38,8 @@ public sealed interface PeerMessage {
         SERVER_REPORT,
         PROGRESS,
         SWITCH_REPORT,
-        SILENT_SESSIONS
+        SILENT_SESSIONS,
+        QUORUM_BARRIER
     }
 
     /**
@@ -124,6 +125,17 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.BARRIER;
+        }
+    }
+
+    /**
+     * A {@link Barrier} that a quorum must confirm. Its answer also confirms the report of the sessions, of which there may be none. Only
+     * for a peer that supports the fourth feature level.
+     */
+    record QuorumBarrier(long token, Touches touches) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.QUORUM_BARRIER;
         }
     }
 

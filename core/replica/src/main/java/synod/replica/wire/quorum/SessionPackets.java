@@ -18,6 +18,12 @@ public final class SessionPackets {
     /** Type of a ping. The reply to it lists the sessions whose clients were heard. */
     public static final int PING = 5;
 
+    /**
+     * No session has this id. A question about it follows each report, because a ping gets no answer. Each leader answers it after it has
+     * taken the report, and one of Synod first asks a quorum.
+     */
+    public static final long RECEIPT = -1;
+
     /** Answer to {@link #REVALIDATE}. */
     public record Validity(long session, boolean isValid) {}
 

@@ -313,7 +313,7 @@ final class LockClients implements ClientSide, LockObserver {
             // After this command, the state is as new as after a barrier.
             submit(call, new LockCommand.MarkCached(session.id(), cached.path()));
         } else {
-            await(call);
+            log.awaitLeasedRead(remember(call));
         }
     }
 
@@ -341,10 +341,6 @@ final class LockClients implements ClientSide, LockObserver {
     private long remember(LockCall call) {
         calls.put(++lastCall, call);
         return lastCall;
-    }
-
-    private void await(LockCall call) {
-        log.awaitRead(remember(call));
     }
 
     private void submit(LockCall call, LockCommand command) {
@@ -652,7 +648,7 @@ final class LockClients implements ClientSide, LockObserver {
                 // The command confirms the leadership too: a later one ends this master before the result arrives.
                 LockClients.this.submit(answer, new LockCommand.Renew(lease.session));
             } else {
-                await(answer);
+                log.awaitRead(remember(answer));
             }
         }
 

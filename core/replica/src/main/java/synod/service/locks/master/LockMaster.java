@@ -74,7 +74,9 @@ final class LockMaster {
     final MasterMemory memory;
 
     private long scanAt;
-    private boolean isStalled;
+
+    /** The time of the last scan at which a quorum followed. */
+    private long workedAt;
 
     /**
      * Takes over. The previous master may have granted a full lease to each session until now, unless the clock knows better.
@@ -88,6 +90,7 @@ final class LockMaster {
         this.clock = clock;
         this.actions = actions;
         this.scanAt = now;
+        this.workedAt = now;
         this.changes = new FrequentChanges(now);
         this.caches = new CacheInvalidation(this::add, changes);
         this.stretch = new LeaseStretch(table, now);
@@ -242,19 +245,15 @@ final class LockMaster {
         }
         scanAt = now + SCAN_NANOS;
         if (!isFollowed) {
-            isStalled = true;
             return;
         }
         stretch.onTick(now, actions::submit);
         changes.onTick(now, actions::note);
-        if (isStalled) {
-            isStalled = false;
-            for (SessionLease lease : leases.values()) {
-                // The client does not know of this extension, and still expects its answer at the earlier time.
-                lease.keepAlive.isUrgent = true;
-                lease.extend(now, stretch.use(now));
-                lease.deduct(now, clock.silentNanos(lease.session));
-            }
+        long stalledNanos = now - workedAt - SCAN_NANOS;
+        workedAt = now;
+        if (stalledNanos >= SCAN_NANOS) {
+            // A whole new lease after each stall would let a dead client keep its locks for ever.
+            leases.values().forEach(lease -> lease.postponeExpiry(now, stalledNanos));
         }
         while (!checks.isEmpty() && checks.first().checkNanos <= now) {
             check(checks.first(), now);
@@ -280,7 +279,7 @@ final class LockMaster {
             }
         }
         answerIfDue(lease, now);
-        if (now >= lease.untilNanos && !lease.isEnding && (!lease.keepAlive.isConfirming || lease.isBehind())) {
+        if (now >= lease.expiryNanos() && !lease.isEnding && (!lease.keepAlive.isConfirming || lease.isBehind())) {
             expire(lease, now);
         }
         schedule(lease, now);
@@ -288,7 +287,7 @@ final class LockMaster {
 
     /** Plans the next check of a lease: for the answer to its KeepAlive, for its end, or for the time limit of a request. */
     void schedule(SessionLease lease, long now) {
-        long due = now < lease.answerNanos() ? lease.answerNanos() : lease.untilNanos;
+        long due = now < lease.answerNanos() ? lease.answerNanos() : lease.expiryNanos();
         for (SessionLease.WaitingRequest request : lease.waiting) {
             due = Math.min(due, request.untilNanos());
         }

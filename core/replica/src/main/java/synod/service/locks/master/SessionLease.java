@@ -48,6 +48,9 @@ final class SessionLease {
     /** The session does not end before this time. */
     long untilNanos;
 
+    /** The end after stalls of the master. The client is not told, because a successor would not wait for it. */
+    private long postponedNanos = Long.MIN_VALUE;
+
     /** The time at which the master looks at this lease again. */
     long checkNanos = Long.MAX_VALUE;
 
@@ -106,6 +109,16 @@ final class SessionLease {
      */
     void deduct(long now, long silentNanos) {
         untilNanos = Math.min(untilNanos, now + Math.max(0, 2 * nanos - silentNanos));
+    }
+
+    /** Gives the client back a time in which the master could not answer, but no more than a whole lease. */
+    void postponeExpiry(long now, long stalledNanos) {
+        postponedNanos = Math.min(expiryNanos() + stalledNanos, now + nanos);
+    }
+
+    /** Returns the time at which the master ends the session. */
+    long expiryNanos() {
+        return Math.max(untilNanos, postponedNanos);
     }
 
     /** Returns the time to answer a KeepAlive: when a third of the lease is left. */

@@ -113,13 +113,13 @@ public final class ClientControl {
     }
 
     /**
-     * Sends a client the answer to a ping that it has not sent. Some clients then send no ping of their own, so the client counts as
-     * heard.
+     * Sends a client the answer to a ping that it has not sent. Some clients then send no ping of their own, so its session is
+     * renewed, see {@link SessionTouches#onWaiting}.
      */
     public void keepAlive(long id) {
         ClientState connection = clients.find(id);
-        if (connection != null && connection.state == ClientState.State.OPEN) {
-            answerPing(id);
+        if (connection != null && connection.state == ClientState.State.OPEN && touches.onWaiting(connection)) {
+            router.answerPing(connection);
         }
     }
 
@@ -138,14 +138,9 @@ public final class ClientControl {
      * @param waitedNanos the time for which the oldest write has been in the log
      */
     public void keepWaitingAlive(long waitedNanos) {
-        clients.forEachWaiting(connection -> {
-            boolean isLong = waitedNanos >= connection.timeoutMillis * MILLISECOND / SIGNS_PER_TIMEOUT;
-            if (connection.state == ClientState.State.OPEN && isLong) {
-                // The client takes this for an answer, so its timeout begins again.
-                touches.onHeard(connection);
-                router.answerPing(connection);
-            }
-        });
+        clients.matching(connection -> connection.outstanding() > 0
+                        && waitedNanos >= connection.timeoutMillis * MILLISECOND / SIGNS_PER_TIMEOUT)
+                .forEach(connection -> keepAlive(connection.id));
     }
 
     /** Lets the timers of sessions run at half speed, or at full speed again. */

@@ -43,6 +43,24 @@ final class ClientState extends PendingRequests implements ClientView {
     /** True if the client was heard since the last report to the leader. */
     boolean touched;
 
+    /** True if a report with this session waits for its confirmation. */
+    boolean isReported;
+
+    /** The time of the last frame, or of the last progress of a client that is not read. */
+    long heardAt;
+
+    /** No leader decides to end the session before this time. */
+    long leasedUntil;
+
+    /** Bytes may leave until this time of the {@link SuspendAwareClock}. */
+    long sendsUntil;
+
+    /** True if the output has more than watch events. */
+    boolean hasUnsentReply;
+
+    /** The name of a local session in the table of refused ones. */
+    long localTag;
+
     /** True if only this server knows the session. */
     boolean isLocal;
 

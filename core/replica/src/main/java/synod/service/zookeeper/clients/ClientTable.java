@@ -3,6 +3,7 @@ package synod.service.zookeeper.clients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
@@ -92,15 +93,22 @@ final class ClientTable {
         }
     }
 
-    /** Closes the connections with at most this session timeout. A connection without a session has the timeout 0. */
-    void closeUpTo(long timeoutMillis, CloseReason reason) {
-        List<ClientState> due = new ArrayList<>();
+    /** Closes the connections that pass a test. Returns true if there were any. */
+    boolean closeIf(Predicate<ClientState> test, CloseReason reason) {
+        List<ClientState> due = matching(test);
+        due.forEach(connection -> close(connection, reason));
+        return !due.isEmpty();
+    }
+
+    /** Returns the connections that pass a test. */
+    List<ClientState> matching(Predicate<ClientState> test) {
+        List<ClientState> found = new ArrayList<>();
         connections.forEach(connection -> {
-            if (connection.timeoutMillis <= timeoutMillis) {
-                due.add(connection);
+            if (test.test(connection)) {
+                found.add(connection);
             }
         });
-        due.forEach(connection -> close(connection, reason));
+        return found;
     }
 
     /** Closes a connection after the answers that were written for it. */
@@ -152,15 +160,6 @@ final class ClientTable {
     /** Visits all connections with their whole state. The visitor must not close any. */
     void forEachState(Consumer<ClientState> visitor) {
         connections.forEach(visitor);
-    }
-
-    /** Calls {@code visitor} with each connection that has unanswered requests. */
-    void forEachWaiting(Consumer<ClientState> visitor) {
-        connections.forEach(connection -> {
-            if (connection.outstanding() > 0) {
-                visitor.accept(connection);
-            }
-        });
     }
 
     /** Visits all connections. The visitor must not close any. */

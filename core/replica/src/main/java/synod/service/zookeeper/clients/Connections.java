@@ -15,16 +15,12 @@ record Connections(
         Authentication authentication = new Authentication(settings.rules(), settings.limits(), server.held);
         Replies replies = new Replies(server.held);
         Backpressure backpressure = new Backpressure(settings, server.held, server.log);
-        return new Connections(
-                new ClientTable(
-                        server.held,
-                        replies,
-                        backpressure,
-                        authentication,
-                        server.state.tree().work()),
+        ClientTable clients = new ClientTable(
+                server.held,
                 replies,
                 backpressure,
                 authentication,
-                new SessionTouches(server.locals));
+                server.state.tree().work());
+        return new Connections(clients, replies, backpressure, authentication, new SessionTouches(server, clients));
     }
 }

@@ -30,7 +30,7 @@ final class PasswordExchange {
         if (!isActive()) {
             found.clear();
         } else if (server.now >= dueAtNanos) {
-            dueAtNanos = server.now + Math.min(MAX_INTERVAL_NANOS, server.settings.touchNanos());
+            dueAtNanos = server.now + Math.min(MAX_INTERVAL_NANOS, server.settings.tickNanos() / 4);
             found.forEach(connection -> clients.close(connection, CloseReason.NEW_PASSWORD));
             found.clear();
             clients.forEachState(connection -> {

@@ -55,6 +55,12 @@ final class Replies {
 
     /** Returns the buffer for the next frame of a connection. */
     ByteWriter to(ClientState connection) {
+        ByteWriter out = inThisBatch(connection);
+        connection.hasUnsentReply = true;
+        return out;
+    }
+
+    private ByteWriter inThisBatch(ClientState connection) {
         ByteWriter out = connection.out;
         if (out == null) {
             if (dirty.size() >= ANSWERED_TOGETHER) {
@@ -83,7 +89,7 @@ final class Replies {
     /** Returns the buffer for a watch event. */
     ByteWriter forEvent(ClientState connection) {
         if (eventsAtOnce == Integer.MAX_VALUE) {
-            return to(connection);
+            return inThisBatch(connection);
         }
         ByteWriter out = connection.out;
         if (out == null) {

@@ -7,12 +7,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReadBarrier;
 import synod.service.mirror.state.MirrorState;
 import synod.service.work.WorkMeter;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.SourceSyncs;
 import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.access.Caller;
@@ -316,7 +318,7 @@ final class RequestRouter {
     private void submitOperation(ClientState connection, RequestHeader header, Bytes body) {
         connection.longestWriteBytes = Math.max(connection.longestWriteBytes, body.length());
         RequestWriter.operation(
-                server.log.begin(),
+                beginCommand(connection),
                 server.settings.rules().enforceQuota(),
                 header.xid(),
                 header.type(),
@@ -325,6 +327,16 @@ final class RequestRouter {
                 connection.encodedIdentities(),
                 body);
         submit(connection);
+    }
+
+    /** Begins a write or an upgrade. A local session has no attachment that would make a late command void, so it names itself. */
+    ByteWriter beginCommand(ClientState connection) {
+        ByteWriter out = server.log.begin();
+        if (connection.isLocal && server.log.turn().featureLevel() >= FeatureLevel.FOURTH) {
+            RequestWriter.ofLocalSession(
+                    out, connection.localTag, state.refusedSessions().count());
+        }
+        return out;
     }
 
     /** With ZAB, a server recognizes the result of a write by its session, also by a local one. */
@@ -366,7 +378,7 @@ final class RequestRouter {
             answer(connection, xid, request);
             return;
         }
-        ReadBarrier barrier = needsBarrier ? server.log.awaitRead(connection.id) : null;
+        ReadBarrier barrier = needsBarrier ? barrierFor(connection, request) : null;
         // Later writes wait anyway if the replies are long, so these need not be measured. They also wait for large
         // reads, which then
         // never have to pass the budget of a turn.
@@ -377,9 +389,14 @@ final class RequestRouter {
         backpressure.add(1);
     }
 
-    /** Returns true if there is room for the reply to the next request. Otherwise the connection is not read until there is. */
+    private ReadBarrier barrierFor(ClientState connection, ClientRequest request) {
+        boolean isLeaseEnough = server.settings.reads() == ReadMode.LEASE && request.kind() != ClientRequest.Kind.SYNC;
+        return isLeaseEnough ? server.log.awaitLeasedRead(connection.id) : server.log.awaitRead(connection.id);
+    }
+
+    /** Returns true if there is a lease and room for the reply to the next request. Otherwise the connection is not read until then. */
     private boolean hasRoom(ClientState connection, ClientRequest request, int before) {
-        connection.awaitsRoom = !budget.admits(connection, request, before);
+        connection.awaitsRoom = !server.leased.admitsReply(connection) || !budget.admits(connection, request, before);
         if (connection.awaitsRoom) {
             backpressure.stop(connection);
         }

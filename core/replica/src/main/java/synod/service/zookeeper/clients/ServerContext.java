@@ -40,6 +40,9 @@ final class ServerContext {
     /** The port of the clients. */
     final HeldReplies held;
 
+    /** The stage between {@link #held} and the sockets. */
+    final LeasedPort leased;
+
     ServerContext(
             ZooKeeperSettings settings,
             ZooKeeperState state,
@@ -54,7 +57,8 @@ final class ServerContext {
         this.log = log;
         this.loans = loans;
         this.keeper = new KeeperZnodes(settings, log);
-        this.held = new HeldReplies(port, settings.limits().replyBytes() / 8);
+        this.leased = new LeasedPort(port, settings.limits().replyBytes() / 8, now);
+        this.held = new HeldReplies(leased, settings.limits().replyBytes() / 8);
         this.now = now;
     }
 

@@ -12,8 +12,10 @@ import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.RequestWriter;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.LeaseTimes;
 import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.session.PasswordHash;
+import synod.service.zookeeper.session.RefusedSessions;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.session.ZooKeeperPassword;
@@ -41,6 +43,7 @@ final class SessionHandshake {
     private final Backpressure backpressure;
     private final ClientPort port;
     private final RequestRouter router;
+    private final SessionLeases leases;
     private final CommandLog log;
     private final PausedFrames pausedFrames;
 
@@ -49,6 +52,7 @@ final class SessionHandshake {
             Connections connections,
             SessionSecrets secrets,
             RequestRouter router,
+            SessionLeases leases,
             PausedFrames pausedFrames) {
         this.settings = server.settings;
         this.state = server.state;
@@ -60,6 +64,7 @@ final class SessionHandshake {
         this.backpressure = connections.backpressure();
         this.port = server.held;
         this.router = router;
+        this.leases = leases;
         this.log = server.log;
         this.pausedFrames = pausedFrames;
     }
@@ -84,9 +89,13 @@ final class SessionHandshake {
             clients.close(connection, CloseReason.CLIENT_AHEAD);
             return;
         }
-        int timeoutMillis = Math.max(
-                settings.minSessionTimeoutMillis(),
-                Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));
+        int timeoutMillis = timeoutOf(request);
+        if (!isReadOnly && leases.isTooFarBehindFor(timeoutMillis)) {
+            leases.noteLag();
+            clients.close(connection, CloseReason.NOT_SERVING);
+            return;
+        }
+        connection.heardAt = server.now;
         long session = request.sessionId();
         boolean isLocal = session == 0
                 ? isReadOnly || givesLocalSessions() || state.shipping().isReadOnly()
@@ -102,6 +111,12 @@ final class SessionHandshake {
         } else {
             join(connection, request, timeoutMillis);
         }
+    }
+
+    private int timeoutOf(ConnectRequest request) {
+        return Math.max(
+                settings.minSessionTimeoutMillis(),
+                Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));
     }
 
     /** At feature level 1, an upgraded session cannot have the password that it needs after a switch back to ZAB. */
@@ -123,12 +138,41 @@ final class SessionHandshake {
     private void join(ClientState connection, ConnectRequest request, int timeoutMillis) {
         if (request.sessionId() == 0) {
             create(request, timeoutMillis);
-        } else if (hasHashes()) {
-            RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, hashOf(request));
         } else {
-            RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, passwordOf(request));
+            attach(request, timeoutMillis);
         }
+        leases.onJoining(connection, timeoutMillis);
         await(connection, new PendingRequests.Paused(request, 0, new ArrayDeque<>(0)));
+    }
+
+    private void attach(ConnectRequest request, int timeoutMillis) {
+        long session = request.sessionId();
+        if (hasZab() && hasPassword(request)) {
+            // The leader cannot tell two connections of one server apart, so the older one must send no further write.
+            clients.closeOlder(session);
+        }
+        if (log.turn().featureLevel() >= FeatureLevel.FOURTH) {
+            long known = state.sessions().contains(session) ? state.sessions().attachment(session) : -1;
+            RequestWriter.moveSession(log.begin(), session, timeoutMillis, hashOf(request), known);
+        } else if (hasHashes()) {
+            RequestWriter.attachSession(log.begin(), session, timeoutMillis, hashOf(request));
+        } else {
+            RequestWriter.attachSession(log.begin(), session, timeoutMillis, passwordOf(request));
+        }
+    }
+
+    /**
+     * The log has not attached a session, because another attachment came first. If the request is new, this server only lagged a little.
+     * An old request may be one that its client has given up for that other connection.
+     */
+    void onOvertaken(ClientState connection) {
+        ConnectRequest request = connection.paused == null ? null : connection.paused.request();
+        if (request != null && server.now - connection.heardAt < new LeaseTimes(settings.tickNanos()).slackNanos()) {
+            attach(request, timeoutOf(request));
+            log.submit(connection.id);
+        } else {
+            clients.close(connection, CloseReason.SESSION_MOVED);
+        }
     }
 
     private void create(ConnectRequest request, int timeoutMillis) {
@@ -195,6 +239,10 @@ final class SessionHandshake {
         } else if (hasPassword(request)) {
             clients.closeOlder(session);
             locals.attach(session, timeoutMillis, server.now);
+            if (log.pendingBytes() > 0 && !isReadOnly && !state.shipping().isReadOnly()) {
+                awaitEarlierWrites(connection, request, timeoutMillis);
+                return;
+            }
         } else {
             ReplyEncoder.refusedSession(replies.to(connection), request);
             clients.close(connection, CloseReason.SESSION_REFUSED);
@@ -202,6 +250,16 @@ final class SessionHandshake {
         }
         connection.isLocal = true;
         open(connection, request, session, timeoutMillis, isReadOnly);
+    }
+
+    /**
+     * The client of a local session must see the results of its lost writes. The commands of a server keep their order, so the connection
+     * waits for one without an effect: the attachment of the session 0, which is refused.
+     */
+    private void awaitEarlierWrites(ClientState connection, ConnectRequest request, int timeoutMillis) {
+        connection.isLocal = true;
+        RequestWriter.attachSession(log.begin(), 0, timeoutMillis, Bytes.EMPTY);
+        await(connection, new PendingRequests.Paused(request, 0, new ArrayDeque<>(0)));
     }
 
     /**
@@ -251,8 +309,12 @@ final class SessionHandshake {
             connection.state = ClientState.State.OPEN;
         }
         clients.bind(connection, session);
-        ReplyEncoder.connected(
-                replies.to(connection), request, timeoutMillis, session, nextPassword(request, session), isReadOnly);
+        server.leased.bind(connection);
+        Bytes password = nextPassword(request, session);
+        if (connection.isLocal) {
+            connection.localTag = RefusedSessions.tagOf(session, PasswordHash.of(password));
+        }
+        ReplyEncoder.connected(replies.to(connection), request, timeoutMillis, session, password, isReadOnly);
     }
 
     /**
@@ -265,7 +327,8 @@ final class SessionHandshake {
         early.addLast(frame);
         PasswordHash hash = locals.hash(connection.session);
         int timeoutMillis = locals.beginUpgrade(connection.session);
-        RequestWriter.upgradeSession(log.begin(), connection.session, timeoutMillis, hash);
+        RequestWriter.upgradeSession(router.beginCommand(connection), connection.session, timeoutMillis, hash);
+        leases.onJoining(connection, timeoutMillis);
         await(connection, new PendingRequests.Paused(null, 0, early));
     }
 
@@ -286,6 +349,12 @@ final class SessionHandshake {
             return;
         }
         ConnectRequest request = connection.paused == null ? null : connection.paused.request();
+        if (request != null && connection.isLocal && locals.contains(request.sessionId())) {
+            clients.closeOlder(request.sessionId());
+            locals.touch(request.sessionId(), server.now);
+            onJoined(connection, request.sessionId(), timeoutOf(request), 0);
+            return;
+        }
         if (request != null) {
             ReplyEncoder.refusedSession(replies.to(connection), request);
         }

@@ -1,40 +1,27 @@
 package synod.service.zookeeper.clients;
 
-import java.util.function.Consumer;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.commands.LeaderDuties;
 import synod.service.zookeeper.session.SessionExpiry;
 
-/**
- * Measures the timeouts of sessions. Each server ends its own local sessions, and reports the other clients that it has heard to the
- * leader. The leader ends sessions of the ensemble.
- */
+/** Measures the timeouts of sessions. Each server ends its own local sessions, and the leader ends those of the ensemble. */
 final class SessionLifetimes {
     private final ServerContext server;
     private final ClientTable clients;
-    private final SessionTouches touches;
     private final LeaderDuties duties;
     private final PasswordExchange passwords;
-    private long touchedAtNanos;
-    private Consumer<long[]> touched = sessions -> {};
 
     SessionLifetimes(ServerContext server, Connections connections) {
         this.server = server;
         this.clients = connections.clients();
-        this.touches = connections.touches();
         this.duties = new LeaderDuties(server.settings, server.state, server.log, server.held, server.now);
         this.passwords = new PasswordExchange(server, clients);
-        this.touchedAtNanos = server.now;
     }
 
     /** Returns the timers of the leader. */
     SessionExpiry expiry() {
         return duties.sessions();
-    }
-
-    void reportTo(Consumer<long[]> receiver) {
-        touched = receiver;
     }
 
     void onLeading(boolean isLeading) {
@@ -90,19 +77,8 @@ final class SessionLifetimes {
         }
     }
 
-    /** Reports the sessions whose clients were heard, if it is time. */
-    void report() {
-        if (server.now - touchedAtNanos >= server.settings.touchNanos()) {
-            touchedAtNanos = server.now;
-            long[] sessions = touches.take(server.now, expiry().abandoned());
-            if (sessions.length > 0) {
-                touched.accept(sessions);
-            }
-        }
-    }
-
     long deadline() {
-        long due = Math.min(touchedAtNanos + server.settings.touchNanos(), duties.deadline(server.now));
+        long due = duties.deadline(server.now);
         return Math.min(due, Math.min(server.locals.deadline(), passwords.deadline()));
     }
 }

@@ -2,42 +2,64 @@ package synod.service.zookeeper.clients;
 
 import java.util.ArrayList;
 import java.util.List;
+import synod.replica.log.CloseReason;
 import synod.service.zookeeper.session.AbandonedSessions;
-import synod.service.zookeeper.session.LocalSessions;
 
-/** Collects the sessions whose clients were heard, for the next report to the leader. */
+/** Collects the connections whose clients were heard, for the next report to the leader. */
 final class SessionTouches {
-    private final LocalSessions locals;
-    private final List<ClientState> heard = new ArrayList<>();
+    private static final long MILLISECOND = 1_000_000L;
 
-    /** @param locals the local sessions, which the leader does not count */
-    SessionTouches(LocalSessions locals) {
-        this.locals = locals;
+    private final ServerContext server;
+    private final ClientTable clients;
+    private List<ClientState> heard = new ArrayList<>();
+
+    SessionTouches(ServerContext server, ClientTable clients) {
+        this.server = server;
+        this.clients = clients;
     }
 
     /** A client was heard. */
     void onHeard(ClientState connection) {
+        connection.heardAt = server.now;
+        add(connection);
+    }
+
+    /**
+     * Keeps the session of a client that waits for this server. Some clients send no ping meanwhile, and the pings of others are not read.
+     * But the client may be dead, so after one timeout it has to connect again.
+     *
+     * @return false if the connection is closed for that
+     */
+    boolean onWaiting(ClientState connection) {
+        if (server.now - connection.heardAt > connection.timeoutMillis * MILLISECOND) {
+            clients.close(connection, CloseReason.OVERLOADED);
+            return false;
+        }
+        add(connection);
+        return true;
+    }
+
+    /** Puts a connection into the next report. */
+    void add(ClientState connection) {
         if (!connection.touched) {
             connection.touched = true;
             heard.add(connection);
         }
     }
 
-    /** Extends the local sessions, and returns the others, including those whose connections are closed by now. */
-    long[] take(long now, AbandonedSessions abandoned) {
-        long[] sessions = new long[heard.size()];
-        int count = 0;
-        for (int i = 0; i < heard.size(); i++) {
-            ClientState connection = heard.get(i);
+    /** Extends the local sessions, and returns the connections of the others, including those that are closed by now. */
+    List<ClientState> take(AbandonedSessions abandoned) {
+        List<ClientState> taken = heard;
+        heard = new ArrayList<>();
+        for (ClientState connection : taken) {
             connection.touched = false;
             if (connection.isLocal) {
-                locals.touch(connection.session, now);
+                server.locals.touch(connection.session, server.now);
             } else {
-                abandoned.onHeard(connection.session, connection.attachment, now);
-                sessions[count++] = connection.session;
+                abandoned.onHeard(connection.session, connection.attachment, server.now);
             }
         }
-        heard.clear();
-        return count == sessions.length ? sessions : java.util.Arrays.copyOf(sessions, count);
+        taken.removeIf(connection -> connection.isLocal);
+        return taken;
     }
 }

@@ -137,6 +137,7 @@ final class WriteReplies implements WriteResults {
         if (connection != null) {
             ReplyEncoder.failed(replies.to(connection), xid, state.zxid(), ErrorCode.SESSION_EXPIRED);
             router.onAnswered(connection);
+            server.locals.close(connection.session);
             clients.close(connection, CloseReason.SESSION_EXPIRED);
         }
     }
@@ -145,6 +146,22 @@ final class WriteReplies implements WriteResults {
     public void onSessionMoved() {
         ClientState connection = waiter();
         if (connection != null) {
+            clients.close(connection, CloseReason.SESSION_MOVED);
+        }
+    }
+
+    @Override
+    public void onAttachmentOvertaken() {
+        ClientState connection = waiter();
+        if (connection != null) {
+            handshake.onOvertaken(connection);
+        }
+    }
+
+    @Override
+    public void onLocalSessionRefused(long session, long tag) {
+        ClientState connection = clients.ofSession(session);
+        if (connection != null && connection.isLocal && connection.localTag == tag) {
             clients.close(connection, CloseReason.SESSION_MOVED);
         }
     }

@@ -3,7 +3,6 @@ package synod.service.zookeeper.clients;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -37,7 +36,6 @@ import synod.wire.zookeeper.KeeperFlag;
  * connection.
  */
 public final class ZooKeeperClients implements ClientSide {
-    private static final long MILLISECOND = 1_000_000L;
 
     private final ServerContext server;
     private final Connections connections;
@@ -47,6 +45,7 @@ public final class ZooKeeperClients implements ClientSide {
     private final RequestRouter router;
     private final SessionHandshake handshake;
     private final SessionLifetimes lifetimes;
+    private final SessionLeases leases;
     private final ClientControl control;
     private final ClientFigures figures;
     private @Nullable Reconfigurations reconfigurations;
@@ -96,8 +95,9 @@ public final class ZooKeeperClients implements ClientSide {
         replies.whenWritten(budget::onWritten);
         server.held.whenReleased(budget::onWritten);
         this.router = new RequestRouter(server, connections, logins, reads, budget, this::upgrade);
-        this.handshake = new SessionHandshake(server, connections, secrets, router, this::takePaused);
         this.lifetimes = new SessionLifetimes(server, connections);
+        this.leases = new SessionLeases(server, connections, lifetimes.expiry().abandoned(), this::onLeased);
+        this.handshake = new SessionHandshake(server, connections, secrets, router, leases, this::takePaused);
         WriteReplies results = new WriteReplies(server, connections, watches, router, handshake, lifetimes.expiry());
         commands.setResults(results);
         results.whenAccessChanges(lifetimes::onAccessChanged);
@@ -135,9 +135,16 @@ public final class ZooKeeperClients implements ClientSide {
         return server.held;
     }
 
-    /** Registers the receiver of the sessions whose clients were heard; it passes them on to the leader. */
-    public void reportTouched(Consumer<long[]> receiver) {
-        lifetimes.reportTo(receiver);
+    /** Returns the leases of the sessions, which need a way to the leader. */
+    public SessionLeases leases() {
+        return leases;
+    }
+
+    private void onLeased(ClientState connection) {
+        budget.onWritten();
+        if (!connection.gone && connection.hasDeferred()) {
+            router.proceed(connection, false);
+        }
     }
 
     /** Registers the receiver of events for metrics. */
@@ -150,9 +157,9 @@ public final class ZooKeeperClients implements ClientSide {
         clients.closeAbove(count, CloseReason.NOT_SERVING);
     }
 
-    /** Closes the connections without a session, and those with at most this timeout. Returns true if others are left. */
-    public boolean closeSessionsUpTo(long timeoutNanos) {
-        clients.closeUpTo(timeoutNanos / MILLISECOND, CloseReason.NOT_SERVING);
+    /** Closes the connections without a session. Returns true if others are left. */
+    public boolean closeSessionless() {
+        clients.closeIf(connection -> connection.session == 0, CloseReason.NOT_SERVING);
         return clients.size() > 0;
     }
 
@@ -192,6 +199,7 @@ public final class ZooKeeperClients implements ClientSide {
     public void advance(long now, long wallMillis) {
         server.now = now;
         server.wallMillis = wallMillis;
+        leases.advance();
     }
 
     @Override
@@ -202,6 +210,7 @@ public final class ZooKeeperClients implements ClientSide {
     @Override
     public void onGone(long connection) {
         clients.onGone(connection);
+        server.leased.forget(connection);
     }
 
     @Override
@@ -318,7 +327,7 @@ public final class ZooKeeperClients implements ClientSide {
             long left = Math.max(0, drainNanos - (server.now - leavingAtNanos));
             clients.closeAbove((int) Math.ceil(leaving * (double) left / drainNanos), CloseReason.NOT_SERVING);
         }
-        lifetimes.report();
+        leases.onTick();
     }
 
     /** Returns the timers of the sessions of the ensemble. */
@@ -334,6 +343,7 @@ public final class ZooKeeperClients implements ClientSide {
     @Override
     public void endOfBatch() {
         connections.replies().endOfBatch();
+        leases.endOfBatch();
         budget.endOfBatch();
         connections.backpressure().resume();
     }
@@ -341,6 +351,7 @@ public final class ZooKeeperClients implements ClientSide {
     @Override
     public long deadline() {
         return Math.min(
-                lifetimes.deadline(), connections.backpressure().isDue() ? server.now : budget.deadline(server.now));
+                Math.min(lifetimes.deadline(), leases.deadline()),
+                connections.backpressure().isDue() ? server.now : budget.deadline(server.now));
     }
 }

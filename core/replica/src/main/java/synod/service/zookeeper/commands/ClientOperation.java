@@ -43,8 +43,11 @@ final class ClientOperation extends TreeTransaction {
         this.growth = new TreeGrowth(tree);
     }
 
-    /** @param enforcesQuotas the setting of the server that has received the request */
-    void apply(Turn turn, ByteReader in, boolean enforcesQuotas) throws MalformedBytesException {
+    /**
+     * @param enforcesQuotas the setting of the server that has received the request
+     * @param isLate true if the client may have gone on without this write
+     */
+    void apply(Turn turn, ByteReader in, boolean enforcesQuotas, boolean isLate) throws MalformedBytesException {
         xid = in.readInt();
         type = in.readInt();
         session = in.readLong();
@@ -53,7 +56,11 @@ final class ClientOperation extends TreeTransaction {
         body = in.readSized();
         isBounded = enforcesQuotas;
         featureLevel = turn.featureLevel();
-        state.transaction(this, turn.timeMillis());
+        if (isLate) {
+            state.results().onSessionMoved();
+        } else {
+            state.transaction(this, turn.timeMillis());
+        }
         // These would keep a whole entry of the log in memory.
         encodedIdentities = null;
         body = null;

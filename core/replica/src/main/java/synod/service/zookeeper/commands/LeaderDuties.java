@@ -19,7 +19,7 @@ public final class LeaderDuties {
         this.state = state;
         this.log = log;
         this.port = port;
-        this.sessions = new SessionExpiry(state.sessions(), settings.tickNanos(), settings.touchNanos());
+        this.sessions = new SessionExpiry(state.sessions(), settings.tickNanos());
         this.znodes = new ZnodeExpiry(settings.expiry(), state.tree(), now);
     }
 

@@ -1,5 +1,7 @@
 package synod.service.zookeeper.commands;
 
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
 import synod.kernel.MalformedBytesException;
 
 /** The kinds of commands of the ZooKeeper service. The codes are part of the journal's format. */
@@ -31,7 +33,14 @@ enum RequestKind {
     /** Like {@link #UPGRADE_SESSION}, with the hash of a random password. Needs feature level 2. */
     UPGRADE_WITH_HASH(13),
     /** The leader begins or gives up the exchange of passwords before a switch to ZAB. Needs feature level 2. */
-    SET_RETURNING(14);
+    SET_RETURNING(14),
+    /** Like {@link #ATTACH_WITH_HASH}, but void if the session has got another attachment meanwhile. Needs feature level 4. */
+    MOVE_SESSION(15),
+    /** An operation or an upgrade that is void if its local session was refused meanwhile. Needs feature level 4. */
+    OF_LOCAL_SESSION(16);
+
+    /** Higher first bytes name the other services. So this byte comes before each code from its own value on. */
+    private static final int EXTENDED = 15;
 
     private static final RequestKind[] BY_CODE = byCode();
 
@@ -41,11 +50,16 @@ enum RequestKind {
         this.code = code;
     }
 
-    int code() {
-        return code;
+    void write(ByteWriter out) {
+        if (code >= EXTENDED) {
+            out.writeByte(EXTENDED);
+        }
+        out.writeByte(code);
     }
 
-    static RequestKind of(int code) throws MalformedBytesException {
+    static RequestKind read(ByteReader in) throws MalformedBytesException {
+        int first = in.readByte();
+        int code = first == EXTENDED ? in.readByte() : first;
         if (code < 1 || code >= BY_CODE.length) {
             throw new MalformedBytesException("unknown kind of request " + code);
         }

@@ -22,6 +22,8 @@ import synod.service.zookeeper.session.PasswordHash;
  * attach, hash   = 12:1 session:8  timeoutMillis:4  hash:16
  * upgrade, hash  = 13:1 session:8  timeoutMillis:4  hash:16
  * set returning  = 14:1 isReturning:1
+ * move session   = 15:1 15:1 session:8  timeoutMillis:4  hash:16  known attachment:8
+ * of local       = 15:1 16:1 tag:8  known refusals:8, and an operation or an upgrade
  * sized          = length:4  bytes:length
  * </pre>
  *
@@ -43,7 +45,7 @@ public final class RequestWriter {
             long attachment,
             Bytes identities,
             Bytes body) {
-        out.writeByte((isBounded ? RequestKind.BOUNDED_OPERATION : RequestKind.OPERATION).code());
+        (isBounded ? RequestKind.BOUNDED_OPERATION : RequestKind.OPERATION).write(out);
         out.writeInt(xid);
         out.writeInt(type);
         out.writeLong(session);
@@ -53,33 +55,49 @@ public final class RequestWriter {
     }
 
     public static void createSession(ByteWriter out, int timeoutMillis) {
-        out.writeByte(RequestKind.CREATE_SESSION.code());
+        RequestKind.CREATE_SESSION.write(out);
         out.writeInt(timeoutMillis);
     }
 
     public static void createSession(ByteWriter out, int timeoutMillis, int range, PasswordHash hash) {
-        out.writeByte(RequestKind.CREATE_WITH_HASH.code());
+        RequestKind.CREATE_WITH_HASH.write(out);
         out.writeInt(timeoutMillis);
         out.writeInt(range);
         hash.write(out);
     }
 
     public static void attachSession(ByteWriter out, long session, int timeoutMillis, Bytes password) {
-        out.writeByte(RequestKind.ATTACH_SESSION.code());
+        RequestKind.ATTACH_SESSION.write(out);
         out.writeLong(session);
         out.writeInt(timeoutMillis);
         out.writeSized(password);
     }
 
     public static void attachSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
-        out.writeByte(RequestKind.ATTACH_WITH_HASH.code());
+        RequestKind.ATTACH_WITH_HASH.write(out);
         out.writeLong(session);
         out.writeInt(timeoutMillis);
         hash.write(out);
     }
 
+    public static void moveSession(
+            ByteWriter out, long session, int timeoutMillis, PasswordHash hash, long knownAttachment) {
+        RequestKind.MOVE_SESSION.write(out);
+        out.writeLong(session);
+        out.writeInt(timeoutMillis);
+        hash.write(out);
+        out.writeLong(knownAttachment);
+    }
+
+    /** Writes the start of a command. {@link #operation} or {@link #upgradeSession} must follow. */
+    public static void ofLocalSession(ByteWriter out, long tag, long knownRefusals) {
+        RequestKind.OF_LOCAL_SESSION.write(out);
+        out.writeLong(tag);
+        out.writeLong(knownRefusals);
+    }
+
     public static void closeSession(ByteWriter out, int xid, long session, long attachment) {
-        out.writeByte(RequestKind.CLOSE_SESSION.code());
+        RequestKind.CLOSE_SESSION.write(out);
         out.writeInt(xid);
         out.writeLong(session);
         out.writeLong(attachment);
@@ -87,14 +105,14 @@ public final class RequestWriter {
 
     /** @param mzxid and {@code pzxid}: the znode stays if it has other values by then */
     static void removeLapsed(ByteWriter out, Bytes path, long mzxid, long pzxid) {
-        out.writeByte(RequestKind.REMOVE_LAPSED.code());
+        RequestKind.REMOVE_LAPSED.write(out);
         out.writeSized(path);
         out.writeLong(mzxid);
         out.writeLong(pzxid);
     }
 
     public static void upgradeSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
-        out.writeByte((hash.isNone() ? RequestKind.UPGRADE_SESSION : RequestKind.UPGRADE_WITH_HASH).code());
+        (hash.isNone() ? RequestKind.UPGRADE_SESSION : RequestKind.UPGRADE_WITH_HASH).write(out);
         out.writeLong(session);
         out.writeInt(timeoutMillis);
         if (!hash.isNone()) {
@@ -104,7 +122,7 @@ public final class RequestWriter {
 
     /** @param leadership the present one; the command has no effect in any other */
     static void expireSession(ByteWriter out, long leadership, long session, long attachment) {
-        out.writeByte(RequestKind.EXPIRE_SESSION.code());
+        RequestKind.EXPIRE_SESSION.write(out);
         out.writeLong(leadership);
         out.writeLong(session);
         out.writeLong(attachment);

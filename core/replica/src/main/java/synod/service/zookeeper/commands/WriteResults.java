@@ -42,6 +42,12 @@ public interface WriteResults {
     /** A request had no effect because its session uses another connection now. */
     default void onSessionMoved() {}
 
+    /** A session was not attached, because it has another attachment than the server of the request knew. */
+    default void onAttachmentOvertaken() {}
+
+    /** A client has brought a local session to a server that does not have it. */
+    default void onLocalSessionRefused(long session, long tag) {}
+
     /** A session was created. */
     default void onSessionCreated(long session, int timeoutMillis, long attachment) {}
 

@@ -42,7 +42,7 @@ public interface Writes {
          * @throws MalformedBytesException if the bytes are no command
          */
         public void read(ByteReader in, Writes writes) throws MalformedBytesException {
-            switch (RequestKind.of(in.readByte())) {
+            switch (RequestKind.read(in)) {
                 case OPERATION, BOUNDED_OPERATION -> {
                     int xid = in.readInt();
                     int type = in.readInt();
@@ -61,8 +61,14 @@ public interface Writes {
                     in.readLong();
                     writes.expireSession(in.readLong());
                 }
-                case FINISH_MIGRATION, SET_RETURNING, SHIPPING, CREATE_WITH_HASH, ATTACH_WITH_HASH, UPGRADE_WITH_HASH ->
-                    throw new MalformedBytesException("only Multi-Paxos has this command");
+                case FINISH_MIGRATION,
+                        SET_RETURNING,
+                        SHIPPING,
+                        CREATE_WITH_HASH,
+                        ATTACH_WITH_HASH,
+                        UPGRADE_WITH_HASH,
+                        MOVE_SESSION,
+                        OF_LOCAL_SESSION -> throw new MalformedBytesException("only Multi-Paxos has this command");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());
                 case UPGRADE_SESSION -> writes.upgradeSession(in.readLong(), in.readInt());
             }

@@ -19,7 +19,9 @@ import synod.service.mirror.state.ShippingObserver;
 import synod.service.outcomes.state.RegistryHandover;
 import synod.service.zookeeper.history.HistoryRecorder;
 import synod.service.zookeeper.history.ZnodeChange;
+import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.session.PasswordHash;
+import synod.service.zookeeper.session.RefusedSessions;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.FencePaths;
 import synod.service.zookeeper.tree.Znode;
@@ -97,7 +99,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     /** Submits the command that finishes a migration, with a random key for the passwords of later sessions. */
     public static void finishMigration(CommandLog log, Bytes key) {
         ByteWriter out = log.begin();
-        out.writeByte(RequestKind.FINISH_MIGRATION.code());
+        RequestKind.FINISH_MIGRATION.write(out);
         out.writeSized(key);
         log.submit(0);
     }
@@ -105,7 +107,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     /** Submits the command that sets {@link ZooKeeperState#isReturning}. */
     public static void setReturning(CommandLog log, boolean isReturning) {
         ByteWriter out = log.begin();
-        out.writeByte(RequestKind.SET_RETURNING.code());
+        RequestKind.SET_RETURNING.write(out);
         out.writeBoolean(isReturning);
         log.submit(0);
     }
@@ -117,7 +119,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
 
     /** Writes a command of log shipping, with 64 random bits for it. */
     public static void write(ByteWriter out, long coin, ShippingCommand command) {
-        out.writeByte(RequestKind.SHIPPING.code());
+        RequestKind.SHIPPING.write(out);
         out.writeLong(coin);
         out.writeConstant(command.kind());
         command.writeFields(out);
@@ -163,9 +165,9 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         long before = state.zxid();
         state.results().onTurn();
         state.onOrigin(ZnodeChange.Cause.MIRROR, 0, turn.timeMillis());
-        switch (RequestKind.of(command.readByte())) {
-            case OPERATION -> operation.apply(turn, command, false);
-            case BOUNDED_OPERATION -> operation.apply(turn, command, true);
+        switch (RequestKind.read(command)) {
+            case OPERATION -> operation.apply(turn, command, false, false);
+            case BOUNDED_OPERATION -> operation.apply(turn, command, true, false);
             case FINISH_MIGRATION -> endMigration(command.readSized());
             case SET_RETURNING -> state.setReturning(command.readBoolean());
             case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
@@ -180,6 +182,10 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case UPGRADE_SESSION -> upgrade.apply(turn, command.readLong(), command.readInt(), PasswordHash.NONE);
             case UPGRADE_WITH_HASH ->
                 upgrade.apply(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
+            case MOVE_SESSION ->
+                moveSession(
+                        turn, command.readLong(), command.readInt(), PasswordHash.read(command), command.readLong());
+            case OF_LOCAL_SESSION -> applyOfLocalSession(turn, command);
             case CLOSE_SESSION -> end.close(turn, command);
             case EXPIRE_SESSION -> end.expire(turn, command);
         }
@@ -248,9 +254,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         if (state.writeMode() != WriteMode.WRITABLE) {
             return;
         }
-        boolean isOldPassword =
-                state.shipping().acceptsApachePasswords(turn.timeMillis()) && sessions.wasPassword(session, password);
-        if (!sessions.contains(session) || !(isOldPassword || sessions.isPassword(session, password))) {
+        if (!isOwner(turn, session, password)) {
             state.results().onSessionRefused();
             return;
         }
@@ -258,5 +262,47 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         long attachment = state.nextAttachment();
         sessions.attach(session, timeoutMillis, attachment, state.zxid());
         state.results().onSessionAttached(session, timeoutMillis, attachment);
+    }
+
+    private boolean isOwner(Turn turn, long session, PasswordHash password) {
+        boolean isOldPassword =
+                state.shipping().acceptsApachePasswords(turn.timeMillis()) && sessions.wasPassword(session, password);
+        return sessions.contains(session) && (isOldPassword || sessions.isPassword(session, password));
+    }
+
+    private void moveSession(Turn turn, long session, int timeoutMillis, PasswordHash password, long knownAttachment) {
+        if (state.writeMode() != WriteMode.WRITABLE) {
+            return;
+        }
+        if (isOwner(turn, session, password) && sessions.attachment(session) != knownAttachment) {
+            state.results().onAttachmentOvertaken();
+            return;
+        }
+        if (LocalSessions.isLocalId(session) && !sessions.contains(session)) {
+            long tag = RefusedSessions.tagOf(session, password);
+            state.refusedSessions().add(tag);
+            state.results().onLocalSessionRefused(session, tag);
+        }
+        attachSession(turn, session, timeoutMillis, password);
+    }
+
+    private void applyOfLocalSession(Turn turn, ByteReader command) throws MalformedBytesException {
+        boolean isLate = state.refusedSessions().mayContain(command.readLong(), command.readLong());
+        RequestKind kind = RequestKind.read(command);
+        if (kind == RequestKind.OPERATION || kind == RequestKind.BOUNDED_OPERATION) {
+            operation.apply(turn, command, kind == RequestKind.BOUNDED_OPERATION, isLate);
+            return;
+        }
+        if (kind != RequestKind.UPGRADE_SESSION && kind != RequestKind.UPGRADE_WITH_HASH) {
+            throw new MalformedBytesException("a local session has no command " + kind);
+        }
+        long session = command.readLong();
+        int timeoutMillis = command.readInt();
+        PasswordHash hash = kind == RequestKind.UPGRADE_WITH_HASH ? PasswordHash.read(command) : PasswordHash.NONE;
+        if (isLate) {
+            state.results().onUpgradeRefused(session);
+        } else {
+            upgrade.apply(turn, session, timeoutMillis, hash);
+        }
     }
 }

@@ -7,6 +7,7 @@ import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.service.mirror.state.ShippingSection;
 import synod.service.mirror.state.ShippingState;
+import synod.service.zookeeper.session.RefusedSessions;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.session.SessionsLoader;
 import synod.service.zookeeper.tree.StoredZnode;
@@ -26,6 +27,7 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private final SessionsLoader sessions;
     private final TreeLoader tree = new TreeLoader();
     private final ShippingState shipping = new ShippingState();
+    private final RefusedSessions refusedSessions = new RefusedSessions();
     private Part part = Part.HEAD;
     private long zxid;
     private long attachments;
@@ -57,6 +59,10 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                     zxid = in.readLong();
                     attachments = in.readLong();
                     migration = in.remaining() > 0 ? in.readByte() : ZooKeeperSection.FINISHED;
+                    if ((migration & ZooKeeperSection.HAS_REFUSALS) != 0) {
+                        migration &= ~ZooKeeperSection.HAS_REFUSALS;
+                        refusedSessions.read(in);
+                    }
                     if (migration < 0 || migration > ZooKeeperSection.RETURNING) {
                         throw new MalformedBytesException("unknown state of the migration " + migration);
                     }
@@ -89,7 +95,8 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
             return new ZooKeeperCommands(new ZooKeeperState(new Tree(), new Sessions(sessionSecret), 0, 0));
         }
         try {
-            ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping);
+            ZooKeeperState state =
+                    new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping, refusedSessions);
             state.setMigrating(migration != ZooKeeperSection.FINISHED);
             state.setReturning(migration == ZooKeeperSection.RETURNING);
             state.sessions().useKey(key);

@@ -7,6 +7,7 @@ import synod.service.mirror.state.TransactionListener;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.history.HistoryRecorder;
 import synod.service.zookeeper.history.ZnodeChange;
+import synod.service.zookeeper.session.RefusedSessions;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.CanonicalTree;
 import synod.service.zookeeper.tree.Changes;
@@ -23,6 +24,7 @@ public final class ZooKeeperState {
     private final Sessions sessions;
     private final DigestHistory history = new DigestHistory();
     private final ShippingState shipping;
+    private final RefusedSessions refusedSessions;
     private final StateMemory memory = new StateMemory(this);
     private final Changes changes = new Changes();
     private TransactionListener listener = TransactionListener.NONE;
@@ -34,10 +36,17 @@ public final class ZooKeeperState {
     private boolean isReturning;
 
     public ZooKeeperState(Tree tree, Sessions sessions, long zxid, long attachments) {
-        this(tree, sessions, zxid, attachments, new ShippingState());
+        this(tree, sessions, zxid, attachments, new ShippingState(), new RefusedSessions());
     }
 
-    ZooKeeperState(Tree tree, Sessions sessions, long zxid, long attachments, ShippingState shipping) {
+    ZooKeeperState(
+            Tree tree,
+            Sessions sessions,
+            long zxid,
+            long attachments,
+            ShippingState shipping,
+            RefusedSessions refusedSessions) {
+        this.refusedSessions = refusedSessions;
         this.shipping = shipping;
         this.tree = tree;
         this.sessions = sessions;
@@ -51,6 +60,10 @@ public final class ZooKeeperState {
 
     public Sessions sessions() {
         return sessions;
+    }
+
+    public RefusedSessions refusedSessions() {
+        return refusedSessions;
     }
 
     /** Returns the mirrors of this ensemble, and the sources that it follows. */
@@ -161,7 +174,8 @@ public final class ZooKeeperState {
         long digest = tree.digest();
         digest = 31 * digest + sessions.digest();
         digest = 31 * digest + zxid;
-        digest = 31 * digest + attachments + shipping.digest() + (isReturning ? 1 : 0);
+        digest =
+                31 * digest + attachments + shipping.digest() + (isReturning ? 1 : 0) + (refusedSessions.count() << 32);
         return isMigrating ? ~digest : digest;
     }
 

@@ -1,7 +1,5 @@
 package synod.service.zookeeper.session;
 
-import java.util.Arrays;
-
 /**
  * Ends the sessions of dead clients while leaders keep changing. After a failure, a leader must give each session a whole timeout, because it
  * does not know when the client got its last answer. The server of the present attachment knows that, so it measures the silence too.
@@ -28,13 +26,6 @@ public final class AbandonedSessions {
             long millis = 2L * sessions.timeoutMillis(session) + tickMillis;
             timers.add(session, (int) Math.min(Integer.MAX_VALUE, millis), now);
         }
-    }
-
-    /** Returns the sessions that this server has heard within half their timeout. */
-    public long[] recentlyHeard() {
-        return Arrays.stream(sessions.ids())
-                .filter(session -> timers.silentMillis(session) <= sessions.timeoutMillis(session) / 2)
-                .toArray();
     }
 
     /** Forgets a session that has ended or has a new attachment. */

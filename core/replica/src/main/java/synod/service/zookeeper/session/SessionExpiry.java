@@ -4,8 +4,7 @@ package synod.service.zookeeper.session;
  * Ends silent sessions, on the leader. Time counts only while a quorum answers the leader. Only then can every client
  * that reaches a majority also be heard by the leader.
  *
- * <p>A server can answer a client just before its timeout, and reports that later. So each session gets the time of one report more.
- * ZooKeeper rounds up to a tick instead, which gives some sessions no such time and keeps the locks of others for longer.
+ * <p>Each session gets the grace of {@link LeaseTimes} beyond its timeout, and the leases of the other servers count on that.
  */
 public final class SessionExpiry {
     /** Ends a session by a command. */
@@ -18,7 +17,7 @@ public final class SessionExpiry {
         void expire(long session, long attachment, long silentMillis);
     }
 
-    /** The deadlines are multiples of this part of a tick. A report may also take that much longer than the one before it. */
+    /** The deadlines are multiples of this part of a tick. */
     private static final int PARTS_OF_TICK = 16;
 
     private final Sessions sessions;
@@ -34,11 +33,10 @@ public final class SessionExpiry {
 
     private long leadingSinceNanos;
 
-    /** @param reportNanos the time between two reports of a server about the clients that it has heard */
-    public SessionExpiry(Sessions sessions, long tickNanos, long reportNanos) {
+    public SessionExpiry(Sessions sessions, long tickNanos) {
         long partNanos = Math.max(1, tickNanos / PARTS_OF_TICK);
         this.sessions = sessions;
-        this.timers = new SessionTimers(partNanos, tickNanos, reportNanos + partNanos);
+        this.timers = new SessionTimers(partNanos, tickNanos, new LeaseTimes(tickNanos).graceNanos());
         this.abandoned = new AbandonedSessions(sessions, partNanos, tickNanos);
     }
 
@@ -110,6 +108,13 @@ public final class SessionExpiry {
             for (long session : touched) {
                 timers.touch(session, time(now));
             }
+        }
+    }
+
+    /** With ZAB, only the reports show the timeout that a client has got at its last connect. */
+    public void onTouched(long session, int timeoutMillis, long now) {
+        if (leading && timers.touch(session, time(now)) && timeoutMillis > 0) {
+            timers.add(session, timeoutMillis, time(now));
         }
     }
 

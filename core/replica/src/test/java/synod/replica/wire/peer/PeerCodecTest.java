@@ -179,6 +179,8 @@ class PeerCodecTest {
         all.add(new PeerMessage.SilentSessions(
                 slot(), List.of(new PeerMessage.SilentSessions.Silence(random.nextLong(), random.nextLong(), slot()))));
         all.add(new PeerMessage.DigestRequest());
+        all.add(new PeerMessage.QuorumBarrier(
+                random.nextLong(), new PeerMessage.Touches(random.longs(3).toArray())));
         all.add(new PeerMessage.DigestReply(slot(), random.nextLong()));
         all.add(new PeerMessage.ChangeMembers(
                 random.nextLong(), List.of(ChangeMode.values()).get(random.nextInt(3)), slot(), configuration()));

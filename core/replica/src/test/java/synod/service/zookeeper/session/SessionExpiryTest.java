@@ -13,7 +13,7 @@ class SessionExpiryTest {
     private static final int TIMEOUT_MILLIS = 4_000;
 
     private final Sessions sessions = new Sessions(Bytes.EMPTY);
-    private final SessionExpiry expiry = new SessionExpiry(sessions, SECOND, SECOND / 4);
+    private final SessionExpiry expiry = new SessionExpiry(sessions, SECOND);
     private final List<Long> expired = new ArrayList<>();
 
     private void run(long from, long to) {

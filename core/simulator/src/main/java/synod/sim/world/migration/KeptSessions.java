@@ -77,7 +77,7 @@ public final class KeptSessions implements Workload {
                 usual.maxSessionTimeoutMillis(),
                 usual.maxSessionTimeoutMillis(),
                 usual.tickNanos(),
-                usual.touchNanos(),
+                usual.maxAgeNanos(),
                 usual.connectionRequests(),
                 usual.totalRequests(),
                 usual.sessionSecret(),

@@ -118,7 +118,13 @@ public final class NodeConfiguration {
                 configuration.timing().minSessionMillis(),
                 configuration.timing().maxSessionMillis(),
                 defaults.tickNanos(),
-                defaults.touchNanos(),
+                Math.max(
+                        defaults.maxAgeNanos(),
+                        Math.min(
+                                        (long) configuration.syncLimit()
+                                                * configuration.timing().tickMillis(),
+                                        Integer.MAX_VALUE)
+                                * MILLISECOND),
                 defaults.connectionRequests(),
                 configuration.maxOutstanding(),
                 defaults.sessionSecret(),

@@ -1,0 +1,82 @@
+package synod.replica.paxos;
+
+import java.util.ArrayDeque;
+import synod.kernel.NodeId;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.ReadBarriers;
+import synod.service.zookeeper.clients.SessionReport;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+
+/** Brings the reports about sessions to the leader. Each one is a read barrier that carries the sessions, and that is asked only once. */
+final class SessionReports {
+    private static final class Sent {
+        final SessionReport report;
+        long token;
+        long slot = Long.MAX_VALUE;
+
+        Sent(SessionReport report) {
+            this.report = report;
+        }
+    }
+
+    private final NodeId self;
+    private final OrderedLog log;
+    private final LogApplier applier;
+    private final ReadBarriers barriers;
+    private final ZooKeeperClients clients;
+    private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+
+    SessionReports(NodeId self, OrderedLog log, LogApplier applier, ReadBarriers barriers, ZooKeeperClients clients) {
+        this.self = self;
+        this.log = log;
+        this.applier = applier;
+        this.barriers = barriers;
+        this.clients = clients;
+    }
+
+    void send(SessionReport report) {
+        long[] sessions = report.sessions();
+        clients.onTouched(sessions);
+        Sent next = new Sent(report);
+        sent.addLast(next);
+        next.token = barriers.askOnce(sessions, slot -> onAnswer(next, slot));
+    }
+
+    private void onAnswer(Sent answered, long slot) {
+        if (slot >= 0) {
+            answered.slot = slot;
+            answered.report.onConfirmed();
+        } else if (log.leader() != null) {
+            // The leader is elected, but its first slot is not chosen yet.
+            clients.leases().onElection();
+        }
+    }
+
+    void onLeaderReachable() {
+        clients.leases().onLeaderReachable();
+    }
+
+    void onTick(long now) {
+        if (log.isElecting(now) || (self.equals(log.leader()) && !log.isLeading() && log.isInTouch(now))) {
+            clients.leases().onElection();
+        }
+    }
+
+    /** Reports the progress of the applied state. */
+    void release() {
+        if (sent.isEmpty()) {
+            return;
+        }
+        Sent newest = null;
+        for (Sent each : sent) {
+            newest = each.slot <= applier.appliedSlot() ? each : newest;
+        }
+        if (newest != null) {
+            newest.report.onCaughtUp();
+        }
+        while (!sent.isEmpty() && !sent.getFirst().report.isOpen()) {
+            barriers.forget(sent.removeFirst().token);
+        }
+    }
+}

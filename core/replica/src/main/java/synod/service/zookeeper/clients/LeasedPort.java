@@ -1,0 +1,208 @@
+package synod.service.zookeeper.clients;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import synod.kernel.Bytes;
+import synod.kernel.LongMap;
+import synod.kernel.Note;
+import synod.replica.log.ClientPort;
+import synod.replica.log.CloseReason;
+import synod.replica.log.ReplyBacklog;
+
+/**
+ * The last stage before the sockets. Each byte makes a client believe in its session for longer, so bytes pass only while the lease of the
+ * session covers that, and while the state of this server is known to be recent. Other bytes wait for {@link SessionLeases}.
+ */
+final class LeasedPort implements ClientPort {
+    /** The memory of one waiting write, beside its bytes. */
+    private static final int WRITE_BYTES = 32;
+
+    /** After the last reply before these ends, a client does not count on its session. */
+    private static final Set<CloseReason> FINAL_REPLIES =
+            Set.of(CloseReason.SESSION_CLOSED, CloseReason.AUTHENTICATION_FAILED, CloseReason.AUTHENTICATION_REQUIRED);
+
+    private static final class Waiting {
+        final ClientState connection;
+        final List<byte[]> writes = new ArrayList<>(0);
+        long bytes;
+        boolean hasOverflowed;
+
+        Waiting(ClientState connection) {
+            this.connection = connection;
+        }
+    }
+
+    final SuspendAwareClock clock;
+
+    private final ClientPort port;
+    private final long limitBytes;
+    private final LongMap<ClientState> bound = new LongMap<>();
+    private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
+    private final Set<ClientState> blocked = new LinkedHashSet<>();
+    private long bytes;
+    private long recentUntil;
+
+    /** @param limitBytes the bytes that may wait */
+    LeasedPort(ClientPort port, long limitBytes, long now) {
+        this.port = port;
+        this.limitBytes = limitBytes;
+        this.clock = new SuspendAwareClock(now);
+        this.recentUntil = now;
+    }
+
+    /** A connection serves a session from now on. */
+    void bind(ClientState connection) {
+        bound.put(connection.id, connection);
+    }
+
+    /** Sets the time of the {@link #clock} at which the state becomes too old. */
+    void setRecentUntil(long nanos) {
+        recentUntil = nanos;
+    }
+
+    /** A local session owns no znode. A client of a read-only server knows that it cannot count on anything. */
+    private boolean permits(ClientState connection) {
+        long now = clock.nanos();
+        return connection.isReadOnly
+                || (recentUntil - now > 0 && (connection.isLocal || connection.sendsUntil - now > 0));
+    }
+
+    /** Returns true if a reply could leave now. Otherwise {@link #release} will return the connection. */
+    boolean admitsReply(ClientState connection) {
+        if (permits(connection)) {
+            return true;
+        }
+        block(connection);
+        return false;
+    }
+
+    private Waiting block(ClientState connection) {
+        blocked.add(connection);
+        return waiting.computeIfAbsent(connection.id, id -> new Waiting(connection));
+    }
+
+    /** Returns the connections whose output had to wait since the last call. */
+    List<ClientState> takeBlocked() {
+        if (blocked.isEmpty()) {
+            return List.of();
+        }
+        List<ClientState> all = List.copyOf(blocked);
+        blocked.clear();
+        return all;
+    }
+
+    /** Returns true if bytes of a connection were dropped for lack of memory. It must be closed. */
+    boolean hasOverflowed(ClientState connection) {
+        Waiting held = waiting.get(connection.id);
+        return held != null && held.hasOverflowed;
+    }
+
+    /** Sends the bytes that may leave now, and returns their connections. The others count as blocked again. */
+    List<ClientState> release() {
+        List<ClientState> released = new ArrayList<>();
+        for (Waiting held : List.copyOf(waiting.values())) {
+            if (permits(held.connection) && !held.hasOverflowed) {
+                waiting.remove(held.connection.id);
+                blocked.remove(held.connection);
+                send(held);
+                released.add(held.connection);
+            } else {
+                blocked.add(held.connection);
+            }
+        }
+        return released;
+    }
+
+    private void send(Waiting held) {
+        held.writes.forEach(write -> port.reply(held.connection.id, write, 0, write.length));
+        held.connection.hasUnsentReply = held.connection.out != null;
+        free(held);
+    }
+
+    private void free(Waiting held) {
+        held.writes.clear();
+        bytes -= held.bytes;
+        held.bytes = 0;
+    }
+
+    @Override
+    public void reply(long id, byte[] buffer, int offset, int length) {
+        ClientState connection = bound.find(id);
+        if (connection == null) {
+            port.reply(id, buffer, offset, length);
+        } else if (permits(connection) && (waiting.isEmpty() || !waiting.containsKey(id))) {
+            connection.hasUnsentReply = false;
+            port.reply(id, buffer, offset, length);
+        } else {
+            hold(block(connection), buffer, offset, length);
+        }
+    }
+
+    private void hold(Waiting held, byte[] buffer, int offset, int length) {
+        if (held.hasOverflowed) {
+            return;
+        }
+        held.writes.add(Arrays.copyOfRange(buffer, offset, offset + length));
+        held.bytes += length + WRITE_BYTES;
+        bytes += length + WRITE_BYTES;
+        if (bytes > limitBytes) {
+            List<Waiting> largest = new ArrayList<>(waiting.values());
+            largest.sort((one, other) -> Long.compare(other.bytes, one.bytes));
+            for (int i = 0; bytes > limitBytes - limitBytes / 4; i++) {
+                Waiting dropped = largest.get(i);
+                free(dropped);
+                dropped.hasOverflowed = true;
+                blocked.add(dropped.connection);
+            }
+        }
+    }
+
+    @Override
+    public void close(long id, CloseReason reason) {
+        Waiting held = waiting.get(id);
+        if (held != null && FINAL_REPLIES.contains(reason)) {
+            send(held);
+        }
+        forget(id);
+        port.close(id, reason);
+    }
+
+    /** A connection has ended. */
+    void forget(long id) {
+        bound.remove(id);
+        Waiting held = waiting.remove(id);
+        if (held != null) {
+            blocked.remove(held.connection);
+            free(held);
+        }
+    }
+
+    @Override
+    public void flushReplies() {
+        port.flushReplies();
+    }
+
+    @Override
+    public void logIn(long connection, Bytes token) {
+        port.logIn(connection, token);
+    }
+
+    @Override
+    public void setReading(long connection, boolean on) {
+        port.setReading(connection, on);
+    }
+
+    @Override
+    public ReplyBacklog backlog() {
+        return port.backlog();
+    }
+
+    @Override
+    public void note(Note note) {
+        port.note(note);
+    }
+}

@@ -1,0 +1,16 @@
+package synod.service.zookeeper.clients;
+
+/** A report to the leader about the sessions whose clients were heard. It also measures the age of the state. It may get lost. */
+public interface SessionReport {
+    /** Returns the ids of the sessions. They must not be changed. */
+    long[] sessions();
+
+    /** A leader has restarted the timers of the sessions, and a quorum has followed it afterwards. */
+    void onConfirmed();
+
+    /** This server has applied everything that the confirming leader had chosen. */
+    void onCaughtUp();
+
+    /** Returns false if no answer matters any more. */
+    boolean isOpen();
+}
