@@ -31,7 +31,7 @@ public record FaultEpisode(boolean atLeader, Set<Kind> kinds, long nanos, long d
         FULL_DISK,
         /** Writes to the disk fail. */
         FAILING_DISK,
-        /** The process is killed, and starts at the end of the episode. */
+        /** The process is killed, and starts again. */
         CRASH
     }
 

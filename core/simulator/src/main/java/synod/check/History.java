@@ -50,7 +50,7 @@ public final class History {
         return id;
     }
 
-    /** Records a result. After {@link Answer.Unknown}, the operation can take effect until its session ends. */
+    /** Records a result. After {@link Answer.Unknown}, the operation can take effect until its session reconnects or ends. */
     public synchronized void answer(int id, Answer answer) {
         Entry entry = entry(id);
         if (!entry.isUnknown()) {
@@ -79,6 +79,11 @@ public final class History {
 
     /** Records that a session has ended on every server. None of its operations can take effect any more. */
     public synchronized void sessionEnded(long session) {
+        reconnected(session);
+    }
+
+    /** Records that a session has a new connection. None of its earlier operations can take effect any more. */
+    public synchronized void reconnected(long session) {
         List<Integer> ofSession = open.remove(session);
         long now = moment++;
         if (ofSession != null) {

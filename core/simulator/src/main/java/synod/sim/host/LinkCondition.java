@@ -5,7 +5,7 @@ package synod.sim.host;
  *
  * @param delayNanos the shortest one-way delay
  * @param jitterNanos the longest additional delay
- * @param bytesPerSecond the bandwidth for the messages of Multi-Paxos; 0 for no limit
+ * @param bytesPerSecond the bandwidth; 0 for no limit
  */
 public record LinkCondition(long delayNanos, long jitterNanos, long bytesPerSecond) {
     public static final LinkCondition IDEAL = new LinkCondition(0, 0, 0);

@@ -38,7 +38,7 @@ public interface Machine {
         return 0;
     }
 
-    /** Draws the time for which the process stands still between the inputs of a turn and its replies; usually 0. */
+    /** Draws the time for which the process stands still after an input of a turn; usually 0. */
     default long pauseInsideTurnNanos() {
         return 0;
     }

@@ -56,7 +56,7 @@ final class SimLoop implements LoopHost {
         long own = ++timer;
         isTimerDue = delayNanos == 0 && machine.hasTimer();
         if (machine.hasTimer()) {
-            server.timeline.after(machine.nanosUntil(server.clock() + delayNanos), () -> {
+            server.timeline.after(machine.nanosUntil(machine.nanos() + delayNanos), () -> {
                 if (timer == own && !process.isOver()) {
                     process.whenAwake(() -> {
                         isTimerDue = false;

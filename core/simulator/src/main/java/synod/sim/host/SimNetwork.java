@@ -43,6 +43,7 @@ public final class SimNetwork implements Peers {
 
         int inFlight;
         long cloggedUntil;
+        long losesUntil;
         long lastArrival;
         LinkCondition condition = LinkCondition.IDEAL;
 
@@ -60,7 +61,15 @@ public final class SimNetwork implements Peers {
 
         @Override
         public boolean isCut() {
-            return isCut;
+            return isCut || timeline.now() < losesUntil;
+        }
+
+        @Override
+        public long occupy(int bytes) {
+            if (condition.bytesPerSecond() > 0) {
+                busyUntil = Math.max(timeline.now(), busyUntil) + bytes * SECOND / condition.bytesPerSecond();
+            }
+            return busyUntil;
         }
 
         @Override
@@ -260,7 +269,7 @@ public final class SimNetwork implements Peers {
         ByteWriter out = new ByteWriter(256);
         PeerCodec.encode(message, out);
         long start = Math.max(timeline.now(), path.busyUntil);
-        path.busyUntil = start + out.length() * SECOND / path.condition.bytesPerSecond();
+        path.occupy(out.length());
         for (long at = start + PART_NANOS; at < path.busyUntil; at += PART_NANOS) {
             timeline.after(at + path.condition.delayNanos() - timeline.now(), () -> {
                 if (path.isLinked() && path.cloggedUntil <= timeline.now()) {
@@ -288,7 +297,7 @@ public final class SimNetwork implements Peers {
     }
 
     private boolean isLost(Path path, NetworkFaults now, int lossPerMille) {
-        if (path.inFlight >= now.pathCapacity()) {
+        if (path.inFlight >= now.pathCapacity() || path.isCut()) {
             return true;
         }
         boolean isLost = happens(lossPerMille);
@@ -299,7 +308,8 @@ public final class SimNetwork implements Peers {
     }
 
     private void carry(Path path, NetworkFaults now, Runnable arrival) {
-        long at = Math.max(timeline.now(), path.busyUntil) + path.delayNanos();
+        long at = Math.max(timeline.now(), path.busyUntil - Math.max(0, path.cloggedUntil - timeline.now()))
+                + path.delayNanos();
         path.lastArrival = now.reorders() ? at : Math.max(at, path.lastArrival);
         path.inFlight++;
         SimServer from = server(path.from);
@@ -333,7 +343,7 @@ public final class SimNetwork implements Peers {
         Path back = path(to, from.id);
         SimSocket near = SimSocket.pair(timeline, there, back);
         keep(there, near);
-        if (there.isCut || back.isCut) {
+        if (there.isCut() || back.isCut()) {
             timeline.after(there.delayNanos(), () -> near.reset("no route"));
             return near;
         }
@@ -380,6 +390,27 @@ public final class SimNetwork implements Peers {
             path(server, other.id).cloggedUntil = timeline.now() + nanos;
             path(other.id, server).cloggedUntil = timeline.now() + nanos;
         }
+    }
+
+    /** Lets no byte pass between two servers for a time. They get no notification. */
+    public void interrupt(NodeId one, NodeId other, long nanos, boolean losesBytes) {
+        long until = timeline.now() + nanos;
+        for (Path path : List.of(path(one, other), path(other, one))) {
+            if (losesBytes) {
+                path.losesUntil = Math.max(path.losesUntil, until);
+            } else {
+                path.cloggedUntil = Math.max(path.cloggedUntil, until);
+            }
+        }
+    }
+
+    /** Returns the time at which the thin links of a server have carried all bytes so far. */
+    public long busyUntil(NodeId server) {
+        return paths.stream()
+                .filter(path -> path.from.equals(server) || path.to.equals(server))
+                .mapToLong(path -> path.busyUntil)
+                .max()
+                .orElse(0);
     }
 
     // ---- partitions
@@ -434,6 +465,7 @@ public final class SimNetwork implements Peers {
         for (Path path : paths) {
             isolatedUntil[path.from.value()] = 0;
             path.cloggedUntil = 0;
+            path.losesUntil = 0;
             // Old messages on a clogged path must not delay new ones.
             path.lastArrival = 0;
             setCut(path, false, false);

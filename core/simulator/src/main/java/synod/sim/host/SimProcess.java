@@ -132,6 +132,8 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         isOver = true;
         List<SimConnection> gone = new ArrayList<>();
         clients.forEach(gone::add);
+        // A client can have left without a close.
+        gone.removeIf(client -> clients.find(client.connection()) != client);
         return gone;
     }
 
@@ -229,14 +231,16 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
         }
         List<Runnable> ready = inbox;
         inbox = new ArrayList<>();
-        ready.forEach(Runnable::run);
-        long pause = loop.isTurnOpen ? machine.pauseInsideTurnNanos() : 0;
-        if (pause > 0) {
-            server.pause(pause);
-            afterPause(this::endOpenTurn);
-        } else {
-            endOpenTurn();
+        for (int i = 0; i < ready.size(); i++) {
+            ready.get(i).run();
+            if (loop.isTurnOpen && server.pausesAfterInput()) {
+                // The inputs that arrive meanwhile belong to the same turn.
+                inbox.addAll(0, ready.subList(i + 1, ready.size()));
+                afterPause(this::run);
+                return;
+            }
         }
+        endOpenTurn();
     }
 
     private void afterPause(Runnable step) {

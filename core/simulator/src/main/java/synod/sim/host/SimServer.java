@@ -44,6 +44,12 @@ public final class SimServer {
     private LevelRange levels = FeatureLevel.SUPPORTED;
     private long lastSwitch;
     private long pausedUntil;
+    private long plannedPauseUntil;
+
+    /** The time that the monotonic clock has missed, and its value at the start of the last suspension. */
+    private long suspendedNanos;
+
+    private long suspendedAt = Long.MIN_VALUE;
     private long effectsUntilCrash = Long.MAX_VALUE;
     private long wallOffsetMillis;
     private boolean isDead;
@@ -134,7 +140,7 @@ public final class SimServer {
 
     /** Returns the monotonic clock, in nanoseconds. */
     public long clock() {
-        return machine.nanos();
+        return Math.max(suspendedAt, machine.nanos() - suspendedNanos);
     }
 
     long wallMillis() {
@@ -259,6 +265,23 @@ public final class SimServer {
     /** Lets the event loop stand still for a time. Inputs wait. */
     public void pause(long nanos) {
         pausedUntil = Math.max(pausedUntil, timeline.now() + nanos);
+    }
+
+    /** Lets the event loop stand still after its next input, until this time from now has passed. */
+    public void pauseInsideTurn(long nanos) {
+        plannedPauseUntil = timeline.now() + nanos;
+    }
+
+    boolean pausesAfterInput() {
+        pause(Math.max(plannedPauseUntil - timeline.now(), machine.pauseInsideTurnNanos()));
+        return isPaused();
+    }
+
+    /** Lets the event loop and the monotonic clock stand still for a time. The wall clock goes on. */
+    public void suspend(long nanos) {
+        suspendedAt = clock();
+        suspendedNanos += nanos;
+        pause(nanos);
     }
 
     /** Marks a point at which the process can crash. Call it only from the node, or within {@link #guarded}. */

@@ -15,6 +15,11 @@ public final class SimSocket {
             return delayNanos();
         }
 
+        /** Takes the bandwidth for some bytes, and returns the time at which the last one leaves. */
+        default long occupy(int bytes) {
+            return 0;
+        }
+
         /** Returns true if bytes that arrive now are lost. */
         default boolean isCut() {
             return false;
@@ -69,6 +74,7 @@ public final class SimSocket {
     /** Sends bytes, which arrive in one piece. */
     public void write(Bytes bytes) {
         if (!isClosed) {
+            lastArrival = Math.max(lastArrival, path.occupy(bytes.length()));
             carry(() -> {
                 if (other.receiver != null) {
                     other.receiver.onBytes(bytes);

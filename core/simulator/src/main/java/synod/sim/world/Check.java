@@ -11,6 +11,8 @@ public enum Check {
     ZAB_SAME_STATE("with ZAB, servers have the same state after a zxid"),
     ZAB_EPHEMERAL_OWNER("with ZAB, an ephemeral znode has its session"),
     GRACE_AFTER_ELECTION("a new leader ends no session at once"),
+    EXPIRY_AFTER_SILENCE("a session expires only after its client has given up"),
+    GUARANTEES("the histories of clients keep the page of guarantees"),
     LINEARIZABLE("the history of the keys is linearizable"),
     PERSISTENT_WATCH("a persistent watch reports a change before a read"),
     ONE_SHOT_WATCH("a one-shot watch fires once, and before a read"),

@@ -72,10 +72,12 @@ public final class ClientConnection implements SimConnection {
     private @Nullable SimServer server;
     private long connection;
     private boolean isAccepted;
+    private boolean hasTimers;
 
     /** The time of the last frame from the server, or of the connect request. */
     private long lastReceivedAt;
 
+    private long lastSentAt;
     private long session;
     private Bytes password = Bytes.EMPTY;
     private int timeoutMillis;
@@ -152,10 +154,29 @@ public final class ClientConnection implements SimConnection {
             }
         } else if (silentNanos() > timeoutMillis * MILLISECOND * 2 / 3) {
             disconnect("no replies");
-        } else if (silentNanos() > timeoutMillis * MILLISECOND / 4 && calls.isEmpty()) {
+        } else if (!hasTimers && world.now() - lastSentAt > timeoutMillis * MILLISECOND / 4 && calls.isEmpty()) {
+            // The library for C sends no ping while it waits for a reply.
             send(new ClientRequest.Ping(), ReplyHandler.NONE);
         }
         return isConnected();
+    }
+
+    /**
+     * Runs the exact timers of ZooKeeper's Java library until this connection ends: a ping after a third of the timeout without a
+     * request, and the end after two thirds without a byte from the server.
+     */
+    public void startTimers() {
+        hasTimers = true;
+        long thirdNanos = timeoutMillis * MILLISECOND / 3;
+        if (silentNanos() >= 2 * thirdNanos) {
+            disconnect("no replies");
+            return;
+        }
+        if (world.now() - lastSentAt >= thirdNanos) {
+            send(new ClientRequest.Ping(), ReplyHandler.NONE);
+        }
+        long dueAt = Math.min(lastSentAt + thirdNanos, lastReceivedAt + 2 * thirdNanos);
+        world.timeline().after(dueAt - world.now(), whileOpen(connection, this::startTimers));
     }
 
     /** Opens a connection and asks for the session, unless the server is down. The last connection must have ended. */
@@ -246,6 +267,7 @@ public final class ClientConnection implements SimConnection {
 
     private void transmit(ByteWriter written) {
         Bytes frame = written.toBytes().slice(Integer.BYTES, written.length() - Integer.BYTES);
+        lastSentAt = world.now();
         SimServer to = server;
         long over = connection;
         if (to != null) {
@@ -257,6 +279,10 @@ public final class ClientConnection implements SimConnection {
 
     @Override
     public void receive(Bytes frames, long over) {
+        // A mirror serves the sessions of its source without keeping them.
+        if (over == connection && isConnected() && world.nodes().contains(server)) {
+            world.onAnswered(session);
+        }
         route.toClient(frames, whileOpen(over, () -> read(frames)));
     }
 
@@ -265,7 +291,6 @@ public final class ClientConnection implements SimConnection {
         try {
             for (ByteReader in = new ByteReader(frames); in.remaining() > 0 && server != null; ) {
                 if (isAccepted) {
-                    world.onAnswered(session);
                     onFrame(in.readSized());
                 } else {
                     onConnectReply(ConnectReply.decode(in.readSized()));

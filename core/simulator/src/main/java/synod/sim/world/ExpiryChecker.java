@@ -4,26 +4,25 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.multipaxos.ConsensusNote;
 import synod.service.zookeeper.ClientNote;
+import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
-/** Checks the ends of sessions that do not wait for the timers of a new leader. Their clients must really have been away. */
+/** Compares each expiry with the last byte that a server has sent to the client, in every world and at the first moment possible. */
 final class ExpiryChecker {
     private static final long MILLISECOND = 1_000_000L;
-
-    private static final int SHORTEST_TIMEOUT_MILLIS = 2_000;
 
     private final World world;
     private final Map<Long, Long> answeredAt = new HashMap<>();
 
-    /** The timeout of each session whose server has submitted its end, in milliseconds. */
-    private final Map<Long, Integer> abandoned = new HashMap<>();
+    /** The sessions whose own server has submitted their end. */
+    private final Set<Long> abandoned = new HashSet<>();
 
-    /** The sessions whose end a leader has submitted. A server that is cut off can have answered their clients later than it knows. */
-    private final Set<Long> silentAtLeader = new HashSet<>();
-
+    private final Map<Long, Integer> timeoutMillis = new HashMap<>();
+    private boolean hasEarlierRelease;
     private boolean isHandedOver;
 
     /** The servers whose last election followed a hand-over. */
@@ -31,6 +30,11 @@ final class ExpiryChecker {
 
     ExpiryChecker(World world) {
         this.world = world;
+    }
+
+    /** An earlier release confirms a report that it may not have received. */
+    void onStarted(SimServer server) {
+        hasEarlierRelease |= !server.levels().supports(FeatureLevel.FOURTH);
     }
 
     void onSteppedDown(ConsensusNote.SteppedDown note) {
@@ -45,9 +49,9 @@ final class ExpiryChecker {
         isHandedOver = false;
     }
 
-    /** Returns the time after its election in which a leader ends no session: the shortest timeout, or a quarter of it after a hand-over. */
-    int graceMillis(NodeId leader) {
-        return successors.contains(leader) ? SHORTEST_TIMEOUT_MILLIS / 4 : SHORTEST_TIMEOUT_MILLIS;
+    /** Returns the time after its election in which a leader must not end a session: the timeout, or a quarter of it after a hand-over. */
+    int graceMillis(NodeId leader, long session) {
+        return timeoutMillis.getOrDefault(session, 0) / (successors.contains(leader) ? 4 : 1);
     }
 
     void onAnswered(long session) {
@@ -56,25 +60,26 @@ final class ExpiryChecker {
 
     /** A server has submitted the end of a session. */
     void onSilent(ClientNote.SessionSilent note) {
+        timeoutMillis.put(note.session(), note.timeoutMillis());
         if (note.silentMillis() >= 2L * note.timeoutMillis()) {
-            abandoned.put(note.session(), note.timeoutMillis());
-        } else {
-            silentAtLeader.add(note.session());
+            abandoned.add(note.session());
         }
     }
 
     /** Returns true if the server of the session has ended it. Otherwise a leader has. */
     boolean onExpired(long session) {
-        Integer timeoutMillis = abandoned.get(session);
-        if (timeoutMillis == null) {
-            return false;
-        }
-        world.count("abandoned session ended");
         Long last = answeredAt.get(session);
-        if (last != null && !silentAtLeader.contains(session) && world.now() - last < timeoutMillis * MILLISECOND) {
-            throw new ViolationException("session " + Long.toHexString(session) + " ends "
-                    + (world.now() - last) / MILLISECOND + " ms after the last answer to its client");
+        Integer millis = timeoutMillis.get(session);
+        if (last != null && millis != null && !hasEarlierRelease) {
+            world.judge(Check.EXPIRY_AFTER_SILENCE);
+            if (world.now() - last < millis * MILLISECOND * 2 / 3) {
+                throw new ViolationException("session " + Long.toHexString(session) + " ends "
+                        + (world.now() - last) / MILLISECOND + " ms after the last answer to its client");
+            }
         }
-        return true;
+        if (abandoned.contains(session)) {
+            world.count("abandoned session ended");
+        }
+        return abandoned.contains(session);
     }
 }

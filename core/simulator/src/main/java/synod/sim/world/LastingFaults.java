@@ -11,7 +11,7 @@ import synod.sim.host.SimServer;
 
 /**
  * Faults that stay. A bare majority of the voters is healthy and connected. Each other server keeps a fault, which no time limit of the
- * protocol outlasts. The clients of the majority must get their writes answered, again and again.
+ * protocol outlasts. All clients must find their way by themselves, and get their writes answered, again and again.
  *
  * <p>Faults that heal hide a server that keeps the others from working, because the next random event frees them.
  */
@@ -57,7 +57,6 @@ public final class LastingFaults implements Workload {
             }
         }
         world.trace(null, "these faults stay: " + faults);
-        world.clients().forEach(client -> client.moveTo(core));
         for (int round = 0; round < ROUNDS; round++) {
             world.runUntil(world.now() + SECOND);
             world.clients().forEach(SimClient::resetWritesAnswered);
@@ -70,7 +69,6 @@ public final class LastingFaults implements Workload {
         }
         isOver = true;
         repair(world);
-        world.clients().forEach(client -> client.useServers(world.nodes()));
     }
 
     private static void repair(World world) {

@@ -45,21 +45,6 @@ public final class SimClient implements ClientConnection.User {
         servers = others;
     }
 
-    /** Replaces the connect string, and leaves a server that is not in it. */
-    void moveTo(List<SimServer> others) {
-        useServers(others);
-        SimServer server = connection.server();
-        if (server != null && !others.contains(server)) {
-            connection.disconnect("new connect string");
-        }
-    }
-
-    /** Returns true if a read after a sync may be old. As in ZooKeeper, a leader with ZAB answers a sync without its quorum. */
-    public boolean maySyncBeOld() {
-        SimServer server = connection.server();
-        return server != null && server.usesZab();
-    }
-
     /** Returns true if all reads are known to be linearizable, not only those after a sync. */
     public boolean areReadsLinearizable() {
         return world.areReadsLinearizable() && world.nodes().contains(connection.server());
@@ -155,6 +140,7 @@ public final class SimClient implements ClientConnection.User {
 
     @Override
     public void onConnected() {
+        connection.startTimers();
         script.report(listener -> listener.onConnected(connection.lastZxid()));
     }
 

@@ -60,7 +60,6 @@ public final class World {
     private final Tally tally = new Tally();
     private final SimNetwork network;
 
-    private final boolean hasLocalSessionsWithZab;
     private FaultPlan plan;
     /** True in the first phase, in which faults occur. */
     private boolean hasFaults = true;
@@ -97,9 +96,7 @@ public final class World {
         this.plan = settings.faults() ? this.workloads.faults(FaultPlan.draw(faultsRandom, voters)) : FaultPlan.none();
 
         SplittableRandom sessionsRandom = new SplittableRandom(seed ^ LOCAL_SESSIONS);
-        // Fewer migrations have them, because the checks must then take every session for a local one.
-        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0 && (!migrates || seed % 2 == 0);
-        this.hasLocalSessionsWithZab = localSessions && migrates;
+        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0;
         if (localSessions) {
             count("local sessions");
         }
@@ -149,9 +146,10 @@ public final class World {
         return node.value() <= voters();
     }
 
-    /** Returns true if this may be the id of a local session. With ZAB, an id does not show the kind of its session. */
-    public boolean mayBeLocal(long session) {
-        return hasLocalSessionsWithZab || LocalSessions.isLocalId(session);
+    /** Returns true for a local session that an ensemble below feature level 4, or a mirror, may have refused without a trace. */
+    public boolean mayWriteAfterItsEnd(long session) {
+        return LocalSessions.isLocalId(session)
+                && (owner.hadEarlierLevel() || nodes.get(0).hasMirrorPort());
     }
 
     /** Returns the first members. */
@@ -164,8 +162,12 @@ public final class World {
     }
 
     /** Returns true if all reads are linearizable, not only those after a sync. */
-    boolean areReadsLinearizable() {
+    public boolean areReadsLinearizable() {
         return reads != ReadMode.LOCAL;
+    }
+
+    public boolean readsRelyOnClocks() {
+        return reads == ReadMode.LEASE;
     }
 
     WorldSettings settings() {
@@ -460,7 +462,11 @@ public final class World {
         long nanos = faultsRandom.nextLong(plan.longestPauseNanos());
         count("pause");
         trace(node.id, "pauses for " + nanos / MILLISECOND + " ms");
-        node.pause(nanos);
+        if (faultsRandom.nextBoolean()) {
+            node.pause(nanos);
+        } else {
+            node.pauseInsideTurn(nanos);
+        }
     }
 
     private void partition() {

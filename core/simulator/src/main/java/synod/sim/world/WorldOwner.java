@@ -5,6 +5,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
+import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
@@ -45,6 +46,7 @@ final class WorldOwner implements ServerOwner {
     private final ZabLogChecker zabChecker;
 
     final ExpiryChecker expiries;
+    private boolean hadEarlierLevel;
 
     /** @param service changes the settings of the ZooKeeper service of all servers */
     WorldOwner(World world, UnaryOperator<ZooKeeperSettings> service) {
@@ -52,6 +54,11 @@ final class WorldOwner implements ServerOwner {
         this.service = service;
         this.expiries = new ExpiryChecker(world);
         this.zabChecker = new ZabLogChecker(world);
+    }
+
+    /** Returns true if a server with Multi-Paxos has answered a client below feature level 4. */
+    boolean hadEarlierLevel() {
+        return hadEarlierLevel;
     }
 
     WorldChecker checker(SimServer node) {
@@ -113,6 +120,7 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onStarted(SimServer node, NodeStorage storage) {
+        expiries.onStarted(node);
         if (node.usesZab()) {
             zabChecker.onStarted(node, storage);
         } else {
@@ -210,6 +218,7 @@ final class WorldOwner implements ServerOwner {
     @Override
     public void onReply(SimServer node, Node running) {
         if (running instanceof PaxosReplica replica) {
+            hadEarlierLevel |= replica.featureLevel() < FeatureLevel.FOURTH;
             checker(node).onReply(node, replica);
         } else {
             zabChecker.onReply(node, running);
@@ -245,7 +254,7 @@ final class WorldOwner implements ServerOwner {
         } else if (note instanceof ClientNote.SessionExpired expired) {
             count("session expired");
             if (!expiries.onExpired(expired.session())) {
-                checker(node).onExpired(node.id, expiries.graceMillis(node.id));
+                checker(node).onExpired(node.id, expiries.graceMillis(node.id, expired.session()));
             }
         } else if (note instanceof SnapshotNote.SnapshotAbandoned) {
             count(LeaderLosses.NO_SNAPSHOT);

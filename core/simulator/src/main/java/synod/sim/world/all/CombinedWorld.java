@@ -17,6 +17,8 @@ import synod.sim.world.WorldSettings;
 import synod.sim.world.backup.BackupWorkload;
 import synod.sim.world.backup.HistoryWorkload;
 import synod.sim.world.backup.RecoveryWorkload;
+import synod.sim.world.guarantees.Episodes;
+import synod.sim.world.guarantees.GuaranteeWorkload;
 import synod.sim.world.locks.LockListingWorkload;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.members.MemberWorkload;
@@ -145,6 +147,8 @@ public final class CombinedWorld {
             case JOURNAL_SIZES -> new JournalSizes(seed);
             case UNEQUAL_SETTINGS -> new UnequalSettings(seed);
             case SMALL_HOSTS -> new SmallHostWorkload(seed);
+            case EPISODES -> new Episodes(seed, SECOND / 3);
+            case GUARANTEES -> new GuaranteeWorkload(seed);
             case LASTING_FAULTS -> new LastingFaults(seed);
         };
     }

@@ -1,5 +1,6 @@
 package synod.sim.world.all;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -65,6 +66,10 @@ public enum WorkloadKind {
     UNEQUAL_SETTINGS(3),
     /** Little memory for requests, a throttle, and a journal that waits for snapshots. */
     SMALL_HOSTS(4),
+    /** Links that flap or are thin, repeated pauses, suspended machines and failing disks. */
+    EPISODES(3),
+    /** Idle holders of ephemeral znodes and their rivals, with the timers of ZooKeeper's library. */
+    GUARANTEES(4),
     /** Faults of a minority that never heal. It comes last, because it needs the first members. */
     LASTING_FAULTS(3);
 
@@ -91,6 +96,11 @@ public enum WorkloadKind {
         }
         if (!kinds.contains(SWITCH)) {
             kinds.removeAll(Set.of(ZAB_FAULTS, FIRST_ELECTION));
+        }
+        // Little memory has no room for these sessions, and the page promises less for earlier releases and for
+        // mirrors.
+        if (!Collections.disjoint(kinds, Set.of(OVERLOAD, UPGRADE, MIRROR))) {
+            kinds.remove(GUARANTEES);
         }
         return kinds;
     }

@@ -123,6 +123,9 @@ final class LockLink implements SimConnection {
             side.onRequest(from, request);
             side.onGone(from);
         });
+        if (process.isMute) {
+            return;
+        }
         Runnable overtaken = heldBack;
         heldBack = null;
         if (overtaken != null) {

@@ -34,6 +34,7 @@ public final class LockProcess implements ProcessPort {
     private long stoppedUntil;
 
     private int backgroundProcedures;
+    boolean isMute;
 
     /** @param hasFaults false for fast and reliable connections, so that the client keeps its session while there is a master */
     public LockProcess(World world, SplittableRandom random, boolean hasFaults) {
@@ -62,6 +63,11 @@ public final class LockProcess implements ProcessPort {
     /** Returns true if the application can rely on its present session. */
     public boolean isSafe() {
         return client != null && client.session().isSafe();
+    }
+
+    /** Lets no further request of the process arrive. It still gets replies. */
+    public void mute() {
+        isMute = true;
     }
 
     /** Stops the process for some time. */

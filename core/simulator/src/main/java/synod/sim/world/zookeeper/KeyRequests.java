@@ -59,18 +59,11 @@ final class KeyRequests {
     }
 
     void get(String key) {
-        boolean mayBeOld = client.maySyncBeOld();
         int entry = history.ask(client.session(), new Operation.Get(key));
         if (!client.areReadsLinearizable() || random.nextBoolean()) {
             client.send(new ClientRequest.Sync(SimRequests.bytes(key)), ReplyHandler.NONE);
         }
         client.send(new ClientRequest.GetData(SimRequests.bytes(key), random.nextBoolean()), new Recorded(entry) {
-            @Override
-            Answer answer(ReplyDecoder reply) throws MalformedBytesException {
-                Answer answer = super.answer(reply);
-                return mayBeOld ? new Answer.Unknown() : answer;
-            }
-
             @Override
             Answer success(ReplyDecoder reply) throws MalformedBytesException {
                 String data = reply.readString();

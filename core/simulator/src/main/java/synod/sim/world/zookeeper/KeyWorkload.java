@@ -46,9 +46,16 @@ public final class KeyWorkload implements Workload {
         script.offer(2, (key, value) -> keys.get(path(key)));
         script.listen(new ClientScript.Listener() {
             @Override
+            public void onConnected(long lastZxid) {
+                // A mirror does not know which writes its source still has to order.
+                if (world.serverOf(client).isPresent()) {
+                    history.reconnected(client.session());
+                }
+            }
+
+            @Override
             public void onSessionEnded(long session) {
-                // Other servers do not know a local session, so its pending requests may still be applied.
-                if (session != 0 && !world.mayBeLocal(session)) {
+                if (session != 0 && !world.mayWriteAfterItsEnd(session)) {
                     history.sessionEnded(session);
                 }
             }

@@ -121,7 +121,6 @@ public final class LargeValueWorkload implements Workload {
     private void read(World world, SimClient client) {
         int newest =
                 versions.keySet().stream().mapToInt(Integer::intValue).max().orElse(0);
-        boolean mayBeOld = client.maySyncBeOld();
         client.send(new ClientRequest.Sync(SimRequests.bytes(PATH)), ReplyHandler.NONE);
         client.send(new ClientRequest.GetData(SimRequests.bytes(PATH), false), reply -> {
             if (reply.error() != 0 && reply.error() != ErrorCode.NO_NODE.code()) {
@@ -129,7 +128,7 @@ public final class LargeValueWorkload implements Workload {
             }
             String found = reply.error() == 0 ? reply.readString() : "";
             int version = reply.error() == 0 ? reply.readStat().version() : 0;
-            if (version < newest && !mayBeOld) {
+            if (version < newest) {
                 throw new ViolationException(
                         client + " reads version " + version + " of a large value after " + newest);
             }

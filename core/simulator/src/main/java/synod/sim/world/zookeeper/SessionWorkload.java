@@ -78,8 +78,7 @@ public final class SessionWorkload implements Workload {
         @Override
         public void onSessionEnded(long session) {
             hasEphemeral = false;
-            // Other servers do not know a local session, so its pending requests may still be applied.
-            if (world.mayBeLocal(session)) {
+            if (world.mayWriteAfterItsEnd(session)) {
                 container.abandon();
             }
         }
