@@ -47,6 +47,8 @@ final class TestClient {
     /** True if the requests from now on have waited too long before they reach the server. */
     boolean isLate;
 
+    private boolean hasOldForm;
+
     @Nullable
     CloseReason reason;
 
@@ -108,6 +110,15 @@ final class TestClient {
         return client;
     }
 
+    /** Connects without the flag for read-only servers, as the clients for Node.js and Go do. */
+    static TestClient inOldForm(Ensemble ensemble, Ensemble.Node node, int timeoutMillis) {
+        TestClient client = new TestClient(ensemble, node, List.of());
+        client.hasOldForm = true;
+        client.greet(timeoutMillis, 0, Bytes.EMPTY);
+        ensemble.runUntil("connected", client::isConnected);
+        return client;
+    }
+
     boolean isConnected() {
         return greeted && !closed;
     }
@@ -133,7 +144,9 @@ final class TestClient {
         out.writeInt(timeoutMillis);
         out.writeLong(session);
         out.writeSized(password);
-        out.writeBoolean(client.onlyReads);
+        if (!hasOldForm) {
+            out.writeBoolean(client.onlyReads);
+        }
         client.node.frame(client, out.toBytes());
     }
 

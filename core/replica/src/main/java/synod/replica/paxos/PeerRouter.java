@@ -118,6 +118,9 @@ final class PeerRouter {
 
     private void onTouches(long now, NodeId from, long[] sessions) {
         if (sessions.length == 0) {
+            if (from.equals(log.leader())) {
+                front.clients().leases().onExpiryPaused(0);
+            }
             log.onReceiving(now, from);
         } else {
             touch(sessions);

@@ -49,7 +49,7 @@ final class SessionReports {
             answered.report.onConfirmed();
         } else if (log.leader() != null) {
             // The leader is elected, but its first slot is not chosen yet.
-            clients.leases().onElection();
+            clients.leases().onExpiryPaused(log.roundNanos());
         }
     }
 
@@ -59,7 +59,7 @@ final class SessionReports {
 
     void onTick(long now) {
         if (log.isElecting(now) || (self.equals(log.leader()) && !log.isLeading() && log.isInTouch(now))) {
-            clients.leases().onElection();
+            clients.leases().onExpiryPaused(log.roundNanos());
         }
     }
 

@@ -33,8 +33,8 @@ final class Leadership {
         /** Answers a learner, or this server itself. */
         void reply(long connection, QuorumPacket packet);
 
-        /** The client of a session was heard. */
-        void onTouched(SessionPackets.Touch touch);
+        /** The client of a session was heard. Returns false if the end of the session is on its way. */
+        boolean onTouched(SessionPackets.Touch touch);
 
         /** Sends a ping to the learners that are in sync. */
         void ping(QuorumPacket packet);
@@ -102,11 +102,12 @@ final class Leadership {
         switch (packet.type()) {
             case ForwardedRequest.TYPE -> add(admit(connection, packet, ForwardedRequest.of(packet)));
             case SessionPackets.REVALIDATE -> {
-                if (SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(packet)))
-                                .session()
-                        == SessionPackets.RECEIPT) {
+                SessionPackets.Touch touch = SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(packet)));
+                if (touch.session() == SessionPackets.RECEIPT) {
                     receipts.addLast(new Receipt(rounds.next(), connection));
                 } else {
+                    // The wait for room must not cost the session.
+                    host.onTouched(touch);
                     add(new Arrived(connection, packet, false));
                 }
             }
@@ -215,10 +216,7 @@ final class Leadership {
     private void attach(Arrived asked) throws MalformedBytesException {
         SessionPackets.Touch touch = SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(asked.packet)));
         long session = touch.session();
-        boolean isValid = resolver.attach(session, asked.connection);
-        if (isValid) {
-            host.onTouched(touch);
-        }
+        boolean isValid = resolver.attach(session, asked.connection) && host.onTouched(touch);
         host.reply(asked.connection, SessionPackets.validity(new SessionPackets.Validity(session, isValid)));
     }
 

@@ -288,8 +288,8 @@ public final class ZabReplica implements Node {
         }
 
         @Override
-        public void onTouched(SessionPackets.Touch touch) {
-            front.clients().sessionTimers().onTouched(touch.session(), touch.timeoutMillis(), now);
+        public boolean onTouched(SessionPackets.Touch touch) {
+            return front.clients().sessionTimers().onTouched(touch.session(), touch.timeoutMillis(), now);
         }
 
         @Override

@@ -161,7 +161,7 @@ final class ZabService {
         front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
         commands.showVersion(core.members().membership(), core.members().version());
         ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
-        front.clients().leases().onElection();
+        front.clients().leases().onExpiryPaused(0);
         front.clients().leases().onLeaderReachable();
         front.clients().onServing(mode());
     }

@@ -55,6 +55,12 @@ final class ClientState extends PendingRequests implements ClientView {
     /** Bytes may leave until this time of the {@link SuspendAwareClock}. */
     long sendsUntil;
 
+    /** True for a client that may be the one for Node.js, which postpones its ping whenever it receives anything. */
+    boolean postponesPings;
+
+    /** The time of the {@link SuspendAwareClock} at which watch events last left without a reply. */
+    long eventAt;
+
     /** True if the output has more than watch events. */
     boolean hasUnsentReply;
 

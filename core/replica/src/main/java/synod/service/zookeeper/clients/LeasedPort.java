@@ -135,6 +135,7 @@ final class LeasedPort implements ClientPort {
         if (connection == null) {
             port.reply(id, buffer, offset, length);
         } else if (permits(connection) && (waiting.isEmpty() || !waiting.containsKey(id))) {
+            connection.eventAt = connection.hasUnsentReply ? connection.eventAt : clock.nanos();
             connection.hasUnsentReply = false;
             port.reply(id, buffer, offset, length);
         } else {

@@ -124,6 +124,9 @@ final class RequestRouter {
             // A client that only repeats its credentials does not keep its session.
             touches.onHeard(connection);
         }
+        if (header.type() == OpCode.PING) {
+            touches.onPing(connection);
+        }
         if (backpressure.follows(connection, frame, isLate)) {
             return;
         }

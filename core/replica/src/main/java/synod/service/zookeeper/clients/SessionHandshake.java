@@ -46,6 +46,12 @@ final class SessionHandshake {
     private final SessionLeases leases;
     private final CommandLog log;
     private final PausedFrames pausedFrames;
+    private final LeaseTimes times;
+
+    /** Until this time, a request may have waited in its socket during a pause of this server. */
+    private long suspectsUntil = Long.MIN_VALUE;
+
+    private long attachmentsBeforePause;
 
     SessionHandshake(
             ServerContext server,
@@ -65,8 +71,25 @@ final class SessionHandshake {
         this.port = server.held;
         this.router = router;
         this.leases = leases;
+        this.times = new LeaseTimes(settings.tickNanos());
         this.log = server.log;
         this.pausedFrames = pausedFrames;
+    }
+
+    /** This server has not run for this time. Its reports are due more often, so a long time is a pause. */
+    void onIdle(long nanos) {
+        if (nanos > times.graceNanos()) {
+            attachmentsBeforePause = server.now - nanos < suspectsUntil ? attachmentsBeforePause : state.attachments();
+            suspectsUntil = server.now + times.slackNanos();
+        }
+    }
+
+    /** Then the client has probably given up its request here. If not, it loses one attempt. */
+    private boolean hasMovedDuringPause(long session) {
+        return server.now < suspectsUntil
+                && !hasZab()
+                && state.sessions().contains(session)
+                && state.sessions().attachment(session) > attachmentsBeforePause;
     }
 
     /** Takes the first frame of a connection. */
@@ -108,6 +131,8 @@ final class SessionHandshake {
             joinReadOnly(connection, request, timeoutMillis);
         } else if (state.shipping().isReadOnly()) {
             joinMirror(connection, request, timeoutMillis);
+        } else if (hasMovedDuringPause(session)) {
+            clients.close(connection, CloseReason.SESSION_MOVED);
         } else {
             join(connection, request, timeoutMillis);
         }
@@ -167,7 +192,9 @@ final class SessionHandshake {
      */
     void onOvertaken(ClientState connection) {
         ConnectRequest request = connection.paused == null ? null : connection.paused.request();
-        if (request != null && server.now - connection.heardAt < new LeaseTimes(settings.tickNanos()).slackNanos()) {
+        if (request != null
+                && server.now - connection.heardAt < times.slackNanos()
+                && !hasMovedDuringPause(request.sessionId())) {
             attach(request, timeoutOf(request));
             log.submit(connection.id);
         } else {
@@ -303,6 +330,8 @@ final class SessionHandshake {
         connection.isReadOnly = isReadOnly;
         connection.acceptsReadOnly = request.readOnly();
         connection.timeoutMillis = timeoutMillis;
+        connection.postponesPings = !request.saidReadOnly();
+        connection.eventAt = server.leased.clock.nanos() - times.leaseNanos(timeoutMillis);
         connection.acceptsRefusals = request.acceptsRefusals();
         connection.codes = KnownCodes.of(request, server.settings.protocol().hasExactCodes());
         if (connection.state != ClientState.State.JOINING) {

@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.session.AbandonedSessions;
 import synod.service.zookeeper.session.LeaseTimes;
+import synod.wire.zookeeper.ReplyEncoder;
+import synod.wire.zookeeper.Xid;
 
 /**
  * Renews the leases of this server's sessions by reports to the leader, and sends clients away while the reports get no answer.
@@ -18,6 +20,7 @@ public final class SessionLeases {
     private final LeaseTimes times;
     private final LeasedPort port;
     private final ClientTable clients;
+    private final Replies replies;
     private final SessionTouches touches;
     private final AbandonedSessions abandoned;
     private final Consumer<ClientState> released;
@@ -34,7 +37,7 @@ public final class SessionLeases {
     /** The state has everything that was chosen before this time. */
     private long caughtUpAt;
 
-    private long electionAt;
+    private long expiryResumesAt;
 
     /** True if output waits for the next report. */
     private boolean isUrgent;
@@ -51,12 +54,13 @@ public final class SessionLeases {
         this.times = new LeaseTimes(server.settings.tickNanos());
         this.port = server.leased;
         this.clients = connections.clients();
+        this.replies = connections.replies();
         this.touches = connections.touches();
         this.abandoned = abandoned;
         this.released = released;
         this.reportedAt = server.now;
         this.caughtUpAt = server.now;
-        this.electionAt = server.now;
+        this.expiryResumesAt = server.now;
     }
 
     /** Sets the way to the leader. */
@@ -64,8 +68,10 @@ public final class SessionLeases {
         leader = receiver;
     }
 
-    void advance() {
-        if (port.clock.advance(server.now, server.wallMillis) > times.reportNanos()) {
+    /** Takes the new time. Returns the time that the monotonic clock has missed. */
+    long advance() {
+        long missedNanos = port.clock.advance(server.now, server.wallMillis);
+        if (missedNanos > times.reportNanos()) {
             // Otherwise the watch events of idle clients would wait for their next ping.
             clients.forEachState(connection -> {
                 if (connection.session != 0
@@ -75,6 +81,7 @@ public final class SessionLeases {
             });
             isUrgent = true;
         }
+        return missedNanos;
     }
 
     /** The command that creates or attaches a session is its first report. The lease counts only if that command succeeds. */
@@ -89,9 +96,13 @@ public final class SessionLeases {
         report();
     }
 
-    /** A quorum elects a leader, which will give each session a whole timeout. No other server would serve a client better now. */
-    public void onElection() {
-        electionAt = server.now;
+    /**
+     * A quorum elects a leader, or the leader is in a long step. No session expires meanwhile, and no other server would serve better.
+     *
+     * @param roundTripNanos the time until the next such sign, or an answer, can arrive
+     */
+    public void onExpiryPaused(long roundTripNanos) {
+        expiryResumesAt = Math.max(expiryResumesAt, server.now + Math.min(roundTripNanos, times.graceNanos()));
     }
 
     /** Returns true if this server is too far behind for any client. */
@@ -103,7 +114,7 @@ public final class SessionLeases {
     boolean isTooFarBehindFor(int timeoutMillis) {
         return server.now - caughtUpAt >= Math.min(times.sendAwayNanos(timeoutMillis), server.settings.maxAgeNanos())
                 && open.size() >= 2
-                && server.now - Math.max(open.getFirst().sentAt, electionAt) >= times.slackNanos();
+                && server.now - Math.max(open.getFirst().sentAt, expiryResumesAt) >= times.slackNanos();
     }
 
     void onTick() {
@@ -112,8 +123,12 @@ public final class SessionLeases {
         }
         while (open.size() > 2 && server.now - open.getFirst().sentAt > server.settings.maxAgeNanos()) {
             open.removeFirst().end();
+            if (server.isServing()) {
+                noteLag();
+            }
         }
         sendAway();
+        useEndingLeases();
         report();
     }
 
@@ -129,6 +144,21 @@ public final class SessionLeases {
         if (hasClosed) {
             noteLag();
         }
+    }
+
+    /** While the leader is silent, a waiting client gets a last sign of life. Its patience then lasts as long as its session. */
+    private void useEndingLeases() {
+        if (open.isEmpty() || server.now - open.getFirst().sentAt < times.graceNanos()) {
+            return;
+        }
+        clients.matching(connection -> {
+                    long leftNanos = connection.sendsUntil - port.clock.nanos();
+                    return connection.state == ClientState.State.OPEN
+                            && connection.outstanding() > 0
+                            && leftNanos > 0
+                            && leftNanos <= 2 * times.reportNanos();
+                })
+                .forEach(connection -> ReplyEncoder.done(replies.to(connection), Xid.PING, 0));
     }
 
     /** Tells the operator why clients are closed or refused, once until this server has caught up. */
@@ -147,15 +177,16 @@ public final class SessionLeases {
         leader.accept(report);
     }
 
-    /** A reply renews the lease that it waits for. A watch event does not, because its client may be dead. */
+    /** A reply renews the lease that it waits for. A watch event usually does not, because its client may be dead. */
     void endOfBatch() {
         for (ClientState connection : port.takeBlocked()) {
             if (port.hasOverflowed(connection)) {
                 clients.close(connection, CloseReason.LEASE_ENDED);
             } else if (!connection.gone && !connection.isLocal && !connection.isReported) {
-                boolean awaitsReply = connection.hasUnsentReply || connection.awaitsRoom;
+                boolean isSilentForUs =
+                        connection.hasUnsentReply || connection.awaitsRoom || touches.hasPostponedPing(connection);
                 isUrgent |= connection.touched
-                        || (awaitsReply
+                        || (isSilentForUs
                                 && connection.sendsUntil - port.clock.nanos() <= 0
                                 && touches.onWaiting(connection));
             }

@@ -197,9 +197,10 @@ public final class ZooKeeperClients implements ClientSide {
 
     @Override
     public void advance(long now, long wallMillis) {
+        long idleNanos = now - server.now;
         server.now = now;
         server.wallMillis = wallMillis;
-        leases.advance();
+        handshake.onIdle(idleNanos + leases.advance());
     }
 
     @Override

@@ -111,11 +111,17 @@ public final class SessionExpiry {
         }
     }
 
-    /** With ZAB, only the reports show the timeout that a client has got at its last connect. */
-    public void onTouched(long session, int timeoutMillis, long now) {
-        if (leading && timers.touch(session, time(now)) && timeoutMillis > 0) {
+    /**
+     * With ZAB, only the reports show the timeout that a client has got at its last connect.
+     *
+     * @return false if this leader has decided to end the session already
+     */
+    public boolean onTouched(long session, int timeoutMillis, long now) {
+        boolean hasTimer = leading && timers.touch(session, time(now));
+        if (hasTimer && timeoutMillis > 0) {
             timers.add(session, timeoutMillis, time(now));
         }
+        return hasTimer || !sessions.contains(session);
     }
 
     public void onTick(long now, boolean isFollowed, Expiry expiry) {

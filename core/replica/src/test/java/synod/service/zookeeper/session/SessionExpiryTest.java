@@ -59,4 +59,15 @@ class SessionExpiryTest {
         run(5 * SECOND, 8 * SECOND);
         assertThat(expired).containsExactly(session);
     }
+
+    @Test
+    void reportAfterTheDecisionIsRefused() {
+        long session = sessions.create(TIMEOUT_MILLIS, 1, 1);
+        expiry.onElected(0);
+        assertThat(expiry.onTouched(session, 2 * TIMEOUT_MILLIS, 0)).isTrue();
+        run(0, 8 * SECOND);
+        assertThat(expired).as("the timeout of the report counts").isEmpty();
+        run(8 * SECOND, 9 * SECOND);
+        assertThat(expiry.onTouched(session, TIMEOUT_MILLIS, 9 * SECOND)).isFalse();
+    }
 }

@@ -1,0 +1,156 @@
+package synod.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import synod.kernel.ByteWriter;
+import synod.kernel.Membership;
+import synod.replica.log.CloseReason;
+import synod.replica.wire.peer.PeerMessage;
+import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.clients.LagNote;
+import synod.tree.Paths;
+import synod.wire.zookeeper.OpCode;
+
+/** The leases of sessions in whole servers, with ZooKeeper's usual tick. */
+final class SessionLeasesTest {
+    private static final int TIMEOUT = 12_000;
+    private static final int REPLY_BYTES = 8_000;
+
+    private final Ensemble ensemble = new Ensemble(
+            Membership.ofVoters(1, 2, 3),
+            tiny -> ZooKeeperSettings.defaults(2_000)
+                    .withLimits(new ClientLimits(
+                            ClientLimits.UNLIMITED,
+                            REPLY_BYTES,
+                            1 << 20,
+                            1 << 20,
+                            1_000,
+                            4_000,
+                            new ClientLimits.Loans(0, 0, 0))));
+    private Ensemble.Node follower;
+    private TestClient client;
+
+    @BeforeEach
+    void connect() {
+        ensemble.runUntilServing();
+        follower = ensemble.follower();
+        client = TestClient.connect(ensemble, follower, TIMEOUT);
+        client.create("/lock", "", 1);
+    }
+
+    private void loseReports(boolean areLost) {
+        ensemble.lost = message -> areLost && message instanceof PeerMessage.QuorumBarrier;
+    }
+
+    @Test
+    void readsOfAnIdleClientNeedNoMessage() {
+        ensemble.delayMillis = 40;
+        for (int afterPing = 0; afterPing < 600; afterPing += 50) {
+            ensemble.run(TIMEOUT / 3);
+            client.ping();
+            ensemble.run(afterPing);
+            client.send(OpCode.GET_DATA, TestClient.readBody("/lock", false));
+            ensemble.run(2);
+            assertThat(client.answers.pollFirst())
+                    .as("%d ms after a ping", afterPing)
+                    .isNotNull();
+        }
+    }
+
+    @Test
+    void readWaitsForTheRepetitionOfALostReport() {
+        ensemble.run(TIMEOUT / 2);
+        loseReports(true);
+        client.send(OpCode.GET_DATA, TestClient.readBody("/lock", false));
+        ensemble.run(1_000);
+        assertThat(client.answers).isEmpty();
+        loseReports(false);
+        assertThat(client.await().error()).isZero();
+    }
+
+    @Test
+    void eventsWaitForThePingOfASilentClient() {
+        changeAfterSilence(3);
+        assertThat(client.events).isEmpty();
+        client.ping();
+        ensemble.run(20);
+        assertThat(client.events).hasSize(3);
+    }
+
+    @Test
+    void tooManyWaitingEventsCloseTheConnection() {
+        changeAfterSilence(30);
+        assertThat(client.events).isEmpty();
+        assertThat(client.reason).isEqualTo(CloseReason.LEASE_ENDED);
+    }
+
+    private void changeAfterSilence(int changes) {
+        client.addWatch("/lock", false);
+        ensemble.run(TIMEOUT / 2);
+        TestClient writer = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
+        for (int i = 0; i < changes; i++) {
+            writer.set("/lock", "", -1);
+        }
+        ensemble.run(100);
+    }
+
+    @Test
+    void serverWithoutAnswersShedsShortSessionsFirstAndSaysSo() {
+        TestClient patient = TestClient.connect(ensemble, follower, 40_000);
+        loseReports(true);
+        ensemble.run(TIMEOUT / 2 + 250);
+        assertThat(List.of(client.closed, patient.closed)).containsExactly(true, false);
+        assertThat(TestClient.resume(ensemble, follower, TIMEOUT, client.session, client.password).closed)
+                .isTrue();
+        ensemble.run(4_250);
+        assertThat(patient.closed).isTrue();
+        assertThat(follower.status().serving()).isFalse();
+
+        loseReports(false);
+        ensemble.runUntilServing();
+        assertThat(follower.notes)
+                .filteredOn(LagNote.class::isInstance)
+                .hasSize(2)
+                .endsWith(new LagNote(0));
+    }
+
+    @Test
+    void syncNeedsAQuorumAlthoughTheLeaderHasItsLease() {
+        TestClient atLeader = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
+        ensemble.leader().cut = true;
+        ByteWriter root = new ByteWriter(8);
+        root.writeSized(Paths.ROOT);
+        atLeader.send(OpCode.SYNC, root);
+        ensemble.run(1_000);
+        assertThat(atLeader.closed).isFalse();
+        assertThat(atLeader.answers).isEmpty();
+    }
+
+    @Test
+    void eventsDoNotWaitForAPingThatAnEarlierEventHasPostponed() {
+        TestClient node = TestClient.inOldForm(ensemble, follower, TIMEOUT);
+        node.addWatch("/lock", false);
+        for (int i = 1; i <= 3; i++) {
+            ensemble.run(TIMEOUT / 4);
+            client.set("/lock", "", -1);
+            ensemble.run(20);
+            assertThat(node.events).hasSize(i);
+        }
+    }
+
+    @Test
+    void requestFromThePauseOfAServerDoesNotTakeTheSessionBack() {
+        follower.pausedUntil = ensemble.now() + 2_000_000_000L;
+        TestClient moved = TestClient.resume(ensemble, ensemble.leader(), TIMEOUT, client.session, client.password);
+        ensemble.run(2_050);
+        TestClient.begin(ensemble, follower, TIMEOUT, client.session, client.password);
+        ensemble.run(1_000);
+        assertThat(moved.closed).isFalse();
+        assertThat(TestClient.resume(ensemble, follower, TIMEOUT, client.session, client.password).closed)
+                .isFalse();
+    }
+}
