@@ -75,10 +75,26 @@ public final class GuaranteeChecker {
                 () -> name + " had ended at " + time(session.endedAt) + ", and was connected until " + time(last.to()));
         if (session.endedAt < session.diedAt) {
             lostSessions++;
+            checkLoss(name, session, last);
         } else if (session.diedAt != ClientHistory.NEVER) {
             checkEnd(name, session, last);
         }
         session.connections.forEach(connection -> checkConnection(name, session, connection));
+    }
+
+    /** With one bad server that runs, a quarter of five ticks is enough for a client to reach a good one. */
+    private void checkLoss(String name, Session session, Connection last) {
+        List<Fault> during = faultsIn(Math.min(last.to(), session.endedAt) - session.timeoutNanos, session.endedAt);
+        if (last.isLost() && session.timeoutNanos >= 5 * bounds.tickNanos()) {
+            require(
+                    Guarantee.EARLY_NOTICE,
+                    during.size() > 1
+                            || during.stream()
+                                    .anyMatch(fault -> fault.disturbsQuorum()
+                                            || fault.pauseNanos() > 0
+                                            || fault.servers().size() > 1),
+                    () -> name + " of a live client had ended at " + time(session.endedAt));
+        }
     }
 
     private void checkConnection(String name, Session session, Connection connection) {
@@ -105,7 +121,11 @@ public final class GuaranteeChecker {
     private void checkEnd(String name, Session session, Connection last) {
         boolean isPlain = !session.hadOpenRequests
                 && last.to() == session.diedAt
-                && faultsIn(session.diedAt, session.aliveAt).isEmpty();
+                && faultsIn(session.diedAt, session.aliveAt).stream()
+                        .noneMatch(fault -> fault.pauseNanos() > 0
+                                || fault.disturbsQuorum()
+                                || session.connections.stream()
+                                        .anyMatch(used -> fault.servers().contains(used.server())));
         long boundNanos = isPlain
                 ? session.timeoutNanos + session.timeoutNanos / 100 + bounds.tickNanos()
                 : 3 * session.timeoutNanos + 2 * bounds.tickNanos();

@@ -67,7 +67,7 @@ public final class History {
         }
     }
 
-    /** Removes an operation that was not sent. */
+    /** Removes an operation that was not sent, or that has no effect for another reason. */
     public synchronized void withdraw(int id) {
         Entry entry = entry(id);
         entries.set(id, null);

@@ -466,6 +466,7 @@ public final class SimNetwork implements Peers {
             isolatedUntil[path.from.value()] = 0;
             path.cloggedUntil = 0;
             path.losesUntil = 0;
+            path.busyUntil = 0;
             // Old messages on a clogged path must not delay new ones.
             path.lastArrival = 0;
             setCut(path, false, false);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import synod.sim.world.Check;
+import synod.sim.world.TooManyFaultsException;
 import synod.sim.world.WorldResult;
 import synod.sim.world.all.WorkloadKind;
 
@@ -77,7 +78,7 @@ final class CampaignReport {
                 "%s seed %d: %s; %s, %,d events, %.1f simulated seconds, fingerprint %016x%n",
                 run.subject(),
                 result.seed(),
-                failure == null ? "passed" : "FAILED",
+                verdict(result),
                 run.work(),
                 result.events(),
                 result.simulatedNanos() / 1e9,
@@ -86,6 +87,15 @@ final class CampaignReport {
             failure.lines().forEach(line -> out.println("  " + line));
             failures.add(run.command());
         }
+    }
+
+    private static String verdict(WorldResult result) {
+        if (result.failure() != null) {
+            return "FAILED";
+        }
+        return result.effects().containsKey(TooManyFaultsException.UNDECIDED)
+                ? TooManyFaultsException.UNDECIDED
+                : "passed";
     }
 
     void printTotals(int seeds, long wallNanos, long cpuNanos) {

@@ -24,6 +24,7 @@ public enum Check {
     NEW_ENSEMBLE("a seeded ensemble has the saved writes, and takes new ones"),
     ONE_HOLDER("two clients never believe that they hold one lock"),
     FRESH_CACHE("a cached file is not older than a completed write"),
+    SMALLEST_VOTER("the data stays within the memory of the smallest voter"),
     REQUEST_MEMORY("requests stay within their memory, and give it back"),
     MIRRORED_STATE("each state of a mirror was a state of its source"),
     SEMI_SYNC("a semi-synchronous answer waits for the mirror"),

@@ -1,7 +1,10 @@
 package synod.sim.world;
 
-/** Ends a run whose faults have gone beyond those for which the manual promises progress. All checks until then have passed. */
+/** Ends a run whose faults have gone beyond those for which the guarantees promise progress. Only its safety is judged. */
 public final class TooManyFaultsException extends RuntimeException {
+    /** The count of such runs, and their verdict in a report. */
+    public static final String UNDECIDED = "undecided: no quorum is left";
+
     private static final long serialVersionUID = 1;
 
     /** @param reason its name among the events in the report of a campaign */

@@ -147,6 +147,9 @@ public interface Workload {
     /** Runs the world until this workload has finished. It must leave an ensemble that takes writes, with its first members. */
     default void onHealed(World world) {}
 
+    /** The run ends without {@link #onFinished}, because its faults have left no quorum. */
+    default void onQuorumLost(World world) {}
+
     /** The run is over. */
     default void onFinished(World world) {}
 

@@ -315,10 +315,7 @@ public final class World {
         trace(null, voters() + " voters, " + (nodes.size() - voters()) + " observers, " + plan);
         String failure = null;
         try {
-            runPhases();
-        } catch (TooManyFaultsException beyond) {
-            trace(null, "the run ends: " + beyond.getMessage());
-            count(String.valueOf(beyond.getMessage()));
+            runWhileQuorumIsPossible();
         } catch (ViolationException | InvariantViolationException broken) {
             failure = WorldResult.describe(String.valueOf(broken.getMessage()), broken, 2);
         } catch (RuntimeException unexpected) {
@@ -328,6 +325,17 @@ public final class World {
             trace(null, "FAILURE: " + failure);
         }
         return result(failure);
+    }
+
+    private void runWhileQuorumIsPossible() {
+        try {
+            runPhases();
+        } catch (TooManyFaultsException beyond) {
+            trace(null, "the run ends: " + beyond.getMessage());
+            count(String.valueOf(beyond.getMessage()));
+            count(TooManyFaultsException.UNDECIDED);
+            workloads.forEach(workload -> workload.onQuorumLost(this));
+        }
     }
 
     private void runPhases() {

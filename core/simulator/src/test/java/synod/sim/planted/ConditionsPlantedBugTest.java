@@ -32,9 +32,9 @@ final class ConditionsPlantedBugTest {
                 PlantedBug.of(
                         "a held follower sends its clients away early",
                         "disconnects the client",
-                        "ServingState",
-                        "cutOffNanos * 12 / 5",
-                        "cutOffNanos * 4"),
+                        "LeaseTimes",
+                        "* 5 / 12",
+                        "/ 5"),
                 PlantedBug.of(
                         "only a leader ends sessions",
                         "a dead session has outlived",

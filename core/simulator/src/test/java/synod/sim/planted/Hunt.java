@@ -1,7 +1,10 @@
 package synod.sim.planted;
 
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import synod.check.FaultEpisode;
+import synod.check.FaultEpisode.Kind;
 import synod.kernel.InvariantViolationException;
 import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
@@ -13,6 +16,8 @@ import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.WorkloadKind;
 import synod.sim.world.all.WorldShape;
 import synod.sim.world.conditions.BadDays;
+import synod.sim.world.guarantees.GuaranteeWorkload;
+import synod.sim.world.guarantees.Timers;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.migration.MigrationScripts;
 import synod.sim.world.mirror.MirrorScripts;
@@ -32,6 +37,8 @@ public final class Hunt {
     static final BugSearch SEARCH = new BugSearch(Hunt.class);
 
     private static final long SECOND = 1_000_000_000L;
+
+    private static final Timers USUAL_TIMERS = new Timers(2_000, 0, false, false, false);
 
     private Hunt() {}
 
@@ -235,6 +242,56 @@ public final class Hunt {
 
     public static @Nullable String majority(long seed) {
         return foundBy("MajorityChecker", seed, WorkloadKind.MEMBERS);
+    }
+
+    /** Runs a world of {@code sim guarantees} with three servers, and only with the drawn episodes that pass a test. */
+    private static @Nullable String episodes(long seed, Timers timers, Predicate<FaultEpisode> wanted) {
+        return GuaranteeWorkload.run(seed, 3, null, timers, wanted).failure();
+    }
+
+    private static Predicate<FaultEpisode> atFollower(Kind... kinds) {
+        return episode -> !episode.atLeader() && episode.kinds().equals(Set.of(kinds));
+    }
+
+    public static @Nullable String flappingFollower(long seed) {
+        return episodes(seed, USUAL_TIMERS, atFollower(Kind.FLAPPING));
+    }
+
+    public static @Nullable String thinLink(long seed) {
+        return episodes(seed, USUAL_TIMERS, atFollower(Kind.THIN_LINK));
+    }
+
+    public static @Nullable String pausingFollower(long seed) {
+        return episodes(seed, USUAL_TIMERS, atFollower(Kind.CUT, Kind.PAUSES));
+    }
+
+    public static @Nullable String longElections(long seed) {
+        return episodes(seed, new Timers(2_000, 1_500, false, false, false), atFollower(Kind.CUT));
+    }
+
+    public static @Nullable String suspendedLeader(long seed) {
+        return episodes(
+                seed,
+                USUAL_TIMERS,
+                episode -> episode.atLeader() && episode.kinds().contains(Kind.SUSPENSION));
+    }
+
+    public static @Nullable String localSessions(long seed) {
+        return episodes(seed, new Timers(2_000, 0, false, true, false), atFollower(Kind.FLAPPING));
+    }
+
+    public static @Nullable String zabGuarantees(long seed) {
+        return episodes(
+                seed,
+                new Timers(2_000, 0, true, false, false),
+                episode -> episode.kinds().contains(episode.atLeader() ? Kind.CUT : Kind.SLOW_DISK));
+    }
+
+    public static @Nullable String pausingMaster(long seed) {
+        return episodes(
+                seed,
+                new Timers(2_000, 0, false, false, true),
+                episode -> episode.atLeader() && episode.kinds().equals(Set.of(Kind.PAUSES)));
     }
 
     /** Stands for a simulation whose checker notices nothing. */

@@ -155,7 +155,7 @@ final class LockPlantedBugTest {
                         "a master answers without a check of its lease",
                         "after a later one began",
                         CLIENTS,
-                        "log.awaitRead(remember(call));",
+                        "log.awaitLeasedRead(remember(call));",
                         "onReadable(remember(call));"),
                 PlantedBug.of(
                         "a new master changes a file that a silent session has cached",

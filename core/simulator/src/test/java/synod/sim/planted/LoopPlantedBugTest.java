@@ -15,8 +15,8 @@ final class LoopPlantedBugTest {
                         "the frames of a turn wait for another input",
                         "waits outside of a turn",
                         "Turns",
-                        "        isOpen = false;\n        takeFrames();",
-                        "        isOpen = false;"),
+                        "if (frames.hasNext()) {",
+                        "if (false) {"),
                 PlantedBug.of(
                         "a turn does not set the timer",
                         "stays in the past",

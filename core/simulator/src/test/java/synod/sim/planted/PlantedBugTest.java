@@ -39,6 +39,7 @@ final class PlantedBugTest extends BugListsTestCase {
         return Stream.of(
                         ofProtocols,
                         ZabPlantedBugTest.listsOfServers(),
+                        GuaranteePlantedBugTest.lists(),
                         WorkloadPlantedBugTest.lists(),
                         OperationsPlantedBugTest.lists())
                 .flatMap(lists -> lists);

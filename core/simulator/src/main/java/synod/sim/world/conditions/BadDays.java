@@ -26,8 +26,8 @@ public final class BadDays implements Workload {
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final long SESSION_NANOS = SteadyClient.SESSION_MILLIS * MILLISECOND;
 
-    /** The last touch reaches the leader a quarter of a tick late. The leader waits for one more report, and for an eighth of a tick. */
-    private static final long ROUNDING_NANOS = 1_250 * MILLISECOND;
+    /** The last report is an eighth of a tick late. The leader adds half a tick, and rounds up to a sixteenth. */
+    private static final long ROUNDING_NANOS = 1_375 * MILLISECOND;
 
     private final Conditions conditions;
     private final SplittableRandom random;

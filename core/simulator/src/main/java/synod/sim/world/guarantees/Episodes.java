@@ -8,6 +8,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import synod.check.FaultEpisode;
 import synod.check.FaultEpisode.Kind;
+import synod.kernel.Membership;
 import synod.replica.Status;
 import synod.sim.disk.DiskFaults;
 import synod.sim.host.LinkCondition;
@@ -23,6 +24,11 @@ public final class Episodes implements Workload {
         /** Returns false for an episode that must be drawn again. */
         default boolean wants(FaultEpisode episode) {
             return true;
+        }
+
+        /** Returns true if a checker takes reads by a lease for linearizable. */
+        default boolean reliesOnClocks(World world) {
+            return world.readsRelyOnClocks();
         }
 
         /** The links of a server carry so few bytes for this time. */
@@ -128,13 +134,20 @@ public final class Episodes implements Workload {
 
         void begin() {
             running.add(this);
+            world.count("episode");
             world.trace(server.id, "begins " + episode + (losesBytes ? ", loses bytes" : ""));
-            every(
-                    POLL_NANOS,
-                    () -> hitsQuorum |= leads(server)
-                            || 2 * running.size() > world.membership().voters().size());
+            every(POLL_NANOS, () -> hitsQuorum |= leads(server) || !haveOthersAQuorum());
             episode.kinds().forEach(this::cause);
             world.timeline().after(episode.nanos(), this::end);
+        }
+
+        private boolean haveOthersAQuorum() {
+            Membership members = world.membership();
+            return 2
+                            * running.stream()
+                                    .filter(each -> members.indexOf(each.server.id) >= 0)
+                                    .count()
+                    < members.voters().size();
         }
 
         private void cause(Kind kind) {
@@ -166,7 +179,7 @@ public final class Episodes implements Workload {
 
         /** The machine takes no packets, and its peers repeat them a little later than its clients. Reads by a lease need running clocks. */
         private void suspend() {
-            standStill(world.readsRelyOnClocks() ? server::pause : server::suspend);
+            standStill(listener.reliesOnClocks(world) ? server::pause : server::suspend);
             cut(peers, episode.downNanos() + random.nextLong(POLL_NANOS));
         }
 

@@ -123,6 +123,11 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
         return wanted.test(episode);
     }
 
+    @Override
+    public boolean reliesOnClocks(World world) {
+        return world.readsRelyOnClocks() && lockHolders != null;
+    }
+
     /** Fills the link from one side or from both. A holder dies while its last write waits behind that. */
     @Override
     public void onThinLink(SimServer server, long bytesPerSecond, long nanos) {

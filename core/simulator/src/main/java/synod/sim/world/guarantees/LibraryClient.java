@@ -41,7 +41,8 @@ final class LibraryClient implements ClientConnection.User {
         long attempt = connection.connection();
         world.timeline().after(timeoutNanos / world.nodes().size(), () -> {
             if (connection.connection() == attempt && !connection.isConnected()) {
-                connection.disconnect("no reply to the connect request");
+                // A server does not read while it waits for the log, so it would not notice a close.
+                connection.onClosed("no reply to the connect request");
             }
         });
     }

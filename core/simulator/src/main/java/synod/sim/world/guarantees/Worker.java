@@ -64,7 +64,7 @@ final class Worker {
     /** Sends one read or write. */
     void useCounter() {
         if (!writes) {
-            read(all.anyServer(), syncs && !world.areReadsLinearizable(), false);
+            read(all.anyServer(), syncs, false);
         } else if (!hasCounter) {
             Request create = SimRequests.create(Clients.counterOf(home), "0", CreateMode.PERSISTENT);
             connection.send(
@@ -110,7 +110,7 @@ final class Worker {
         Runnable get = () -> connection.send(new ClientRequest.GetData(SimRequests.bytes(counter), false), reply -> {
             if (reply.error() == 0 || reply.error() == ErrorCode.NO_NODE.code()) {
                 long found = reply.error() == 0 ? Long.parseLong(reply.readString()) : 0;
-                boolean isFresh = isSynced || world.areReadsLinearizable();
+                boolean isFresh = isSynced || (world.areReadsLinearizable() && !world.readsRelyOnClocks());
                 all.history().read(counter, new ClientHistory.Read(found, isFresh, isOwn, askedAt, world.now()));
                 doubtfulSession = 0;
             }

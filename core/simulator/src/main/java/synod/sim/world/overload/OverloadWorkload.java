@@ -23,6 +23,7 @@ import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.StateLimit;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
+import synod.sim.world.Check;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -63,6 +64,12 @@ public final class OverloadWorkload implements Workload {
 
     /** The most data that could not be refused: at feature level 1, or with the registry that a source hands to its successor. */
     private long unlimitedBytes;
+
+    /** The most data while the smallest voter had not announced its memory. */
+    private long unannouncedBytes;
+
+    /** The limit of the ensemble that each node knew at the end of its last batch of inputs. */
+    private final Map<NodeId, Long> announced = new TreeMap<>();
 
     /**
      * @param greedyClients the number of greedy clients
@@ -178,23 +185,40 @@ public final class OverloadWorkload implements Workload {
         if (replica.featureLevel() < FeatureLevel.SECOND || isPromoted) {
             unlimitedBytes = Math.max(unlimitedBytes, memory.data().bytes());
         }
-        long limitBytes = (long) extraBytes + MAX_STATE_BYTES;
-        // The last accepted write may exceed the limit.
-        long writeBytes = 2L * world().workloads.longestValueBytes();
-        require(
-                node,
-                "data",
-                memory.data().bytes(),
-                Math.max(StateLimit.forData(limitBytes), unlimitedBytes)
-                        + StateLimit.forLocks(limitBytes)
-                        + writeBytes
-                        + (mirrors.contains(node.id) ? beyondTheLimitOfAMirror(limitBytes) : 0));
+        long dataBytes = memory.data().bytes();
+        requireData(node, dataBytes, (long) extraBytes + MAX_STATE_BYTES, unlimitedBytes);
+        long smallestBytes = replica.membership().voters().stream()
+                .map(voter -> limits.get(voter.id()))
+                .mapToLong(own -> own == null ? 0 : own.stateBytes())
+                .min()
+                .orElseThrow();
+        long inForce = replica.front().state().memory().limitBytes();
+        if (!Objects.equals(announced.put(node.id, inForce), smallestBytes) || inForce != smallestBytes) {
+            unannouncedBytes = Math.max(unannouncedBytes, dataBytes);
+        } else {
+            world().judge(Check.SMALLEST_VOTER);
+            requireData(node, dataBytes, smallestBytes, Math.max(unlimitedBytes, unannouncedBytes));
+        }
         Long others = dataBytesAtSlot.putIfAbsent(
                 List.of(node.lastSwitch(), replica.appliedSlot()), memory.data().bytes());
         if (others != null && others != memory.data().bytes()) {
             throw new ViolationException(node + " counts " + memory.data().bytes() + " bytes of data at slot "
                     + replica.appliedSlot() + ", and another server " + others);
         }
+    }
+
+    /** @param earlierBytes the most data from a time in which this limit did not apply */
+    private void requireData(SimServer node, long bytes, long limitBytes, long earlierBytes) {
+        // The last accepted write may exceed the limit.
+        long writeBytes = 2L * world().workloads.longestValueBytes();
+        require(
+                node,
+                "data",
+                bytes,
+                Math.max(StateLimit.forData(limitBytes), earlierBytes)
+                        + StateLimit.forLocks(limitBytes)
+                        + writeBytes
+                        + (mirrors.contains(node.id) ? beyondTheLimitOfAMirror(limitBytes) : 0));
     }
 
     /** A mirror cannot refuse entries. It stops when it has used the part for sessions too, and four commands are then on their way. */

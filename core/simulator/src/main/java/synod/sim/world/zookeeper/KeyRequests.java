@@ -86,16 +86,15 @@ final class KeyRequests {
 
         @Override
         public void onReply(ReplyDecoder reply) throws MalformedBytesException {
-            history.answer(entry, answer(reply));
-        }
-
-        Answer answer(ReplyDecoder reply) throws MalformedBytesException {
             if (reply.error() == 0) {
-                return success(reply);
+                history.answer(entry, success(reply));
+            } else if (reply.error() == ErrorCode.SESSION_EXPIRED.code()
+                    || reply.error() == ErrorCode.QUOTA_EXCEEDED.code()) {
+                // These refusals say nothing about the key, and the write must have no effect.
+                history.withdraw(entry);
+            } else {
+                history.answer(entry, new Answer.Refused(reply.zxid(), reason(reply.error())));
             }
-            return reply.error() == ErrorCode.SESSION_EXPIRED.code() || reply.error() == ErrorCode.QUOTA_EXCEEDED.code()
-                    ? new Answer.Unknown()
-                    : new Answer.Refused(reply.zxid(), reason(reply.error()));
         }
 
         @Override

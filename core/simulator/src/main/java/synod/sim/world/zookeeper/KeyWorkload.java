@@ -67,6 +67,11 @@ public final class KeyWorkload implements Workload {
     }
 
     @Override
+    public void onQuorumLost(World world) {
+        onFinished(world);
+    }
+
+    @Override
     public void onFinished(World world) {
         check("linearizability", Linearizability.check(history, LINEARIZABILITY_STEPS));
         check("session guarantees", SessionGuarantees.check(history));

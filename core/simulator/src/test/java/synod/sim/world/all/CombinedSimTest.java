@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.check.Guarantee;
 import synod.sim.run.SimMain;
 import synod.sim.world.Check;
 import synod.sim.world.WorldResult;
@@ -59,6 +60,8 @@ final class CombinedSimTest {
             case JOURNAL_SIZES -> JournalSizes.START;
             case UNEQUAL_SETTINGS -> "start with other limits";
             case SMALL_HOSTS -> Check.REQUEST_MEMORY.rule();
+            case EPISODES -> "episode";
+            case GUARANTEES -> Guarantee.FRESH_SYNC.text();
             case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
         };
     }
@@ -67,6 +70,7 @@ final class CombinedSimTest {
     private static Set<List<WorkloadKind>> pairs(Collection<WorkloadKind> kinds) {
         Set<List<WorkloadKind>> pairs = new HashSet<>();
         kinds.forEach(one -> kinds.forEach(other -> pairs.add(List.of(one, other))));
+        pairs.removeIf(pair -> pair.get(0).excludes(pair.get(1)) || pair.get(1).excludes(pair.get(0)));
         return pairs;
     }
 
