@@ -34,6 +34,9 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     /** Connection of messages that may arrive in any order. */
     static final long NO_CONNECTION = 0;
 
+    /** Name of the message that takes the write of a client to the leader. */
+    static final String FORWARD = "Forward";
+
     /** Description of a message for the picture. */
     record Words(String detail, Tone tone, boolean isShown) {}
 
@@ -59,6 +62,10 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
 
     private final List<Actor> actors = new ArrayList<>();
     private final TreeMap<Long, M> messages = new TreeMap<>();
+
+    /** Effects of the messages of {@link #relay} that have not arrived yet. */
+    private final TreeMap<Long, Runnable> relayed = new TreeMap<>();
+
     private final List<Flight> lost = new ArrayList<>();
     private long sent;
     private int commands;
@@ -146,10 +153,35 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
             return;
         }
         arrived(flight, again);
-        handle(flight.to(), received(id(flight.from()), message(flight)));
+        if (messages.containsKey(flight.number())) {
+            handle(flight.to(), received(id(flight.from()), message(flight)));
+        } else if (relayed.containsKey(flight.number())) {
+            relayed.remove(flight.number()).run();
+        }
     }
 
-    private M message(Flight flight) {
+    /** Sends a message of the server around the core. Its copies have no effect, because a real server numbers its requests. */
+    final void relay(int from, int to, String name, String detail, Runnable onArrival) {
+        sent++;
+        relayed.put(sent, onArrival);
+        sent(sent, from, to, name, detail, Tone.PLAIN, true);
+    }
+
+    /** Passes a write that a core has not taken to its leader, as a real server does. Refuses it if no other server leads. */
+    final void forward(int node, @Nullable NodeId leader, Bytes command, Function<Bytes, E> proposal) {
+        String text = new String(command.toArray(), StandardCharsets.UTF_8);
+        if (leader == null || index(leader) == node) {
+            recorder.event(Kind.ANSWERED, node, "refuses " + text, "no leader is ready", Tone.ABORTED);
+        } else {
+            relay(node, index(leader), FORWARD, text, () -> handle(index(leader), proposal.apply(command)));
+        }
+    }
+
+    private long connectionOf(Flight flight) {
+        return messages.containsKey(flight.number()) ? connection(message(flight)) : NO_CONNECTION;
+    }
+
+    final M message(Flight flight) {
         M message = messages.get(flight.number());
         if (message == null) {
             throw new IllegalStateException("no such message: " + flight);
@@ -166,7 +198,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
 
     @Override
     final boolean isOrdered(Flight flight) {
-        return connection(message(flight)) != NO_CONNECTION;
+        return connectionOf(flight) != NO_CONNECTION;
     }
 
     @Override
@@ -177,7 +209,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     private boolean isBehind(Flight flight, Flight other) {
         return other.number() < flight.number()
                 && other.from() == flight.from()
-                && connection(message(other)) == connection(message(flight));
+                && connectionOf(other) == connectionOf(flight);
     }
 
     @Override

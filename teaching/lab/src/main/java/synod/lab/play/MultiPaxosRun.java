@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MajorityQuorums;
@@ -69,7 +70,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     private final List<Server> servers = new ArrayList<>();
     private final TreeMap<Long, Value> log = new TreeMap<>();
     private final List<Boolean> isFounded = new ArrayList<>();
-    private long tokens;
+
+    /** The process at which each read has arrived. The token of a read is its index plus 1. */
+    private final List<Integer> readers = new ArrayList<>();
 
     MultiPaxosRun(Scenario scenario, Recorder recorder, long seed) {
         super(recorder, seed);
@@ -276,9 +279,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         switch (mode) {
             case "local" -> answer(node, read);
             case "lease", "quorum" -> {
-                tokens++;
-                server.open.put(tokens, read);
-                handle(node, new Event.ReadIndex(tokens, mode.equals("lease")));
+                readers.add(node);
+                server.open.put((long) readers.size(), read);
+                handle(node, new Event.ReadIndex(readers.size(), mode.equals("lease")));
             }
             default -> throw line.wrong("expected local, lease or quorum, found \"" + mode + "\"");
         }
@@ -375,16 +378,12 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             }
             case READ_READY -> {
                 ConsensusNote.ReadReady read = (ConsensusNote.ReadReady) note;
-                server.ready.put(read.token(), read.slot());
-                if (read.slot() <= server.slot) {
-                    ready(node, read.token());
-                }
+                reply(node, read.token(), "slot " + read.slot(), reader -> confirm(reader, read.token(), read.slot()));
             }
-            case READ_REFUSED -> refuse(node, ((ConsensusNote.ReadRefused) note).token());
+            case READ_REFUSED -> askLeader(node, ((ConsensusNote.ReadRefused) note).token());
             case PROPOSAL_DROPPED -> {
                 Bytes command = ((ConsensusNote.ProposalDropped) note).command();
-                String text = new String(command.toArray(), StandardCharsets.UTF_8);
-                recorder.event(Kind.ANSWERED, node, "refuses " + text, "", Tone.ABORTED);
+                forward(node, core(node).leader(), command, Event.Propose::new);
             }
             case QUORUM_LOST -> recorder.event(Kind.NOTE, node, "reaches no quorum", "", Tone.PLAIN);
             case RECOVERING -> recorder.event(Kind.NOTE, node, "does not vote", "its disk was lost", Tone.PLAIN);
@@ -422,12 +421,41 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         }
     }
 
+    /** Asks the leader how far a follower must apply the log before it answers a read, as a real server does. */
+    private void askLeader(int node, long token) {
+        NodeId leader = core(node).leader();
+        Read read = servers.get(node).open.get(token);
+        if (read == null || leader == null || index(leader) == node) {
+            reply(node, token, "refused", reader -> refuse(reader, token));
+        } else {
+            Event question = new Event.ReadIndex(token, read.mode.equals("lease"));
+            relay(node, index(leader), "Barrier", "", () -> handle(index(leader), question));
+        }
+    }
+
+    /** Brings the result of a read to the process that has its client. */
+    private void reply(int node, long token, String detail, IntConsumer atReader) {
+        int reader = readers.get((int) token - 1);
+        if (reader == node) {
+            atReader.accept(reader);
+        } else {
+            relay(node, reader, "BarrierReply", detail, () -> atReader.accept(reader));
+        }
+    }
+
+    private void confirm(int node, long token, long slot) {
+        servers.get(node).ready.put(token, slot);
+        if (slot <= servers.get(node).slot) {
+            ready(node, token);
+        }
+    }
+
     private void refuse(int node, long token) {
         Server server = servers.get(node);
         Read read = server.open.remove(token);
         if (read != null) {
             server.answer = "refused";
-            recorder.event(Kind.ANSWERED, node, "refuses", read.mode + " read: not the leader", Tone.ABORTED);
+            recorder.event(Kind.ANSWERED, node, "refuses", read.mode + " read: no leader is ready", Tone.ABORTED);
         }
     }
 
@@ -450,7 +478,10 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                 "LearnRequest",
                 "Learned",
                 "NewGeneration",
-                "GenerationReply");
+                "GenerationReply",
+                FORWARD,
+                "Barrier",
+                "BarrierReply");
     }
 
     @Override

@@ -22,7 +22,8 @@ final class ZabMessageText {
             "Ack",
             "Commit",
             "Ping",
-            "Closed");
+            "Closed",
+            CoreRun.FORWARD);
 
     private ZabMessageText() {}
 

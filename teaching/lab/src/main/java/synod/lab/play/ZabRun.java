@@ -1,6 +1,5 @@
 package synod.lab.play;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -258,9 +257,8 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
                 recorder.event(Kind.STATE, node, "has no leader", reason, Tone.PLAIN);
             }
             case PROPOSAL_DROPPED -> {
-                String text =
-                        new String(((ZabNote.ProposalDropped) ofZab).data().toArray(), StandardCharsets.UTF_8);
-                recorder.event(Kind.ANSWERED, node, "refuses " + text, "", Tone.ABORTED);
+                NodeId leader = isFollowing(node) ? core(node).leader() : null;
+                forward(node, leader, ((ZabNote.ProposalDropped) ofZab).data(), Event.Propose::new);
             }
             case PEER_ERROR -> {
                 ZabNote.PeerError error = (ZabNote.PeerError) ofZab;
