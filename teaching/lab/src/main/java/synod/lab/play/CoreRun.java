@@ -177,6 +177,12 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
         }
     }
 
+    /** Replaces a message in transit by one that its sender has never sent. */
+    final void forge(Flight flight, M forgery) {
+        gone(flight, "a forgery replaces it");
+        post(actors.get(flight.from()), id(flight.to()), forgery);
+    }
+
     private long connectionOf(Flight flight) {
         return messages.containsKey(flight.number()) ? connection(message(flight)) : NO_CONNECTION;
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.Core;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.lab.play.Moment.Move;
@@ -36,7 +37,7 @@ import synod.sim.paxos.PaxosFacts.Fact;
  * Single-decree Paxos. The scenario names the proposers, and the other processes are acceptors. If it names none, all processes
  * have all roles.
  */
-final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Bytes> {
+final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event, Message, Durable, Bytes> {
     private static final long RETRY_NANOS = 100 * ScenarioRunner.MILLISECOND;
 
     private static final List<PaxosRule> RULES = List.of(
@@ -51,41 +52,72 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     /** Value that each running proposer was asked to propose. */
     private final TreeMap<Integer, String> wanted = new TreeMap<>();
 
+    private @Nullable PaxosDraft draft;
+
+    /** Number of the Accepted and Chosen messages, including those that a process sends to itself. */
+    private int learningMessages;
+
     PaxosRun(Scenario scenario, Recorder recorder, long seed) {
         super(recorder, seed);
-        List<NodeId> proposers = new ArrayList<>();
-        List<NodeId> acceptors = new ArrayList<>();
-        List<NodeId> everyone = new ArrayList<>();
         for (Line line : scenario.settings()) {
-            switch (line.verb()) {
-                case "proposers" -> line.rest().forEach(name -> proposers.add(id(node(line, name))));
-                case "acceptors" -> line.rest().forEach(name -> acceptors.add(id(node(line, name))));
-                default -> throw line.wrong("\"" + line.verb() + "\" does not apply to paxos");
+            if (line.verb().equals("draft")) {
+                draft = PaxosDraft.of(line);
+            } else if (!List.of("proposers", "acceptors", "learners", "distinguished").contains(line.verb())) {
+                throw line.wrong("\"" + line.verb() + "\" does not apply to paxos");
             }
         }
+        List<NodeId> everyone = new ArrayList<>();
         for (int node = 0; node < names.size(); node++) {
             everyone.add(id(node));
             accepting.add(AcceptorState.BLANK);
             proposing.add(ProposerState.BLANK);
             learnt.add("");
         }
-        List<NodeId> rest =
-                everyone.stream().filter(node -> !proposers.contains(node)).toList();
-        this.members = new PaxosRoles(
-                proposers.isEmpty() ? everyone : proposers,
-                acceptors.isEmpty() ? rest : acceptors,
-                proposers.isEmpty() ? everyone : proposers,
-                new LearnerPolicy.Everyone(),
-                RETRY_NANOS);
+        this.members = roles(scenario, everyone);
         startAll();
     }
 
+    private PaxosRoles roles(Scenario scenario, List<NodeId> everyone) {
+        List<NodeId> proposers = listed(scenario, "proposers");
+        List<NodeId> learners = listed(scenario, "proposers", "learners");
+        List<NodeId> acceptors = listed(scenario, "acceptors");
+        List<NodeId> distinguished = listed(scenario, "distinguished");
+        List<NodeId> rest = everyone.stream().filter(node -> !learners.contains(node)).toList();
+        LearnerPolicy policy = switch (distinguished.size()) {
+            case 0 -> new LearnerPolicy.Everyone();
+            case 1 -> new LearnerPolicy.One(distinguished.get(0));
+            default -> new LearnerPolicy.Several(distinguished);
+        };
+        try {
+            return new PaxosRoles(
+                    proposers.isEmpty() ? everyone : proposers,
+                    acceptors.isEmpty() ? rest : acceptors,
+                    proposers.isEmpty() ? everyone : learners,
+                    policy,
+                    RETRY_NANOS);
+        } catch (IllegalArgumentException e) {
+            throw new ScenarioException(0, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the processes in the lines of the header that have one of these verbs. */
+    private List<NodeId> listed(Scenario scenario, String... verbs) {
+        Set<NodeId> listed = new LinkedHashSet<>();
+        for (Line line : scenario.settings()) {
+            if (List.of(verbs).contains(line.verb())) {
+                line.rest().forEach(name -> listed.add(id(node(line, name))));
+            }
+        }
+        return List.copyOf(listed);
+    }
+
     @Override
-    PaxosProcess restore(int node, List<Durable> journal) {
+    Core<Event, Message, Durable, Bytes> restore(int node, List<Durable> journal) {
         accepting.set(node, AcceptorState.BLANK);
         proposing.set(node, ProposerState.BLANK);
         remember(node, journal);
-        return PaxosProcess.restore(id(node), members, journal, now());
+        PaxosProcess process = PaxosProcess.restore(id(node), members, journal, now());
+        return draft == null ? process : new DraftProcess(draft, process, members, accepting.get(node));
     }
 
     private void remember(int node, List<Durable> records) {
@@ -107,6 +139,15 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         return new Event.Tick(coin);
     }
 
+    /** In a draft, the first phase promises nothing, so its messages have other names. */
+    @Override
+    String kind(Message message) {
+        if (draft != null && message instanceof Message.Prepare) {
+            return "Query";
+        }
+        return draft != null && message instanceof Message.Promise ? "Report" : super.kind(message);
+    }
+
     @Override
     Words words(Message message) {
         if (message instanceof Message.Prepare prepare) {
@@ -119,7 +160,7 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         } else if (message instanceof Message.Accepted accepted) {
             return words(accepted.ballot(), text(accepted.value()));
         } else if (message instanceof Message.Refused refused) {
-            return words(refused.promised(), "promised");
+            return words(refused.promised(), draft == null ? "promised" : "");
         } else if (message instanceof Message.Chosen chosen) {
             return words(chosen.ballot(), text(chosen.value()));
         }
@@ -147,6 +188,10 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
 
     @Override
     boolean act(Line line) {
+        if (line.verb().equals("forge")) {
+            forgePromises(line);
+            return true;
+        }
         if (!line.verb().equals("propose")) {
             return false;
         }
@@ -164,8 +209,26 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         return true;
     }
 
+    /** Removes the accepted value from the promises of one acceptor that are in transit. */
+    private void forgePromises(Line line) {
+        int node = node(line, String.join(" ", line.rest()));
+        long before = sent();
+        for (Flight flight : inTransit()) {
+            if (flight.from() == node && message(flight) instanceof Message.Promise promise && promise.accepted() != null) {
+                recorder.event(Kind.NOTE, node, "promise is forged", "it reports no value now", Tone.ABORTED);
+                forge(flight, new Message.Promise(promise.ballot(), null));
+            }
+        }
+        if (sent() == before) {
+            throw line.wrong("no promise of " + names.get(node) + " with a value is in transit");
+        }
+    }
+
     @Override
     void leaves(int node, Message message) {
+        if (message instanceof Message.Accepted || message instanceof Message.Chosen) {
+            learningMessages++;
+        }
         facts.add(new Fact.Sent(id(node), id(node), message));
     }
 
@@ -199,6 +262,8 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         if (note instanceof PaxosNote.RoundStarted round) {
             String number = word(round.ballot());
             recorder.event(Kind.NOTE, node, named("starts ballot " + number), "", recorder.ballot(number));
+        } else if (note instanceof DraftProcess.PassedOver passed) {
+            recorder.event(Kind.NOTE, node, "ignores " + text(passed.proposal().value()), "", Tone.PLAIN);
         } else if (note instanceof PaxosNote.Preempted preempted) {
             String by = word(preempted.by());
             recorder.event(Kind.NOTE, node, "pre-empted", named("by " + by), recorder.ballot(by));
@@ -227,16 +292,20 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     @Override
     void check() {
         PaxosRule rule = new DecreeChecker(members.acceptors().size(), facts).broken();
-        if (rule != null) {
+        if (rule != null && isKnown(rule)) {
             broken(rule.id(), rule.sentence());
         }
+    }
+
+    private boolean isKnown(PaxosRule rule) {
+        return draft == null || draft.knows(rule);
     }
 
     // ---- expectations, states and rules
 
     @Override
     List<String> kinds() {
-        return List.of("Prepare", "Promise", "Accept", "Accepted", "Refused", "Chosen", "Ask");
+        return List.of(draft == null ? "Prepare" : "Query", draft == null ? "Promise" : "Report", "Accept", "Accepted", "Refused", "Chosen", "Ask");
     }
 
     @Override
@@ -249,6 +318,13 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         }
         if (expected.size() == 2 && expected.get(0).equals("chosen")) {
             return new Expectation(() -> chosen().contains(expected.get(1)), () -> "chosen: " + chosen());
+        }
+        if (expected.equals(List.of("nothing", "chosen"))) {
+            return new Expectation(() -> chosen().isEmpty(), () -> "chosen: " + chosen());
+        }
+        if (expected.size() == 2 && expected.get(0).equals("learning-messages")) {
+            return new Expectation(
+                    () -> expected.get(1).equals(String.valueOf(learningMessages)), () -> learningMessages + " messages");
         }
         if (expected.size() != 3) {
             return null;
@@ -282,7 +358,7 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         if (members.acceptors().contains(id(node))) {
             AcceptorState state = accepting.get(node);
             Proposal accepted = state.accepted();
-            lines.add("acceptor: promised " + word(state.promised()) + ", accepted "
+            lines.add("acceptor: " + (draft == null ? "promised " + word(state.promised()) + ", " : "") + "accepted "
                     + (accepted == null ? "nothing" : text(accepted)));
         }
         if (members.learners().contains(id(node))) {
@@ -295,7 +371,10 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     @Override
     String role(int node) {
         boolean proposes = members.proposers().contains(id(node));
-        return !proposes ? "acceptor" : members.acceptors().contains(id(node)) ? "process" : "proposer";
+        if (members.acceptors().contains(id(node))) {
+            return proposes ? "process" : "acceptor";
+        }
+        return proposes ? "proposer" : members.learners().contains(id(node)) ? "learner" : "process";
     }
 
     @Override
@@ -316,11 +395,11 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         return lines;
     }
 
-    private static List<String> summary(AcceptorState state) {
+    private List<String> summary(AcceptorState state) {
         Proposal accepted = state.accepted();
-        return List.of(
-                state.promised().equals(Ballot.ZERO) ? "no promise" : "promised " + word(state.promised()),
-                accepted == null ? "no value" : "accepted " + text(accepted));
+        String promise = state.promised().equals(Ballot.ZERO) ? "no promise" : "promised " + word(state.promised());
+        String value = accepted == null ? "no value" : "accepted " + text(accepted);
+        return draft == null ? List.of(promise, value) : List.of(value);
     }
 
     @Override
@@ -349,17 +428,19 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     @Override
     List<String> facts() {
         List<String> chosen = chosen();
-        return List.of(
-                chosen.isEmpty()
+        String result = chosen.isEmpty()
                         ? "No value is chosen yet."
-                        : String.join(" and ", chosen) + (chosen.size() == 1 ? " is chosen." : " are both chosen."));
+                        : String.join(" and ", chosen) + (chosen.size() == 1 ? " is chosen." : " are both chosen.");
+        return members.learners().equals(members.proposers())
+                ? List.of(result)
+                : List.of(result, "Messages to learners: " + learningMessages + ".");
     }
 
     @Override
     List<Verdict> rules() {
         List<Verdict> verdicts = new ArrayList<>();
         for (PaxosRule rule : PaxosRule.values()) {
-            if (RULES.contains(rule) || isBroken(rule.id())) {
+            if ((RULES.contains(rule) && isKnown(rule)) || isBroken(rule.id())) {
                 verdicts.add(new Verdict(rule.id(), rule.sentence(), Finding.HELD, ""));
             }
         }
