@@ -47,7 +47,7 @@ import synod.lab.trace.Trace;
             "Examples:",
             "  synod lab                                        list the scenarios",
             "  synod lab 2pc-coordinator-crash-blocks           a page in this directory",
-            "  synod lab 3pc-partition-inconsistent --protocol 3pc-e3pc --out e3pc.html",
+            "  synod lab quorum-3pc-same-partition --protocol 3pc-e3pc --out e3pc.html",
             "  synod lab paxos-basic --format text              the same as text",
             "  synod lab --random --seed 7 --protocol paxos-commit",
             "  synod lab 2pc-abort --source > mine.lab          a scenario to edit",

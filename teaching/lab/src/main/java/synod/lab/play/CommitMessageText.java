@@ -22,6 +22,25 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
     /** In ballots of commit protocols the lowest bits of the round are the incarnation of the process. */
     private static final int INCARNATION_BITS = 24;
 
+    /** Returns the name of a message. Three-phase commit has the names of the textbooks. */
+    String name(M message) {
+        if (message instanceof synod.commit.threephase.Message.Decided decided) {
+            return decided.outcome() == Outcome.COMMITTED ? "doCommit" : "Abort";
+        }
+        return message instanceof synod.commit.threephase.Message.Prepare ? "CanCommit" : message.getClass().getSimpleName();
+    }
+
+    /** Returns the kinds that a word means. Each commit protocol understands the others' words, so all can play one scenario. */
+    List<String> kindsNamed(String word) {
+        List<String> meant = switch (word) {
+            case "Prepare", "CanCommit" -> List.of("Prepare", "CanCommit");
+            case "Decided" -> List.of(word, "doCommit", "Abort");
+            case "doCommit", "Abort" -> List.of(word, "Decided");
+            default -> List.of(word);
+        };
+        return meant.stream().filter(kinds::contains).toList();
+    }
+
     String detail(M message) {
         return details.apply(message);
     }
@@ -96,8 +115,12 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
     }
 
     static CommitMessageText<synod.commit.threephase.Message> threePhase() {
+        List<String> kinds = names(synod.commit.threephase.Message.Kind.values());
+        kinds.set(kinds.indexOf("Prepare"), "CanCommit");
+        kinds.set(kinds.indexOf("Decided"), "doCommit");
+        kinds.add("Abort");
         return new CommitMessageText<>(
-                names(synod.commit.threephase.Message.Kind.values()),
+                kinds,
                 CommitMessageText::detail,
                 CommitMessageText::tone);
     }
@@ -105,14 +128,13 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
     private static String detail(synod.commit.threephase.Message message) {
         return switch (message.kind()) {
             case VOTED -> word(((synod.commit.threephase.Message.Voted) message).vote());
-            case DECIDED -> word(((synod.commit.threephase.Message.Decided) message).outcome());
             case STANDING ->
                 ((synod.commit.threephase.Message.Standing) message)
                         .phase()
                         .name()
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
-            case PREPARE, PRE_COMMIT, PRE_ABORT, ACKNOWLEDGED, INQUIRE, REFUSED, ASK -> "";
+            case PREPARE, PRE_COMMIT, PRE_ABORT, ACKNOWLEDGED, DECIDED, INQUIRE, REFUSED, ASK -> "";
         };
     }
 

@@ -48,6 +48,10 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     private final List<NodeId> members = new ArrayList<>();
     private final Map<NodeId, Vote> votes = new TreeMap<>();
     private final Set<NodeId> silent = new LinkedHashSet<>();
+
+    /** The participants whose resources have undo and redo records, and no outcome yet. */
+    private final Set<NodeId> logged = new LinkedHashSet<>();
+
     private final TreeMap<Long, CommitCluster.Envelope<M>> envelopes = new TreeMap<>();
     private final List<String> states = new ArrayList<>();
     private final PlayableProtocol played;
@@ -157,8 +161,13 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
         }
     }
 
+    /** Answers for a resource that the protocol asks to log its undo and redo records. */
     private @Nullable Vote voteOf(NodeId member, TransactionId asked) {
-        return silent.contains(member) ? null : votes.getOrDefault(member, Vote.YES);
+        Vote vote = silent.contains(member) ? null : votes.getOrDefault(member, Vote.YES);
+        if (vote == Vote.YES && logged.add(member)) {
+            recorder.event(Kind.NOTE, index(member), "logs undo, redo", "the old and the new values", Tone.PLAIN);
+        }
+        return vote;
     }
 
     // ---- actions of a scenario
@@ -280,6 +289,11 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     }
 
     @Override
+    List<String> kindsNamed(String word) {
+        return words.kindsNamed(word);
+    }
+
+    @Override
     boolean act(Line line) {
         switch (line.verb()) {
             case "begin" -> begin(line);
@@ -337,7 +351,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
                 number,
                 index(from),
                 index(to),
-                said.getClass().getSimpleName(),
+                words.name(said),
                 named(words.detail(said)),
                 words.tone(said),
                 true);
@@ -350,6 +364,9 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
 
     @Override
     public void concluded(NodeId node, TransactionId id, Outcome outcome) {
+        if (logged.remove(node) && outcome == Outcome.ABORTED) {
+            recorder.event(Kind.NOTE, index(node), "applies undo", "it restores the old values", Tone.PLAIN);
+        }
         become(index(node), outcome.name().toLowerCase(Locale.ROOT));
     }
 

@@ -11,10 +11,10 @@ import synod.lab.play.Scenario.Line;
  * Filter for the messages that a line names.
  *
  * @param max the maximum number of messages
- * @param kind their kind, or null for all
+ * @param kinds their kinds; empty for all
  * @param number the number of the only message, or {@link #ANY_NUMBER}
  */
-record MessageChoice(int max, @Nullable String kind, List<Integer> from, List<Integer> to, long number) {
+record MessageChoice(int max, List<String> kinds, List<Integer> from, List<Integer> to, long number) {
     /** Scenarios of earlier releases have these names for messages. */
     private static final Map<String, String> EARLIER_KINDS = Map.of(
             "CommitAlone", "CommitOnePhase",
@@ -27,7 +27,7 @@ record MessageChoice(int max, @Nullable String kind, List<Integer> from, List<In
     private static final long NO_NUMBER = -1;
 
     boolean has(Flight flight) {
-        return (kind == null || kind.equals(flight.name()))
+        return (kinds.isEmpty() || kinds.contains(flight.name()))
                 && (from.isEmpty() || from.contains(flight.from()))
                 && (to.isEmpty() || to.contains(flight.to()))
                 && (number == ANY_NUMBER || number == flight.number());
@@ -51,7 +51,7 @@ record MessageChoice(int max, @Nullable String kind, List<Integer> from, List<In
         }
         String kind = EARLIER_KINDS.getOrDefault(words.get(at), words.get(at));
         at++;
-        if (!kind.equals("all") && !run.kinds().contains(kind)) {
+        if (!kind.equals("all") && run.kindsNamed(kind).isEmpty()) {
             if (isLenient) {
                 return null;
             }
@@ -71,7 +71,7 @@ record MessageChoice(int max, @Nullable String kind, List<Integer> from, List<In
                 into.add(run.node(line, word));
             }
         }
-        MessageChoice all = new MessageChoice(max, kind.equals("all") ? null : kind, from, to, ANY_NUMBER);
+        MessageChoice all = new MessageChoice(max, run.kindsNamed(kind), from, to, ANY_NUMBER);
         return end == words.size() ? all : all.nth(line, words.subList(end + 1, words.size()), run);
     }
 
@@ -83,7 +83,7 @@ record MessageChoice(int max, @Nullable String kind, List<Integer> from, List<In
         List<Flight> matching = run.inTransit().stream().filter(this::has).toList();
         return new MessageChoice(
                 1,
-                kind,
+                kinds,
                 from,
                 to,
                 place > matching.size() ? NO_NUMBER : matching.get(place - 1).number());
@@ -95,11 +95,11 @@ record MessageChoice(int max, @Nullable String kind, List<Integer> from, List<In
 
     /** Returns the words that name exactly this message among those in transit. */
     static String words(Flight flight, ProtocolRun run) {
-        String kind = run.kinds().contains(flight.name()) ? flight.name() : null;
-        MessageChoice same = new MessageChoice(1, kind, List.of(flight.from()), List.of(flight.to()), ANY_NUMBER);
+        List<String> kinds = run.kindsNamed(flight.name());
+        MessageChoice same = new MessageChoice(1, kinds, List.of(flight.from()), List.of(flight.to()), ANY_NUMBER);
         List<Flight> matching = run.inTransit();
         matching.removeIf(other -> !same.has(other));
-        return (kind == null ? "all" : kind) + " from " + run.names.get(flight.from()) + " to "
+        return (kinds.isEmpty() ? "all" : flight.name()) + " from " + run.names.get(flight.from()) + " to "
                 + run.names.get(flight.to()) + (matching.size() == 1 ? "" : " nth " + (matching.indexOf(flight) + 1));
     }
 }

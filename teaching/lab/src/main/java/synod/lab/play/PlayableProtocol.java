@@ -76,8 +76,14 @@ public enum PlayableProtocol {
      * @throws IllegalArgumentException if there is none
      */
     public static PlayableProtocol of(String word) {
+        // These short names are those of "synod tx demo".
+        String name = switch (word) {
+            case "3pc" -> THREE_PHASE_TEXTBOOK.word;
+            case "e3pc" -> THREE_PHASE_E3PC.word;
+            default -> word;
+        };
         for (PlayableProtocol each : values()) {
-            if (each.word.equals(word)) {
+            if (each.word.equals(name)) {
                 return each;
             }
         }

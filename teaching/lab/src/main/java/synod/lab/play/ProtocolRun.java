@@ -139,6 +139,11 @@ abstract class ProtocolRun {
     /** Returns the kinds of messages of this protocol. */
     abstract List<String> kinds();
 
+    /** Returns the kinds that a word of a scenario means; none if it is unknown. */
+    List<String> kindsNamed(String word) {
+        return kinds().contains(word) ? List.of(word) : List.of();
+    }
+
     /** Executes an action that only some protocols have. Returns false if this protocol does not have it. */
     abstract boolean act(Line line);
 

@@ -62,13 +62,21 @@ enum DemoProtocol {
         return processes;
     }
 
+    /** Returns a protocol by its own name, or by its name in the lab. */
     static DemoProtocol of(String value) {
+        String name = switch (value) {
+            case "3pc" -> TEXTBOOK.optionValue;
+            case "3pc-e3pc" -> E3PC.optionValue;
+            case "paxos-commit" -> PAXOS.optionValue;
+            default -> value;
+        };
         for (DemoProtocol each : values()) {
-            if (each.optionValue.equals(value)) {
+            if (each.optionValue.equals(name)) {
                 return each;
             }
         }
-        throw new IllegalArgumentException("unknown protocol \"" + value + "\"; use one of " + optionValues());
+        throw new IllegalArgumentException("unknown protocol \"" + value + "\"; use one of " + optionValues() + 
+". \"synod lab\" lists runs of these and other protocols");
     }
 
     static List<String> optionValues() {
