@@ -84,7 +84,7 @@ record Arrow(End end, Event sent, int step, int until, Line line) {
     /** A lost message ends early enough that its label fits between two processes. */
     private static Arrow loss(Departure from, int step, int number, Layout layout) {
         int room = layout.pitch() - Label.width(Label.ofLoss(from.event)) - 2 * Layout.BESIDE;
-        int distance = Math.min(room, layout.pitch() * 2 / 5);
+        int distance = layout.isNarrow() ? layout.pitch() / 2 : Math.min(room, layout.pitch() * 2 / 5);
         int y = layout.loss(step, from.event.node(), number);
         return new Arrow(End.LOST, from.event, from.step, step, line(from, layout, distance, y));
     }

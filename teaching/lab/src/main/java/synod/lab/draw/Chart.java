@@ -26,10 +26,27 @@ final class Chart {
     /** The steps that need more room above. */
     private final List<Integer> crowded = new ArrayList<>();
 
-    private Chart(Trace trace, int[] extra) {
+    private Chart(Trace trace, int[] extra, boolean isNarrow) {
         this.trace = trace;
-        this.layout = new Layout(trace, extra);
+        this.layout = new Layout(trace, extra, isNarrow);
         this.arrows = Arrow.all(trace, layout);
+        if (isNarrow) {
+            placeInColumn();
+        } else {
+            placeBetweenProcesses();
+        }
+    }
+
+    private void placeInColumn() {
+        for (int step = 0; step < trace.steps().size(); step++) {
+            List<Text> lines = layout.column(step);
+            int top = layout.arrival(step) - TextSize.LINE / 2;
+            Box place = new Box(layout.columnLeft(), top, layout.width(), top + lines.size() * TextSize.LINE);
+            add(new Label(step, place, "start", lines));
+        }
+    }
+
+    private void placeBetweenProcesses() {
         takeBanners();
         arrows.forEach(this::takeEnd);
         for (int step = 0; step < trace.steps().size(); step++) {
@@ -42,12 +59,22 @@ final class Chart {
 
     static Chart of(Trace trace) {
         int[] extra = new int[trace.steps().size() + 1];
-        Chart chart = new Chart(trace, extra);
+        Chart chart = new Chart(trace, extra, false);
         for (int round = 0; round < MAX_ROUNDS && !chart.crowded.isEmpty(); round++) {
             chart.crowded.stream().distinct().forEach(step -> extra[step] += TextSize.LINE);
-            chart = new Chart(trace, extra);
+            chart = new Chart(trace, extra, false);
         }
         return chart;
+    }
+
+    /** Returns the chart for a phone. A step at a new time has room for that time above its labels. */
+    static Chart narrow(Trace trace) {
+        int[] extra = new int[trace.steps().size() + 1];
+        for (int step = 0; step < trace.steps().size(); step++) {
+            boolean isLater = step == 0 || trace.steps().get(step).nanos() != trace.steps().get(step - 1).nanos();
+            extra[step] = isLater ? TextSize.BASELINE : 0;
+        }
+        return new Chart(trace, extra, true);
     }
 
     Layout layout() {

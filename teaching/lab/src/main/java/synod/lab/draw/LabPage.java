@@ -52,11 +52,12 @@ public final class LabPage {
         out.append("<main>\n");
         header(out, trace);
         out.append(Legend.of(trace, chart.arrows())).append("</header>\n");
-        // On a narrow screen the picture shrinks only as far as its text stays readable.
+        // On a tablet the picture shrinks only as far as its text stays readable.
         int least = chart.layout().width() * 85 / 100;
         out.append("<figure tabindex=\"0\" aria-label=\"Picture of the run; it scrolls\" data-least=\"");
         out.append(least).append("px\">\n");
         out.append(Picture.part(trace, chart)).append("</figure>\n");
+        out.append("<template id=\"narrow\">").append(Picture.part(trace, Chart.narrow(trace))).append("</template>\n");
         panel(out, trace);
         out.append("</main>\n<section class=\"below\">\n");
         rules(out, trace.verdicts());

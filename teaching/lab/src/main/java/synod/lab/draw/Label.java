@@ -81,12 +81,44 @@ record Label(int step, Box box, String anchor, List<Text> lines) {
         List<Text> texts = new ArrayList<>();
         for (Event event : step.events()) {
             if (event.node() == node && isDescribed(event)) {
-                String sign = event.kind() == Kind.ASKED ? "\u25b8 " : event.kind() == Kind.ANSWERED ? "\u25c2 " : "";
-                String kind = event.kind().name().toLowerCase(Locale.ROOT);
-                texts.add(new Text(shortened(sign + event.name(), EVENT_LETTERS), "label " + tone(event) + " " + kind));
+                texts.add(new Text(shortened(signed(event), EVENT_LETTERS), look(event)));
             }
         }
         return texts;
+    }
+
+    /** Returns the lines for all events of a step, with the names of their processes. No line is wider than {@code pixels}. */
+    static List<Text> ofStep(List<String> nodes, Step step, int pixels) {
+        List<Text> texts = new ArrayList<>();
+        for (Event event : step.events()) {
+            if (event.node() >= 0 && isDescribed(event)) {
+                texts.addAll(fitted(nodes.get(event.node()) + ": " + signed(event), look(event), pixels));
+            } else if (event.other() >= 0 && event.kind() != Kind.SENT) {
+                String way = nodes.get(event.other()) + "\u2192" + nodes.get(event.node()) + " ";
+                String message = event.kind() == Kind.DROPPED ? event.name() + " is lost" : PlainText.label(event);
+                texts.addAll(fitted(way + message, "what " + tone(event), pixels));
+            }
+        }
+        return texts;
+    }
+
+    private static List<Text> fitted(String text, String look, int pixels) {
+        List<Text> lines = new ArrayList<>();
+        for (int letters = text.length(); lines.isEmpty() || width(lines) > pixels; letters--) {
+            lines.clear();
+            for (String line : wrapped(text, letters)) {
+                lines.add(new Text(shortened(line, letters), look));
+            }
+        }
+        return lines;
+    }
+
+    private static String signed(Event event) {
+        return (event.kind() == Kind.ASKED ? "\u25b8 " : event.kind() == Kind.ANSWERED ? "\u25c2 " : "") + event.name();
+    }
+
+    private static String look(Event event) {
+        return "label " + tone(event) + " " + event.kind().name().toLowerCase(Locale.ROOT);
     }
 
     private static boolean isDescribed(Event event) {
@@ -112,7 +144,7 @@ record Label(int step, Box box, String anchor, List<Text> lines) {
                 .orElse(0);
     }
 
-    private static String shortened(String text, int letters) {
+    static String shortened(String text, int letters) {
         return text.length() > letters ? text.substring(0, letters - 1) + "\u2026" : text;
     }
 

@@ -10,10 +10,21 @@ import synod.lab.trace.Trace.Step;
 /**
  * Positions of processes and steps: processes from left to right, time from top to bottom, one row for each step. At a
  * process, a step begins where a message arrives. Labels and fsyncs follow, and then its own messages leave.
+ *
+ * <p>A narrow layout fits a phone. Its processes are close together, and all labels are in one column to their right.
  */
 final class Layout {
     /** Distance between the line of a process and the labels next to it. */
     static final int BESIDE = 10;
+
+    /** Width of a narrow layout. */
+    static final int NARROW = 360;
+
+    private static final int NARROW_LEFT = 26;
+    private static final int NARROW_PITCH = 46;
+
+    /** Maximum distance between the first and the last process of a narrow layout. */
+    private static final int NARROW_SPAN = 140;
 
     private static final int LEFT = 78;
     private static final int RIGHT = 50;
@@ -33,6 +44,7 @@ final class Layout {
 
     private final Trace trace;
     private final int[] extra;
+    private final boolean isNarrow;
     private final int pitch;
     private final int width;
     private final int height;
@@ -44,7 +56,8 @@ final class Layout {
      * @param extra for each step, additional room above the point where its messages arrive; at the end, the same for the
      *     end of the picture
      */
-    Layout(Trace trace, int[] extra) {
+    Layout(Trace trace, int[] extra, boolean isNarrow) {
+        this.isNarrow = isNarrow;
         this.trace = trace;
         this.extra = extra;
         int widest = 0;
@@ -61,8 +74,9 @@ final class Layout {
                 last = node == trace.nodes().size() - 1 ? Math.max(last, beside) : last;
             }
         }
-        this.pitch = Math.max(110, widest);
-        this.width = LEFT + (trace.nodes().size() - 1) * pitch + last;
+        int gaps = trace.nodes().size() - 1;
+        this.pitch = isNarrow ? Math.min(NARROW_PITCH, NARROW_SPAN / Math.max(1, gaps)) : Math.max(110, widest);
+        this.width = isNarrow ? NARROW : LEFT + gaps * pitch + last;
         int y = TOP;
         for (int step = 0; step < trace.steps().size(); step++) {
             rows.add(y);
@@ -80,6 +94,10 @@ final class Layout {
             sent += event.kind() == Kind.SENT ? 1 : 0;
             stay = event.node() < 0 ? stay : Math.max(stay, stay(step, event.node()));
         }
+        if (isNarrow) {
+            int lines = TextSize.LINE * column(step).size();
+            return bannerHeight(step) + extra[step] + TextSize.LINE + Math.max(lines, stay + losses * LOSS);
+        }
         int fan = sent - losses > 1 ? FAN : 0;
         return bannerHeight(step) + Math.max(ROW, TextSize.LINE + stay + losses * LOSS + 8) + fan + extra[step];
     }
@@ -94,7 +112,7 @@ final class Layout {
 
     /** Returns the distance between the arrival at a process and the departure of its messages. */
     private int stay(int step, int node) {
-        int labels = Label.ofEvents(trace.steps().get(step), node).size();
+        int labels = isNarrow ? 0 : Label.ofEvents(trace.steps().get(step), node).size();
         int disk = forcesFirst(step, node) ? DISK : 3;
         return Math.max(disk, labels == 0 ? 0 : labels * TextSize.LINE + 6);
     }
@@ -125,7 +143,21 @@ final class Layout {
     }
 
     int x(int node) {
-        return LEFT + node * pitch;
+        return (isNarrow ? NARROW_LEFT : LEFT) + node * pitch;
+    }
+
+    boolean isNarrow() {
+        return isNarrow;
+    }
+
+    /** Returns the left edge of the labels of a narrow layout. */
+    int columnLeft() {
+        return x(trace.nodes().size() - 1) + pitch / 2 + 2;
+    }
+
+    /** Returns the labels of a step in a narrow layout. */
+    List<Label.Text> column(int step) {
+        return Label.ofStep(trace.nodes(), trace.steps().get(step), width - columnLeft() - 2);
     }
 
     /** Returns the top of a step's row. */

@@ -12,6 +12,8 @@ import synod.lab.trace.Trace.Tone;
  * a label or a shape, for readers who cannot see the colours.
  */
 public final class Picture {
+    private static final String DECLARATION = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+
     private final Trace trace;
     private final Chart chart;
     private final Layout layout;
@@ -25,7 +27,12 @@ public final class Picture {
 
     /** Returns a picture by itself, with its own colours for light and dark. */
     public static String of(Trace trace) {
-        return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" + new Picture(trace, Chart.of(trace)).draw(true);
+        return DECLARATION + new Picture(trace, Chart.of(trace)).draw(true);
+    }
+
+    /** Returns the same picture for the screen of a phone. */
+    public static String narrow(Trace trace) {
+        return DECLARATION + new Picture(trace, Chart.narrow(trace)).draw(true);
     }
 
     /** Returns the picture as part of a page that has the style sheet. */
@@ -122,7 +129,9 @@ public final class Picture {
             box("row", new Box(0, layout.top(step), layout.width(), layout.bottom(step)), "data-step", step);
             long nanos = at(step).nanos();
             if (nanos != before) {
-                text(PlainText.time(nanos), "time", "start", 6, layout.arrival(step) + 4, step);
+                int x = layout.isNarrow() ? layout.columnLeft() : 6;
+                int y = layout.arrival(step) + (layout.isNarrow() ? -10 : 4);
+                text(PlainText.time(nanos), "time", "start", x, y, step);
             }
             before = nanos;
         }
@@ -159,8 +168,8 @@ public final class Picture {
         svg.open("g", "class", "names").newLine();
         for (int node = 0; node < trace.nodes().size(); node++) {
             int x = layout.x(node);
-            String name = trace.nodes().get(node);
-            int half = Math.max(22, name.length() * 4 + 10);
+            String name = Label.shortened(trace.nodes().get(node), Math.max(2, layout.pitch() / 9));
+            int half = Math.min(Math.max(22, name.length() * 4 + 10), layout.pitch() / 2 - 1);
             box("name", new Box(x - half, 8, x + half, 34), "rx", 6);
             svg.text("text", name, "class", "name", "text-anchor", "middle", "x", x, "y", 26)
                     .newLine();
@@ -201,7 +210,8 @@ public final class Picture {
                 "height",
                 layout.height());
         svg.empty("rect", "width", "100%", "height", "100%", "fill", "#fff").newLine();
-        for (Label label : chart.labels()) {
+        // No arrow reaches the labels of a narrow picture.
+        for (Label label : layout.isNarrow() ? List.<Label>of() : chart.labels()) {
             for (int line = 0; line < label.lines().size(); line++) {
                 box("gap", label.place(line).widened(2));
             }

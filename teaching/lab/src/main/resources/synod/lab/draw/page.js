@@ -7,8 +7,13 @@
   const play = document.getElementById("play");
   const caption = document.getElementById("caption");
   const states = document.getElementById("states");
-  const picture = document.querySelector("figure svg");
-  picture.parentNode.style.setProperty("--least", picture.parentNode.dataset.least);
+  const figure = document.querySelector("figure");
+  if (matchMedia("(max-width: 600px)").matches) {
+    figure.replaceChildren(document.getElementById("narrow").content);
+  } else {
+    figure.style.setProperty("--least", figure.dataset.least);
+  }
+  const picture = figure.querySelector("svg");
   const rows = Array.from(picture.querySelectorAll(".row"));
   const parts = Array.from(picture.querySelectorAll("[data-step]:not(.row)"));
   const stillness = matchMedia("(prefers-reduced-motion: reduce)");

@@ -22,6 +22,7 @@ import synod.lab.Lab;
 import synod.lab.Library;
 import synod.lab.play.PlayableProtocol;
 import synod.lab.play.Scenario;
+import synod.lab.trace.Trace;
 
 /** Checks in the finished picture that no line crosses a label and that no two labels overlap. */
 @Tag("full")
@@ -125,7 +126,9 @@ final class LabelPlacesTest {
     @MethodSource("names")
     void everyLabelHasAPlaceOfItsOwn(String name) throws Exception {
         for (long seed : new long[] {0, 7}) {
-            assertLegible(name, Picture.of(Lab.play(Library.scenario(name), null, seed)));
+            Trace trace = Lab.play(Library.scenario(name), null, seed);
+            assertLegible(name, Picture.of(trace));
+            assertLegible(name + " on a phone", Picture.narrow(trace));
         }
     }
 

@@ -186,7 +186,10 @@ final class LabIT {
             for (String name : Library.names()) {
                 browser.show(page(name), width, height, isPhone);
                 assertThat(browser.value("document.documentElement.scrollWidth").asInt())
-                        .as("%s: nothing but the picture may be wider than the screen", name)
+                        .as("%s: the width of the page", name)
+                        .isLessThanOrEqualTo(width);
+                assertThat(browser.value("document.querySelector('figure').scrollWidth").asInt())
+                        .as("%s: the width of the picture", name)
                         .isLessThanOrEqualTo(width);
                 assertThat(browser.value("document.querySelector('aside').getBoundingClientRect().bottom")
                                 .asDouble())
