@@ -15,6 +15,7 @@ import java.util.List;
  * @param without the verbs of the moves that the page does not offer
  * @param lesson the explanation after success
  * @param solution moves that reach the goals; {@code play} stands for the button Play
+ * @param next the exercise after a tour, as {@code NAME: LABEL}
  * @param scenario the text of the scenario that leads to the start
  */
 public record Exercise(
@@ -27,9 +28,10 @@ public record Exercise(
         List<String> hints,
         String lesson,
         List<String> solution,
+        String next,
         String scenario) {
     private static final List<String> VERBS =
-            List.of("kind", "teaser", "goal", "miss", "without", "hint", "lesson", "solution");
+            List.of("kind", "teaser", "goal", "miss", "without", "hint", "lesson", "solution", "next");
 
     /** An expectation of the lab, with its text for people. */
     public record Condition(String expectation, String label) {
@@ -65,6 +67,7 @@ public record Exercise(
                 values(lines, "solution").stream()
                         .flatMap(moves -> List.of(moves.split("; ", -1)).stream())
                         .toList(),
+                String.join(" ", values(lines, "next")),
                 String.join("\n", scenario) + "\n");
     }
 
@@ -93,6 +96,7 @@ public record Exercise(
                 .texts("without", without)
                 .texts("hints", hints)
                 .text("lesson", lesson)
+                .text("next", next)
                 .text("scenario", scenario)
                 .json();
     }

@@ -10,8 +10,10 @@ import synod.lab.play.Scenario;
 
 /** The included exercises, and the other texts that the page of the playground needs. */
 public final class Exercises {
-    /** The order of the site: the tour, the challenges from easy to hard, and free play. */
+    /** The order of the site: the tours, the challenges from easy to hard, and free play. */
     private static final List<String> NAMES = List.of(
+            "one-server",
+            "three-servers",
             "tour",
             "first-value",
             "secret-choice",

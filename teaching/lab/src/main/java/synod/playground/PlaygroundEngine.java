@@ -6,6 +6,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import synod.lab.play.LiveRun;
 import synod.lab.play.Moment;
+import synod.lab.play.Moment.Countdown;
+import synod.lab.play.Moment.LogCell;
 import synod.lab.play.Moment.Move;
 import synod.lab.play.Moment.Party;
 import synod.lab.play.Moment.Transit;
@@ -118,8 +120,16 @@ public final class PlaygroundEngine {
     }
 
     private static String json(Party party, List<String> state) {
-        return new JsonBuilder()
-                .text("name", party.name())
+        JsonBuilder json = new JsonBuilder();
+        Countdown timer = party.timer();
+        if (timer != null) {
+            json.number("timerLeft", timer.leftMillis()).number("timerWhole", timer.wholeMillis());
+        }
+        List<LogCell> log = party.log();
+        if (log != null) {
+            json.list("log", log, PlaygroundEngine::json);
+        }
+        return json.text("name", party.name())
                 .text("role", party.role())
                 .texts("summary", party.summary())
                 .texts("state", state)
@@ -128,6 +138,10 @@ public final class PlaygroundEngine {
                 .texts("heard", party.heard())
                 .list("moves", party.moves(), PlaygroundEngine::json)
                 .json();
+    }
+
+    private static String json(LogCell cell) {
+        return new JsonBuilder().text("text", cell.text()).flag("applied", cell.isApplied()).json();
     }
 
     private static String json(Transit message) {

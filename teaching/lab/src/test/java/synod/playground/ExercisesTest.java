@@ -4,16 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.lab.Lab;
+import synod.lab.Library;
 import synod.lab.play.LiveRun;
 import synod.lab.play.Moment;
+import synod.lab.play.Moment.Countdown;
+import synod.lab.play.Moment.LogCell;
 import synod.lab.play.Moment.Move;
+import synod.lab.play.Moment.Party;
 import synod.lab.play.Scenario;
+import synod.lab.trace.Trace.Check;
 import synod.lab.trace.Trace.Finding;
 
 /** Plays the exercises on the JVM. */
@@ -126,6 +134,50 @@ class ExercisesTest {
                 .mapToInt(line -> line.rest().size())
                 .sum();
         assertThat(words).as("words to read").isLessThan(400);
+    }
+
+    @Test
+    void eachTourLeadsToAnExercise() {
+        assertThat(Exercises.ofKind("tour"))
+                .map(tour -> exercise(tour.next().split(": ", 2)[0]).name())
+                .containsExactly("three-servers", "tour", "split-paxos");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one-server", "three-servers"})
+    void theFirstTourHasOneShortSentenceForEachPart(String name) {
+        Scenario tour = Scenario.parse(exercise(name).scenario());
+        assertThat(Lab.play(tour, null, 0).checks()).isNotEmpty().allMatch(Check::holds);
+        assertThat(tour.lines()).filteredOn(line -> line.verb().equals("note")).allSatisfy(line -> {
+            assertThat(line.rest()).hasSizeLessThan(21);
+            assertThat(line.text()).containsOnlyOnce(".").doesNotContain("ballot");
+        });
+    }
+
+    @Test
+    void theTimerOfAFollowerRunsDownWithoutHeartbeats() {
+        LiveRun run = open("protocol multipaxos\nnodes A B C\nrun 1s\npause A\nrun 20ms\n", List.of());
+        Countdown before = Objects.requireNonNull(last(run).processes().get(1).timer());
+        run.move("run 100ms");
+        assertThat(last(run).processes().get(1).timer()).isEqualTo(new Countdown(before.leftMillis() - 100, before.wholeMillis()));
+        run.move("crash B");
+        assertThat(last(run).processes().get(1).timer()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"multipaxos, A", "zab, C"})
+    void aWriteIsStoredInOneLogAndThenAppliedInAll(String protocol, String leader) {
+        LiveRun run = open("protocol " + protocol + "\nnodes A B C\nrun 1s\npropose " + leader + " x=1\n", List.of());
+        assertThat(last(run).processes()).flatMap(Party::log).containsOnlyOnce(new LogCell("x=1", false));
+        run.move("run 100ms");
+        assertThat(last(run).processes()).allSatisfy(party -> assertThat(party.log()).endsWith(new LogCell("x=1", true)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab-sync-trunc", "zab-sync-snap", "multipaxos-catch-up"})
+    void theLogsAreEqualAfterARepair(String name) {
+        LiveRun run = open(Library.text(name) + "run 100ms\n", List.of());
+        assertThat(last(run).processes().stream().map(Party::log).distinct()).hasSize(1);
     }
 
     /** Each offered move can be played, the saved scenario repeats the run, and only a lying disk breaks a safe protocol. */

@@ -1,6 +1,7 @@
 package synod.lab.play;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.lab.trace.Trace.Step;
 import synod.lab.trace.Trace.Tone;
 import synod.lab.trace.Trace.Verdict;
@@ -39,10 +40,12 @@ public record Moment(
      * One process.
      *
      * @param role its role in the protocol
-     * @param summary its state in a few short lines; a line {@code log 1:a 2:b?} lists slots, with {@code ?} if not applied
+     * @param summary its state in a few short lines
      * @param marks its faults: {@code down}, {@code paused}, {@code slow disk}, {@code in fsync} or {@code lying disk}
      * @param side its side of a partition; 0 without one
      * @param heard a sentence about the last message from each process that it has heard from since its start
+     * @param timer its next timeout, or null
+     * @param log its entries from the first slot on, or null if the run shows no logs
      */
     public record Party(
             String name,
@@ -51,7 +54,19 @@ public record Moment(
             List<String> marks,
             int side,
             List<String> heard,
-            List<Move> moves) {}
+            List<Move> moves,
+            @Nullable Countdown timer,
+            @Nullable List<LogCell> log) {}
+
+    /**
+     * Running timer.
+     *
+     * @param wholeMillis the time that was left when it became the next timer of its process
+     */
+    public record Countdown(long leftMillis, long wholeMillis) {}
+
+    /** One slot of a log. The text is empty for a gap. */
+    public record LogCell(String text, boolean isApplied) {}
 
     /**
      * One message in transit.

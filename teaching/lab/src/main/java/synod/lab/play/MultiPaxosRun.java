@@ -13,6 +13,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.LogCell;
 import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
@@ -49,8 +50,8 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         String answer = "silent";
         boolean wasLeading;
 
-        /** The values on the disk, by slot. */
-        final TreeMap<Long, Value> stored = new TreeMap<>();
+        /** The applied values, by slot. */
+        final TreeMap<Long, Value> applied = new TreeMap<>();
 
         /** Reads without a reply, by token. */
         final TreeMap<Long, Read> open = new TreeMap<>();
@@ -104,7 +105,6 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         }
         all.addAll(journal);
         servers.set(node, new Server());
-        stored(node, journal);
         return MultiPaxos.restore(
                 id(node),
                 settings,
@@ -306,11 +306,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     @Override
     void stored(int node, List<Record> records) {
-        for (Record each : records) {
-            if (each instanceof Record.Accepted accepted) {
-                servers.get(node).stored.put(accepted.slot(), accepted.value());
-            }
-        }
+        // The picture shows only the fsync.
     }
 
     @Override
@@ -326,6 +322,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             broken("ML9", names.get(node) + " delivers slot " + slot + " after slot " + server.slot);
         }
         server.slot = slot;
+        server.applied.put(slot, value);
         if (value instanceof Value.Command) {
             server.state = text(value);
         }
@@ -570,18 +567,34 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     List<String> summary(int node) {
         Server server = servers.get(node);
         NodeId leader = core(node).leader();
-        StringBuilder cells = new StringBuilder("log");
-        long last = server.stored.isEmpty() ? 0 : server.stored.lastKey();
-        for (long slot = Math.max(1, last - 3); slot <= last; slot++) {
-            Value value = slot <= server.slot ? log.get(slot) : server.stored.get(slot);
-            cells.append(" " + slot + ":" + (value == null ? "" : text(value)) + (slot <= server.slot ? "" : "?"));
+        if (names.size() == 1) {
+            return List.of("data: " + server.state);
         }
         return List.of(
                 isEstablished(node)
                         ? "leads with " + word(core(node).ballot())
                         : leader == null || index(leader) == node ? "has no leader" : "follows " + leader,
-                cells.toString(),
                 "data: " + server.state);
+    }
+
+    @Override
+    List<LogCell> logOf(int node) {
+        Server server = servers.get(node);
+        TreeMap<Long, Value> values = new TreeMap<>();
+        for (Record each : journal(node)) {
+            if (each instanceof Record.Accepted accepted) {
+                values.put(accepted.slot(), accepted.value());
+            }
+        }
+        if (isUp(node)) {
+            values.putAll(server.applied);
+        }
+        List<LogCell> cells = new ArrayList<>();
+        for (long slot = 1; !values.isEmpty() && slot <= values.lastKey(); slot++) {
+            Value value = values.get(slot);
+            cells.add(new LogCell(value == null ? "" : text(value), isUp(node) && slot <= server.slot));
+        }
+        return cells;
     }
 
     @Override
@@ -595,7 +608,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     @Override
     List<String> facts() {
-        return List.of(leaderSentence(leaders()));
+        return names.size() == 1 ? List.of() : List.of(leaderSentence(leaders()));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
+import synod.lab.play.Moment.LogCell;
 import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
@@ -182,6 +183,12 @@ abstract class ProtocolRun {
 
     /** Returns the actions of this protocol that are possible at a running process. */
     abstract List<Move> requests(int node);
+
+    /** Returns the log of a process in any state, or null if the run shows no logs. */
+    @Nullable
+    List<LogCell> logOf(int node) {
+        return null;
+    }
 
     /** Returns the summary of a process that is down. */
     List<String> onDisk(int node) {

@@ -46,6 +46,7 @@ public final class ScenarioRunner {
     private final long seed;
     private final Recorder recorder;
     private final ProtocolRun run;
+    private final Countdowns timers;
 
     /** Side of the partition for each process; empty while there is no partition. */
     private List<Integer> sides = List.of();
@@ -76,6 +77,7 @@ public final class ScenarioRunner {
             case SHIPPING -> new ShippingRun(scenario, recorder, seed);
             default -> CommitRun.of(scenario, recorder, seed);
         };
+        this.timers = new Countdowns(run);
     }
 
     /**
@@ -111,6 +113,10 @@ public final class ScenarioRunner {
     /** Reports each further step, or null if it is not drawn. */
     void observe(Consumer<@Nullable Step> steps) {
         observer = steps;
+    }
+
+    Countdowns timers() {
+        return timers;
     }
 
     boolean isHiding() {
@@ -174,6 +180,7 @@ public final class ScenarioRunner {
         action.run();
         loseAcrossPartition();
         run.check();
+        timers.update();
         observer.accept(recorder.end(run::views));
     }
 

@@ -11,6 +11,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.LogCell;
 import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
@@ -373,6 +374,25 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
                         : view(node).get(0),
                 "logged " + Zxid.text(core.lastLogged()),
                 "applied " + state(node));
+    }
+
+    @Override
+    List<LogCell> logOf(int node) {
+        Server server = servers.get(node);
+        TreeMap<Long, Transaction> byZxid = new TreeMap<>();
+        for (Record entry : journal(node)) {
+            if (entry instanceof Record.Appended appended) {
+                byZxid.put(appended.transaction().zxid(), appended.transaction());
+            } else if (entry instanceof Record.Truncated truncated) {
+                byZxid.keySet().removeIf(zxid -> zxid > truncated.zxid());
+            } else if (entry instanceof Record.Replaced) {
+                byZxid.clear();
+            }
+        }
+        server.snapshot.forEach(each -> byZxid.put(each.zxid(), each));
+        return byZxid.values().stream()
+                .map(each -> new LogCell(ZabMessageText.command(each), each.zxid() <= last(server.applied)))
+                .toList();
     }
 
     @Override

@@ -23,6 +23,7 @@ public final class SiteBuild {
             "play.css",
             "run.js",
             "stage.js",
+            "logs.js",
             "panels.js",
             "play.js",
             "progress.js",

@@ -21,6 +21,9 @@ const panels = {
     const number = panels.challenges().indexOf(exercise) + 1;
     const kickers = {challenge: `Challenge ${number} of ${panels.challenges().length}`, free: "Free play", tour: "Tour"};
     document.body.className = exercise.kind;
+    // A tour without hints has one sentence for each part, and is for beginners.
+    document.body.classList.toggle("brief", exercise.kind === "tour" && exercise.hints.length === 0);
+    byId("stage").classList.toggle("alone", run.moments[0].nodes.length === 1);
     document.title = run.title + " · Be the network";
     panels.text("kicker", kickers[exercise.kind] ?? "Recorded run");
     panels.text("title", run.title);
@@ -75,8 +78,12 @@ const panels = {
   tour({run, index, exercise}) {
     const notes = run.moments.filter(moment => moment.note);
     const seen = run.moments.slice(0, index + 1).filter(moment => moment.note);
+    const hint = exercise.hints[seen.length - 1];
     panels.text("kicker", `Tour, part ${seen.length} of ${notes.length}`);
-    panels.text("tour-text", run.moments[index].note ?? "Watch: " + exercise.hints[seen.length - 1]);
+    panels.text("tour-text", run.moments[index].note ?? (hint ? "Watch: " + hint : "Watch what happens next."));
+    const [, name, label] = /^(\S+): (.*)/.exec(exercise.next);
+    byId("tour-end").href = "#" + name;
+    panels.text("tour-end", label);
     panels.text("tour-next", `Next (${seen.length}/${notes.length})`);
     byId("tour-next").hidden = index === run.last;
     byId("tour-end").hidden = index < run.last;
@@ -198,7 +205,7 @@ const panels = {
     const group = (label, options) => element("optgroup", {label}, ...options);
     const exercises = kind => synodLibrary.exercises.filter(each => each.kind === kind)
       .map(each => element("option", {value: each.name}, each.title));
-    byId("choice").append(group("Tour", exercises("tour")), group("Challenges", exercises("challenge")),
+    byId("choice").append(group("Tours", exercises("tour")), group("Challenges", exercises("challenge")),
       group("Free play", exercises("free")), group("Recorded runs", synodLibrary.scenarios
         .map(each => element("option", {value: "scenario=" + each.name}, /^title +(.*)/m.exec(each.scenario)[1]))));
   },

@@ -66,7 +66,8 @@ const page = {
       run = new Run(engine, continued, seed, conditions);
     }
     run.about = about;
-    start = Math.min(run.last, exercise.kind === "tour" ? 1 : exercise.name ? start : 0);
+    start = Math.min(run.last, exercise.kind === "tour" ? Math.max(0, run.moments.findIndex(moment => moment.note))
+      : exercise.name ? start : 0);
     page.stop();
     page.closeMenu();
     Object.assign(page, {run, exercise, start, origin, scenario, viewer: -1, isChanged: false, leftTourAt: -1,
@@ -161,6 +162,7 @@ const page = {
     page.index = index;
     panels.task(page);
     panels.above(page);
+    logs.draw(moment, page.viewer);
     panels.time(page);
     if (isNext) {
       // The list is a large part of the work, so it gets a frame of its own.
@@ -249,7 +251,7 @@ const page = {
     }
     if (page.exercise.kind === "tour") {
       // The texts of the tour do not fit a changed run.
-      page.exercise = synodLibrary.exercises.find(each => each.name === "paxos");
+      page.exercise = synodLibrary.exercises.find(each => each.name === page.run.protocol);
       page.run.about = ["You have changed the run, and can now play freely."];
       page.leftTourAt = page.index;
       panels.heading(page);

@@ -99,19 +99,19 @@ class Stage {
       viewer < 0 && node.side > 0 ? "cut" : "", isKnown && /^(leads|master)/.test(lines[0]) ? "leads" : ""].join(" ");
     const isNew = line => isKnown && before !== undefined && !before.nodes[index].summary.includes(line);
     card.setAttribute("aria-label", [node.name, node.role, ...marks, ...lines].join(", "));
-    fill(card, [lines, lines.map(isNew), reply, marks], () => [
+    const timer = isKnown && moment.nodes.length > 1 ? [node.timerLeft, node.timerWhole] : [];
+    fill(card, [lines, lines.map(isNew), reply, marks, timer], () => [
       element("span", {class: "who"}, element("b", {}, node.name), element("small", {}, node.role)),
-      ...lines.map(line => /^log( \d+:\S*)*$/.test(line) ? Stage.cells(line) : element("span", {class: isNew(line) ? "line changed" : "line"}, line)),
+      ...lines.map(line => element("span", {class: isNew(line) ? "line changed" : "line"}, line)),
+      Stage.timer(...timer),
       element("span", {class: "marks"}, reply && element("span", {class: "answer"}, reply),
         ...marks.map(mark => element("span", {class: mark === "crashed" ? "down" : ""}, mark)))]);
   }
 
-  /** Draws a line such as "log 1:lead 2:x=1?" as cells. The question mark means that the slot is not applied. */
-  static cells(line) {
-    return element("span", {class: "cells"}, ...line.split(" ").slice(1).map(cell => {
-      const [, slot, value, open] = /^(\d+):(.*?)(\??)$/.exec(cell);
-      return element("span", {class: open ? "open" : ""}, element("small", {}, slot), value === "lead" ? "★" : value);
-    }));
+  /** Draws the next timer of a process as a bar that runs down. Without a timer it keeps its room, so that no card jumps. */
+  static timer(left, whole) {
+    return left === undefined ? element("span", {class: "timer"}) : element("span", {class: "timer"},
+      element("progress", {value: left, max: Math.max(1, whole), "aria-label": "timer"}), `${left} ms`);
   }
 
   measure() {
