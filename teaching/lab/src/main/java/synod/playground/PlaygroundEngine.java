@@ -141,7 +141,10 @@ public final class PlaygroundEngine {
     }
 
     private static String json(LogCell cell) {
-        return new JsonBuilder().text("text", cell.text()).flag("applied", cell.isApplied()).json();
+        return new JsonBuilder()
+                .text("text", cell.text())
+                .flag("applied", cell.isApplied())
+                .json();
     }
 
     private static String json(Transit message) {

@@ -15,7 +15,7 @@ import synod.lab.trace.Trace.Step;
 
 /**
  * Counts the costs of each protocol in runs without failures, and compares them with the formulas of the literature and with the
- * table in {@code docs/protocols/README.md}.
+ * table in {@code docs/protocols/comparison.md}.
  */
 final class CostsTest {
     private static final long DELAY_NANOS = 5_000_000;
@@ -259,11 +259,12 @@ final class CostsTest {
         for (Row row : Row.values()) {
             table.append(row.line());
         }
-        String page = Docs.read(Docs.PROTOCOLS.resolve("README.md"));
+        String page = Docs.read(Docs.PROTOCOLS.resolve("comparison.md"));
         int begin = page.indexOf(BEGIN);
         int end = page.indexOf(END);
         assertThat(begin).isPositive();
         assertThat(end).isGreaterThan(begin);
-        Docs.assertSays(Docs.PROTOCOLS.resolve("README.md"), page.substring(0, begin) + table + page.substring(end));
+        Docs.assertSays(
+                Docs.PROTOCOLS.resolve("comparison.md"), page.substring(0, begin) + table + page.substring(end));
     }
 }

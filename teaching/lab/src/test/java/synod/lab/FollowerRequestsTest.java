@@ -19,21 +19,27 @@ final class FollowerRequestsTest {
     @ParameterizedTest
     @ValueSource(strings = {"multipaxos", "zab"})
     void aWriteAtAFollowerReachesAllServers(String protocol) {
-        assertMet(protocol, "propose B x=1; deliver Forward; run 100ms; expect A applied x=1; expect B applied x=1; expect C applied x=1");
+        assertMet(
+                protocol,
+                "propose B x=1; deliver Forward; run 100ms; expect A applied x=1; expect B applied x=1; expect C applied x=1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"multipaxos", "zab"})
     void aLateCopyDoesNotRepeatTheWrite(String protocol) {
-        assertMet(protocol, "propose B x=1; hold Forward; duplicate Forward; propose B x=2; run 100ms;"
-                + " deliver Forward; run 100ms; expect B applied x=2");
+        assertMet(
+                protocol,
+                "propose B x=1; hold Forward; duplicate Forward; propose B x=2; run 100ms;"
+                        + " deliver Forward; run 100ms; expect B applied x=2");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lease", "quorum"})
     void aFollowerThatIsBehindAnswersWithTheNewestWrite(String mode) {
-        assertMet("multipaxos", "propose A x=1; drop Accept to B; run 1s until A applied x=1; read B " + mode
-                + "; expect B silent; run 1s; expect B answered x=1");
+        assertMet(
+                "multipaxos",
+                "propose A x=1; drop Accept to B; run 1s until A applied x=1; read B " + mode
+                        + "; expect B silent; run 1s; expect B answered x=1");
     }
 
     @Test

@@ -15,10 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.lab.Lab.Format;
+import synod.lab.draw.Picture;
+import synod.lab.trace.Trace;
 
 /** Checks that the pages about the protocols have current pictures and name existing classes. */
 final class ProtocolPagesTest {
     private static final Pattern CLASS = Pattern.compile("`(synod\\.[a-z.]+\\.[A-Z][A-Za-z]+)`");
+
+    /** A phone shrinks a picture up to this width, and its text stays readable. */
+    private static final int MAX_SHRINKABLE_WIDTH = 470;
 
     static Stream<String> names() {
         return Library.names().stream();
@@ -37,6 +42,26 @@ final class ProtocolPagesTest {
     void thePictureIsWhatTheLabMakes(String name) {
         String picture = Lab.show(Lab.play(Library.scenario(name), null, 0), Format.SVG);
         Docs.assertSays(Docs.PROTOCOLS.resolve(name + ".svg"), picture);
+    }
+
+    @Test
+    void eachWidePictureHasANarrowOneForPhones() throws IOException {
+        String all = String.join("", pages().stream().map(Docs::read).toList());
+        List<Path> needed = new ArrayList<>();
+        for (String name : Library.names()) {
+            Trace trace = Lab.play(Library.scenario(name), null, 0);
+            Matcher width = Pattern.compile(" width=\"(\\d+)\"").matcher(Picture.of(trace));
+            assertThat(width.find()).isTrue();
+            if (Integer.parseInt(width.group(1)) > MAX_SHRINKABLE_WIDTH) {
+                String file = "narrow/" + name + ".svg";
+                needed.add(Docs.PROTOCOLS.resolve(file));
+                Docs.assertSays(Docs.PROTOCOLS.resolve(file), Picture.narrow(trace));
+                assertThat(all).contains("<picture><source media=\"(max-width: 600px)\" srcset=\"" + file + "\">");
+            }
+        }
+        try (Stream<Path> files = Files.list(Docs.PROTOCOLS.resolve("narrow"))) {
+            assertThat(files).containsExactlyInAnyOrderElementsOf(needed);
+        }
     }
 
     @Test

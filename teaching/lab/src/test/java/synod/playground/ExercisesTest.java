@@ -159,7 +159,8 @@ class ExercisesTest {
         LiveRun run = open("protocol multipaxos\nnodes A B C\nrun 1s\npause A\nrun 20ms\n", List.of());
         Countdown before = Objects.requireNonNull(last(run).processes().get(1).timer());
         run.move("run 100ms");
-        assertThat(last(run).processes().get(1).timer()).isEqualTo(new Countdown(before.leftMillis() - 100, before.wholeMillis()));
+        assertThat(last(run).processes().get(1).timer())
+                .isEqualTo(new Countdown(before.leftMillis() - 100, before.wholeMillis()));
         run.move("crash B");
         assertThat(last(run).processes().get(1).timer()).isNull();
     }
@@ -170,7 +171,8 @@ class ExercisesTest {
         LiveRun run = open("protocol " + protocol + "\nnodes A B C\nrun 1s\npropose " + leader + " x=1\n", List.of());
         assertThat(last(run).processes()).flatMap(Party::log).containsOnlyOnce(new LogCell("x=1", false));
         run.move("run 100ms");
-        assertThat(last(run).processes()).allSatisfy(party -> assertThat(party.log()).endsWith(new LogCell("x=1", true)));
+        assertThat(last(run).processes())
+                .allSatisfy(party -> assertThat(party.log()).endsWith(new LogCell("x=1", true)));
     }
 
     @ParameterizedTest

@@ -71,7 +71,9 @@ final class Chart {
     static Chart narrow(Trace trace) {
         int[] extra = new int[trace.steps().size() + 1];
         for (int step = 0; step < trace.steps().size(); step++) {
-            boolean isLater = step == 0 || trace.steps().get(step).nanos() != trace.steps().get(step - 1).nanos();
+            boolean isLater = step == 0
+                    || trace.steps().get(step).nanos()
+                            != trace.steps().get(step - 1).nanos();
             extra[step] = isLater ? TextSize.BASELINE : 0;
         }
         return new Chart(trace, extra, true);

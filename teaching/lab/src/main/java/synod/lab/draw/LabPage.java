@@ -57,7 +57,9 @@ public final class LabPage {
         out.append("<figure tabindex=\"0\" aria-label=\"Picture of the run; it scrolls\" data-least=\"");
         out.append(least).append("px\">\n");
         out.append(Picture.part(trace, chart)).append("</figure>\n");
-        out.append("<template id=\"narrow\">").append(Picture.part(trace, Chart.narrow(trace))).append("</template>\n");
+        out.append("<template id=\"narrow\">")
+                .append(Picture.part(trace, Chart.narrow(trace)))
+                .append("</template>\n");
         panel(out, trace);
         out.append("</main>\n<section class=\"below\">\n");
         rules(out, trace.verdicts());

@@ -112,7 +112,8 @@ final class Layout {
 
     /** Returns the distance between the arrival at a process and the departure of its messages. */
     private int stay(int step, int node) {
-        int labels = isNarrow ? 0 : Label.ofEvents(trace.steps().get(step), node).size();
+        int labels =
+                isNarrow ? 0 : Label.ofEvents(trace.steps().get(step), node).size();
         int disk = forcesFirst(step, node) ? DISK : 3;
         return Math.max(disk, labels == 0 ? 0 : labels * TextSize.LINE + 6);
     }

@@ -27,7 +27,9 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         if (message instanceof synod.commit.threephase.Message.Decided decided) {
             return decided.outcome() == Outcome.COMMITTED ? "doCommit" : "Abort";
         }
-        return message instanceof synod.commit.threephase.Message.Prepare ? "CanCommit" : message.getClass().getSimpleName();
+        return message instanceof synod.commit.threephase.Message.Prepare
+                ? "CanCommit"
+                : message.getClass().getSimpleName();
     }
 
     /** Returns the kinds that a word means. Each commit protocol understands the others' words, so all can play one scenario. */
@@ -119,10 +121,7 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
         kinds.set(kinds.indexOf("Prepare"), "CanCommit");
         kinds.set(kinds.indexOf("Decided"), "doCommit");
         kinds.add("Abort");
-        return new CommitMessageText<>(
-                kinds,
-                CommitMessageText::detail,
-                CommitMessageText::tone);
+        return new CommitMessageText<>(kinds, CommitMessageText::detail, CommitMessageText::tone);
     }
 
     private static String detail(synod.commit.threephase.Message message) {

@@ -347,14 +347,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
         CommitCluster.Envelope<M> envelope = onTheWay.get(onTheWay.size() - 1);
         envelopes.put(number, envelope);
         M said = envelope.message();
-        sent(
-                number,
-                index(from),
-                index(to),
-                words.name(said),
-                named(words.detail(said)),
-                words.tone(said),
-                true);
+        sent(number, index(from), index(to), words.name(said), named(words.detail(said)), words.tone(said), true);
     }
 
     @Override

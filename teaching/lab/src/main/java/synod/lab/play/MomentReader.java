@@ -86,7 +86,16 @@ final class MomentReader {
         if (run.isSyncing(node)) {
             marks.add("in fsync");
         }
-        return new Party(name, run.role(node), summary, marks, runner.side(node), heard(node), moves, runner.timers().of(node), run.logOf(node));
+        return new Party(
+                name,
+                run.role(node),
+                summary,
+                marks,
+                runner.side(node),
+                heard(node),
+                moves,
+                runner.timers().of(node),
+                run.logOf(node));
     }
 
     /** Returns the move that cuts a process off, or connects it again. The processes that are cut off reach each other. */

@@ -62,7 +62,8 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
         for (Line line : scenario.settings()) {
             if (line.verb().equals("draft")) {
                 draft = PaxosDraft.of(line);
-            } else if (!List.of("proposers", "acceptors", "learners", "distinguished").contains(line.verb())) {
+            } else if (!List.of("proposers", "acceptors", "learners", "distinguished")
+                    .contains(line.verb())) {
                 throw line.wrong("\"" + line.verb() + "\" does not apply to paxos");
             }
         }
@@ -82,7 +83,8 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
         List<NodeId> learners = listed(scenario, "proposers", "learners");
         List<NodeId> acceptors = listed(scenario, "acceptors");
         List<NodeId> distinguished = listed(scenario, "distinguished");
-        List<NodeId> rest = everyone.stream().filter(node -> !learners.contains(node)).toList();
+        List<NodeId> rest =
+                everyone.stream().filter(node -> !learners.contains(node)).toList();
         LearnerPolicy policy = switch (distinguished.size()) {
             case 0 -> new LearnerPolicy.Everyone();
             case 1 -> new LearnerPolicy.One(distinguished.get(0));
@@ -214,7 +216,9 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
         int node = node(line, String.join(" ", line.rest()));
         long before = sent();
         for (Flight flight : inTransit()) {
-            if (flight.from() == node && message(flight) instanceof Message.Promise promise && promise.accepted() != null) {
+            if (flight.from() == node
+                    && message(flight) instanceof Message.Promise promise
+                    && promise.accepted() != null) {
                 recorder.event(Kind.NOTE, node, "promise is forged", "it reports no value now", Tone.ABORTED);
                 forge(flight, new Message.Promise(promise.ballot(), null));
             }
@@ -305,7 +309,14 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
 
     @Override
     List<String> kinds() {
-        return List.of(draft == null ? "Prepare" : "Query", draft == null ? "Promise" : "Report", "Accept", "Accepted", "Refused", "Chosen", "Ask");
+        return List.of(
+                draft == null ? "Prepare" : "Query",
+                draft == null ? "Promise" : "Report",
+                "Accept",
+                "Accepted",
+                "Refused",
+                "Chosen",
+                "Ask");
     }
 
     @Override
@@ -324,7 +335,8 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
         }
         if (expected.size() == 2 && expected.get(0).equals("learning-messages")) {
             return new Expectation(
-                    () -> expected.get(1).equals(String.valueOf(learningMessages)), () -> learningMessages + " messages");
+                    () -> expected.get(1).equals(String.valueOf(learningMessages)),
+                    () -> learningMessages + " messages");
         }
         if (expected.size() != 3) {
             return null;
@@ -429,8 +441,8 @@ final class PaxosRun extends CoreRun<Core<Event, Message, Durable, Bytes>, Event
     List<String> facts() {
         List<String> chosen = chosen();
         String result = chosen.isEmpty()
-                        ? "No value is chosen yet."
-                        : String.join(" and ", chosen) + (chosen.size() == 1 ? " is chosen." : " are both chosen.");
+                ? "No value is chosen yet."
+                : String.join(" and ", chosen) + (chosen.size() == 1 ? " is chosen." : " are both chosen.");
         return members.learners().equals(members.proposers())
                 ? List.of(result)
                 : List.of(result, "Messages to learners: " + learningMessages + ".");

@@ -13,13 +13,15 @@ final class SitePages {
     private record Topic(String page, String title, List<String> prefixes) {}
 
     private static final List<Topic> TOPICS = List.of(
+            new Topic("foundations", "Foundations", List.of("basics-")),
+            new Topic("derivation", "Deriving Paxos", List.of("derive-")),
             new Topic("paxos", "Paxos", List.of("paxos-")),
             new Topic("multi-paxos", "Multi-Paxos", List.of("multipaxos-", "lease-", "cap-")),
             new Topic("zab", "ZAB", List.of("zab-")),
             new Topic("two-phase-commit", "Two-phase commit", List.of("2pc-")),
             new Topic("three-phase-commit", "Three-phase commit", List.of("3pc-", "quorum-3pc-")),
             new Topic("paxos-commit", "Paxos Commit", List.of("paxos-commit")),
-            new Topic("chubby", "Locks", List.of("chubby-")),
+            new Topic("chubby", "Chubby", List.of("chubby-")),
             new Topic("log-shipping", "Log shipping", List.of("shipping-")));
 
     private SitePages() {}

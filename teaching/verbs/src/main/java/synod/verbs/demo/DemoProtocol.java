@@ -75,8 +75,8 @@ enum DemoProtocol {
                 return each;
             }
         }
-        throw new IllegalArgumentException("unknown protocol \"" + value + "\"; use one of " + optionValues() + 
-". \"synod lab\" lists runs of these and other protocols");
+        throw new IllegalArgumentException("unknown protocol \"" + value + "\"; use one of " + optionValues()
+                + ". \"synod lab\" lists runs of these and other protocols");
     }
 
     static List<String> optionValues() {

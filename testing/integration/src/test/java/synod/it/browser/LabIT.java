@@ -188,7 +188,8 @@ final class LabIT {
                 assertThat(browser.value("document.documentElement.scrollWidth").asInt())
                         .as("%s: the width of the page", name)
                         .isLessThanOrEqualTo(width);
-                assertThat(browser.value("document.querySelector('figure').scrollWidth").asInt())
+                assertThat(browser.value("document.querySelector('figure').scrollWidth")
+                                .asInt())
                         .as("%s: the width of the picture", name)
                         .isLessThanOrEqualTo(width);
                 assertThat(browser.value("document.querySelector('aside').getBoundingClientRect().bottom")

@@ -229,9 +229,46 @@ final class PlaygroundIT {
     }
 
     @Test
-    void theTourLeadsToItsAnswer() throws IOException {
+    void theFirstTourGoesFromOneServerToThreeEqualLogs() throws IOException {
         page.use(Device.FINGER, false);
-        page.open("play.html#tour");
+        page.open("play.html#one-server");
+        assertThat(page.value("document.querySelectorAll('.node').length").asInt())
+                .isEqualTo(1);
+        finishTour();
+        page.press("#tour-end");
+        page.await("page.exercise.name === 'three-servers'");
+        assertThat(page.value("document.querySelectorAll('.timer progress').length")
+                        .asInt())
+                .isEqualTo(3);
+        finishTour();
+        assertThat(page.value("[...byId('log-rows').rows].slice(1).map(row => row.textContent).join()")
+                        .asText())
+                .matches("A(.x=1x=2.x=3),B\\1,C\\1");
+        page.photograph("first-tour");
+        page.move("crash C");
+        assertThat(page.is("page.exercise.name === 'multipaxos'")).isTrue();
+    }
+
+    @Test
+    void theLessonsAndTheirPicturesFitAPhone() throws IOException {
+        page.use(Device.FINGER, false);
+        try (Stream<Path> files = Files.list(site.resolve("protocols"))) {
+            for (Path lesson :
+                    files.filter(file -> file.toString().endsWith(".html")).toList()) {
+                page.open("protocols/" + lesson.getFileName());
+                page.await("[...document.images].every(image => image.naturalWidth > 0)");
+                assertThat(page.crowding()).as("%s", lesson).isEmpty();
+                assertThat(
+                                page.is(
+                                        "[...document.querySelectorAll('picture img')].every(image => image.naturalWidth <= innerWidth)"))
+                        .as("%s", lesson)
+                        .isTrue();
+            }
+        }
+    }
+
+    /** Presses Next until the tour ends, and returns the number of its parts. */
+    private int finishTour() {
         page.value("byId('speed').value = 40");
         int parts = 1;
         for (; page.text("#tour-end").isEmpty(); parts++) {
@@ -239,7 +276,14 @@ final class PlaygroundIT {
             page.await("!page.isPlaying");
             assertThat(page.crowding()).isEmpty();
         }
-        assertThat(parts).isEqualTo(9);
+        return parts;
+    }
+
+    @Test
+    void theTourLeadsToItsAnswer() throws IOException {
+        page.use(Device.FINGER, false);
+        page.open("play.html#tour");
+        assertThat(finishTour()).isEqualTo(9);
         assertThat(page.text("#tour-text")).contains("never safety");
         page.photograph("tour");
         page.move("crash A");
