@@ -12,7 +12,7 @@ const logs = {
     const rows = nodes.map(node => ({name: node.name, cells: slots.map(slot => node.log[slot])}));
     byId("logs").hidden = nodes.length === 0;
     byId("star").hidden = !rows.some(row => row.cells.some(cell => cell?.text === "lead"));
-    fill(byId("star"), moment.nodes.length, () => [moment.nodes.length > 1 ? " ★ New leader." : " ★ A start."]);
+    fill(byId("star"), moment.nodes.length, () => [moment.nodes.length > 1 ? " ★ New leader." : " ★ Server start."]);
     fill(byId("log-rows"), [first, rows], () => [
       element("tr", {}, ...["slot", ...slots.map(slot => slot + 1)].map(text => element("th", {scope: "col"}, text))),
       ...rows.map(row => element("tr", {}, element("th", {scope: "row"}, row.name), ...row.cells.map(logs.cell)))]);

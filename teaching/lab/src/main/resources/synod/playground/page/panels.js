@@ -7,6 +7,9 @@ const panels = {
   /** The page about each protocol, by the start of its name. */
   PAGES: [["paxos-commit", "paxos-commit"], ["paxos", "paxos"], ["multipaxos", "multi-paxos"], ["zab", "zab"],
     ["2pc", "two-phase-commit"], ["3pc", "three-phase-commit"], ["chubby", "chubby"], ["shipping", "log-shipping"], ["", "index"]],
+  /** The runs that belong to another page than that of their protocol, by the start of their links. */
+  LESSONS: [["one-server", "foundations"], ["three-servers", "foundations"], ["scenario=basics-", "foundations"],
+    ["scenario=derive-", "derivation"]],
 
   challenges: () => synodLibrary.exercises.filter(each => each.kind === "challenge"),
 
@@ -17,7 +20,7 @@ const panels = {
     }
   },
 
-  heading({run, exercise}) {
+  heading({run, exercise, origin}) {
     const number = panels.challenges().indexOf(exercise) + 1;
     const kickers = {challenge: `Challenge ${number} of ${panels.challenges().length}`, free: "Free play", tour: "Tour"};
     document.body.className = exercise.kind;
@@ -30,7 +33,9 @@ const panels = {
     byId("about").replaceChildren(...run.about.map(paragraph => element("p", {}, paragraph)));
     byId("hints").replaceChildren();
     byId("log").replaceChildren();
-    byId("reading").href = `protocols/${panels.PAGES.find(([start]) => run.protocol.startsWith(start))[1]}.html`;
+    const [, lesson] = panels.LESSONS.find(([start]) => origin.startsWith(start))
+      ?? panels.PAGES.find(([start]) => run.protocol.startsWith(start));
+    byId("reading").href = `protocols/${lesson}.html`;
     panels.text("reading", "New to this? Read about it");
     const next = panels.challenges()[number];
     byId("next").href = next ? "#" + next.name : "index.html#free";

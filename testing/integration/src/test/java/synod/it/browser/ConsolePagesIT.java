@@ -253,8 +253,7 @@ final class ConsolePagesIT {
         }
         int complaints = tab.browser().complaints().size();
         tab.load(tab.value("document.querySelector('nav a[target]').href").asText());
-        tab.load(tab.value("document.querySelector('a[href^=\"play.html#\"]').href")
-                .asText());
+        tab.load(tab.value("document.getElementById('start').href").asText());
         tab.awaitText("The checker sees");
         assertThat(tab.value("origin").asText()).isEqualTo("null");
         assertThat(tab.browser().complaints()).hasSize(complaints);
