@@ -339,7 +339,7 @@ final class TestClient {
             timeoutMillis = in.readInt();
             session = in.readLong();
             password = in.readSized();
-            isReadOnly = in.readByte() != 0;
+            isReadOnly = !hasOldForm && in.readByte() != 0;
             return;
         }
         Answer answer = new Answer(in.readInt(), in.readLong(), in.readInt(), in.readBytes(in.remaining()));

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What clients have sent, received and believed, and the faults that the test has caused meanwhile. All times are nanoseconds since the
+ * The requests, replies and beliefs of clients, and the faults that the test has caused meanwhile. All times are nanoseconds since the
  * start of the test, on one clock. Safe for use by several threads.
  *
  * <p>A <em>counter</em> is a znode with one writer, which stores rising numbers in it, one request at a time. It begins with 0.

@@ -31,6 +31,7 @@ public final class SimDisk implements Disk {
     private @Nullable Probe probe;
     private boolean isNextFsyncFailing;
     private boolean isNextWriteFailing;
+    private boolean hasAtomicSectors;
     private boolean remembersNewest;
     private @Nullable String newestName;
     private int @Nullable [] newestSectors;
@@ -302,6 +303,11 @@ public final class SimDisk implements Disk {
         return null;
     }
 
+    /** Lets a failed write end only between two sectors. Half of a sector would destroy data that was durable. */
+    public void keepSectorsAtomic() {
+        hasAtomicSectors = true;
+    }
+
     /** Records from now on which sectors the last fsync wrote, for {@link #loseNewest}. */
     public void rememberNewest() {
         remembersNewest = true;
@@ -424,7 +430,9 @@ public final class SimDisk implements Disk {
             meter.writtenBytes += from.remaining();
             if (isNextWriteFailing || chance.happens(faults.failedWrites())) {
                 isNextWriteFailing = false;
-                from.limit(from.position() + chance.below(from.remaining() + 1));
+                int written = chance.below(from.remaining() + 1);
+                int inLastSector = hasAtomicSectors ? (int) ((position + written) % SimFile.SECTOR_BYTES) : 0;
+                from.limit(from.position() + Math.max(0, written - inLastSector));
                 file.write(operations, position, from);
                 throw new DiskFailureException("cannot write to " + name + ": simulated");
             }

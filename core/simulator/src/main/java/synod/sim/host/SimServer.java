@@ -175,6 +175,8 @@ public final class SimServer {
         fresh.probe(what -> effect());
         if (machine.mayLoseDisk()) {
             fresh.rememberNewest();
+        } else {
+            fresh.keepSectorsAtomic();
         }
         return fresh;
     }

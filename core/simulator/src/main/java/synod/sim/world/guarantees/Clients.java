@@ -6,7 +6,7 @@ import synod.check.ClientHistory;
 import synod.sim.world.World;
 
 /**
- * What the clients of a {@link GuaranteeWorkload} share.
+ * The shared state of the clients of a {@link GuaranteeWorkload}.
  *
  * @param holders the sessions that have got their ephemeral znode, until a rival misses it
  */
