@@ -192,10 +192,10 @@ final class DoctorTest {
                 FindingKind.PEER_SILENT,
                 "db3:2888",
                 site -> site.first.machine.probes.put("10.0.0.3", new PortProbe(Reach.SILENT, 0)));
-        local(
-                FindingKind.LONG_ROUND_TRIP,
-                "220 ms",
-                site -> site.first.machine.probes.put("10.0.0.3", new PortProbe(Reach.OPEN, 220_000_000)));
+        local(FindingKind.LONG_ROUND_TRIP, "220 ms", site -> {
+            site.setEverywhere("synod.reads", "lease");
+            site.first.machine.probes.put("10.0.0.3", new PortProbe(Reach.OPEN, 220_000_000));
+        });
     }
 
     private void ofProcess() {

@@ -98,7 +98,7 @@ public final class ConfigurationChecks {
         List<DoctorFinding> findings = new ArrayList<>();
         setup.warnings().forEach(warning -> findings.add(ofWarning(warning, setup)));
         List<String> limits = setup.givenKeys().stream()
-                .filter(List.of("initLimit", "syncLimit")::contains)
+                .filter(key -> key.equals("initLimit") || (key.equals("syncLimit") && setup.number(key) <= 5))
                 .toList();
         if (!setup.hasZooKeeperPeers() && !limits.isEmpty()) {
             findings.add(FindingKind.ZAB_LIMIT.of(

@@ -63,7 +63,7 @@ public enum FindingKind {
             "Its machine answers, but no server listens there. This is normal before its first start."),
     PEER_SILENT(CheckArea.PORTS, false, "Its machine is off, or a firewall drops the packets."),
     ONE_WAY_PATH(CheckArea.PORTS, false, "Connections between these servers start late, or not at all with ZAB."),
-    LONG_ROUND_TRIP(CheckArea.PORTS, false, "A leader without a lease needs another round trip for each sync."),
+    LONG_ROUND_TRIP(CheckArea.PORTS, false, "A leader without a lease needs another round trip for each read."),
     NO_ANSWER(CheckArea.PORTS, true, "This server was not checked."),
     CLOCKS_DIFFER(
             CheckArea.CLOCK,

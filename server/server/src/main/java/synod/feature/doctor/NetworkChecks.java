@@ -112,11 +112,11 @@ record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
 
     private void checkRoundTrip(String server, long millis) {
         long lease = setup.number("synod.electionTimeoutMillis") * 2 / 3;
-        if (!setup.hasZooKeeperPeers() && millis > lease) {
+        if ("lease".equalsIgnoreCase(setup.settings().get("synod.reads")) && millis > lease) {
             findings.add(FindingKind.LONG_ROUND_TRIP.of(
                     "A round trip to " + server + " takes " + millis + " ms, and the lease of a leader lasts " + lease
                             + " ms.",
-                    "Nothing fails because of this. If sync must be fast, set a longer time on all servers. Writes then wait longer after a crash.",
+                    "Nothing fails because of this. If reads must be fast, set a longer time on all servers. Writes then wait longer after a crash.",
                     Fix.set("synod.electionTimeoutMillis", Math.max(1_500, (millis * 3 / 100 + 1) * 100))));
         }
     }

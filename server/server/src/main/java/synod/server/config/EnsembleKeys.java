@@ -42,8 +42,9 @@ final class EnsembleKeys {
                     "syncLimit",
                     5,
                     1,
-                    "time without a message after which a connection between servers ends, in ticks; only with"
-                            + " `synod.protocol=zab`")
+                    "greatest lag of a server that serves clients, in ticks, but at least 5 ticks and 10 s."
+                            + " With `synod.protocol=zab`, also the time without a message"
+                            + " after which a connection between servers ends")
             .fileOnly();
     private static final Key<Integer> ELECTION_ALGORITHM = Key.number(
                     "electionAlg", 3, 0, 3, "`3` is the only value, as in ZooKeeper")

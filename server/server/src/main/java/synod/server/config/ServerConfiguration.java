@@ -54,7 +54,7 @@ import synod.service.zookeeper.ZnodeExpirySettings;
  * @param upgrade the settings of feature levels
  * @param reconfig the rules for clients that change the members
  * @param initLimit maximum duration of a synchronization, in ticks; only for ZAB
- * @param syncLimit time without a message after which a connection between servers ends, in ticks; only for ZAB
+ * @param syncLimit the greatest lag of a server, and with ZAB the longest silence of a peer, in ticks
  * @param protocol the protocol between the servers
  * @param values the settings of the features, and the keys as text
  */
