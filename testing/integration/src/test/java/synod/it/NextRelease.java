@@ -29,14 +29,14 @@ final class NextRelease {
         arguments.add(edit(
                 sources,
                 "libraries/protocol/src/main/java/synod/kernel/FeatureLevel.java",
-                "new LevelRange(FIRST, THIRD)",
-                "new LevelRange(FIRST, THIRD + 1)"));
+                "new LevelRange(FIRST, FOURTH)",
+                "new LevelRange(FIRST, FOURTH + 1)"));
         arguments.add(edit(
                 sources,
                 "core/replica/src/main/java/synod/service/zookeeper/commands/ClientOperation.java",
                 "tree.execute(request, caller, zxid, timeMillis, changes)",
                 """
-                featureLevel > 3
+                featureLevel > 4
                         && request instanceof Request.SetData set
                         && new String(set.path().toArray()).equals("%s")
                     ? tree.apply(new Txn.Failed(zxid, timeMillis, ErrorCode.BAD_ARGUMENTS), changes)

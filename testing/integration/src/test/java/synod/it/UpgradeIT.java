@@ -113,7 +113,7 @@ class UpgradeIT {
                 last.start();
                 last.expectEnd();
                 assertThat(last.awaitEnd()).isEqualTo(OTHER_RELEASE);
-                assertThat(last.countInLog("feature level 4")).isPositive();
+                assertThat(last.countInLog("feature level 5")).isPositive();
                 last.install(nextRelease);
                 last.start();
                 cluster.awaitServing();

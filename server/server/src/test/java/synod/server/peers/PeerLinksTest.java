@@ -371,7 +371,7 @@ final class PeerLinksTest {
     void refusesEnsembleWithUnsupportedLevel() throws Exception {
         assertRefused(
                 ofRelease(new LevelRange(1, 9), 9),
-                "has feature level 9, and this server supports 1 to 3: install the release of that server here");
+                "has feature level 9, and this server supports 1 to 4: install the release of that server here");
     }
 
     @Test
