@@ -11,6 +11,7 @@ public sealed interface ReplicaNote extends Note {
         RESTORED,
         SERVING,
         NOT_SERVING,
+        TOO_FAR_BEHIND,
         NOT_HEARD,
         SILENT_LINK,
         READ_ONLY,
@@ -80,6 +81,20 @@ public sealed interface ReplicaNote extends Note {
         public LogLine logLine() {
             // The host logs outages, because their text depends on earlier notes.
             return LogLine.NONE;
+        }
+    }
+
+    /** No clients are served: this server hears a leader, but its state is too old. */
+    record TooFarBehind() implements ReplicaNote {
+        @Override
+        public Kind kind() {
+            return Kind.TOO_FAR_BEHIND;
+        }
+
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "too far behind the leader for any client: this server is not ready until it has caught up");
         }
     }
 

@@ -109,6 +109,7 @@ final class SessionLeasesTest {
         ensemble.run(4_250);
         assertThat(patient.closed).isTrue();
         assertThat(follower.status().serving()).isFalse();
+        assertThat(follower.notes).contains(new ReplicaNote.TooFarBehind());
 
         loseReports(false);
         ensemble.runUntilServing();

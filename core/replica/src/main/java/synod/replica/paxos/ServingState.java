@@ -167,6 +167,7 @@ final class ServingState {
         isTooOld = clients.leases().isTooFarBehind();
         if (isTooOld && serving) {
             clients.leases().noteLag();
+            notes.accept(missedNanos > 0 ? new ReplicaNote.NotServing(missedNanos) : new ReplicaNote.TooFarBehind());
             drain();
         }
         return wasTooOld && !isTooOld && !serving;

@@ -50,6 +50,7 @@ final class NodeEvents {
         if (note instanceof ReplicaNote.Serving) {
             isServing = true;
         } else if (note instanceof ReplicaNote.NotServing
+                || note instanceof ReplicaNote.TooFarBehind
                 || note instanceof ReplicaNote.NotHeard
                 || note instanceof CatchUpNote.WaitsForDisk) {
             isServing = false;

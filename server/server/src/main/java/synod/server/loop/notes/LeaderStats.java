@@ -35,7 +35,7 @@ final class LeaderStats {
         } else if (note instanceof ReplicaNote.Restored && !isAlone) {
             loseLeader(now);
             notServingSince = now;
-        } else if (note instanceof ReplicaNote.NotServing) {
+        } else if (note instanceof ReplicaNote.NotServing || note instanceof ReplicaNote.TooFarBehind) {
             notServingSince = now;
         } else if (note instanceof ReplicaNote.Serving) {
             serve(now);
