@@ -217,6 +217,11 @@ public final class Cluster implements AutoCloseable {
         return peerPorts.get(server.id() - 1);
     }
 
+    /** Returns the port at which a server takes part in the elections of ZAB. */
+    public int electionPort(ServerProcess server) {
+        return electionPorts.get(server.id() - 1);
+    }
+
     /** Returns the network between the servers. */
     public PeerNet net() {
         return Objects.requireNonNull(net, "this cluster has none that can be broken");

@@ -1,7 +1,6 @@
 package synod.testkit;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -75,6 +74,16 @@ public final class Link implements AutoCloseable {
         return listener.getLocalPort();
     }
 
+    /** Holds or releases the bytes of the connecting side, and the ends of its connections. */
+    public void holdRequests(boolean on) {
+        outward.hold(on);
+    }
+
+    /** Holds or releases the bytes of the accepting side, and the ends of its connections. */
+    public void holdReplies(boolean on) {
+        backward.hold(on);
+    }
+
     /** Returns the direction from the connecting to the accepting server. */
     Direction outward() {
         return outward;
@@ -134,22 +143,28 @@ public final class Link implements AutoCloseable {
 
     private void relay(Socket from, Socket to, Direction direction, long seed) {
         BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(QUEUED_CHUNKS);
-        start("read", () -> read(from, to, queue));
+        start("read", () -> read(from, queue));
         start("write", () -> write(from, to, queue, direction, new SplittableRandom(seed)));
     }
 
-    private void read(Socket from, Socket to, BlockingQueue<Chunk> queue) {
+    private void read(Socket from, BlockingQueue<Chunk> queue) {
         byte[] buffer = new byte[CHUNK];
         try {
-            InputStream in = from.getInputStream();
-            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            for (int count = receive(from, buffer); count >= 0; count = receive(from, buffer)) {
                 queue.put(new Chunk(System.nanoTime() + delayMillis * 1_000_000L, Arrays.copyOf(buffer, count)));
             }
             queue.put(new Chunk(System.nanoTime(), new byte[0]));
-        } catch (IOException e) {
-            end(from, to);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static int receive(Socket from, byte[] buffer) {
+        try {
+            return from.getInputStream().read(buffer);
+        } catch (IOException e) {
+            // A reset travels like any other end, so it cannot pass a direction that is held.
+            return -1;
         }
     }
 

@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +32,7 @@ public final class ServerProcess {
     private final int id;
     private final Path folder;
     private final int clientPort;
+    private final Map<String, String> environment = new TreeMap<>();
     private volatile @Nullable Process process;
     private boolean paused;
     private boolean mustRun;
@@ -124,9 +127,10 @@ public final class ServerProcess {
         hasRunApache |= product == Product.APACHE;
         command.add(product.mainClass());
         command.add(folder.resolve("zoo.cfg").toString());
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(environment);
         try {
-            process = new ProcessBuilder(command)
-                    .directory(folder.toFile())
+            process = builder.directory(folder.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(
                             isLogRead ? ProcessBuilder.Redirect.appendTo(log().toFile()) : ProcessBuilder.Redirect.PIPE)
@@ -145,6 +149,11 @@ public final class ServerProcess {
     /** Limits the file descriptors of the process, from the next start on. */
     public void limitFiles(int max) {
         launcher = List.of("sh", "-c", "ulimit -n " + max + " && exec \"$@\"", "sh");
+    }
+
+    /** Sets a variable in the environment of the process, from the next start on. */
+    public void environment(String name, String value) {
+        environment.put(name, value);
     }
 
     /** Adds JVM options from the next start on. */

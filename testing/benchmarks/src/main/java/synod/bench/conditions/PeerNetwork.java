@@ -8,13 +8,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The links between all servers, with a relay for each caller and each port of another server. */
-final class PeerNetwork implements AutoCloseable {
+public final class PeerNetwork implements AutoCloseable {
     private record Route(int from, int to, boolean isForElections, PeerRelay relay) {}
 
     private final List<List<Lane>> lanes = new ArrayList<>();
     private final List<Route> routes = new ArrayList<>();
 
-    PeerNetwork(int servers) {
+    /** Creates the links between the servers 0, 1, and so on. */
+    public PeerNetwork(int servers) {
         for (int from = 0; from < servers; from++) {
             lanes.add(new ArrayList<>());
             for (int to = 0; to < servers; to++) {
@@ -24,7 +25,7 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     /** Opens the relays to these ports of each server. */
-    void open(List<List<Integer>> peerPorts) throws IOException {
+    public void open(List<List<Integer>> peerPorts) throws IOException {
         for (int from = 0; from < lanes.size(); from++) {
             for (int to = 0; to < lanes.size(); to++) {
                 for (int port : from == to ? List.<Integer>of() : peerPorts.get(to)) {
@@ -37,7 +38,7 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     /** Returns the file "routes" of one server. A stopped server has no route, so the kernel refuses the connections to it. */
-    String routesOf(int server, Set<Integer> stopped) {
+    public String routesOf(int server, Set<Integer> stopped) {
         return routes.stream()
                 .filter(route -> route.from == server && !stopped.contains(route.to))
                 .map(route -> route.relay.targetPort() + " " + route.relay.port() + "\n")
@@ -45,7 +46,7 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     /** Returns true if there are relays, but no server has used one. */
-    boolean isBypassed() {
+    public boolean isBypassed() {
         return !routes.isEmpty() && routes.stream().allMatch(route -> route.relay.accepted() == 0);
     }
 
@@ -65,7 +66,13 @@ final class PeerNetwork implements AutoCloseable {
         lanes.forEach(row -> row.forEach(lane -> lane.change(quality)));
     }
 
-    void hold(int one, int other, boolean holds) {
+    /** Limits each direction between two servers, without a delay. Zero means no limit. */
+    public void limit(int one, int other, long bitsPerSecond) {
+        change(one, other, new LinkQuality(0, 0, bitsPerSecond));
+    }
+
+    /** Holds or releases all bytes between two servers. */
+    public void hold(int one, int other, boolean holds) {
         lane(one, other).hold(holds);
         lane(other, one).hold(holds);
     }
