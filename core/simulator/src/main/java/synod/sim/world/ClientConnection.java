@@ -46,6 +46,11 @@ public final class ClientConnection implements SimConnection {
             return List.of();
         }
 
+        /** Returns true if the history of this client must show an early expiry, without help from the notes of the servers. */
+        default boolean keepsHistory() {
+            return false;
+        }
+
         /** A server has accepted the session. */
         default void onConnected() {}
 
@@ -280,7 +285,7 @@ public final class ClientConnection implements SimConnection {
     @Override
     public void receive(Bytes frames, long over) {
         // A mirror serves the sessions of its source without keeping them.
-        if (over == connection && isConnected() && world.nodes().contains(server)) {
+        if (over == connection && isConnected() && world.nodes().contains(server) && !user.keepsHistory()) {
             world.onAnswered(session);
         }
         route.toClient(frames, whileOpen(over, () -> read(frames)));

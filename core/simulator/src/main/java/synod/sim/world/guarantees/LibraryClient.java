@@ -99,6 +99,11 @@ final class LibraryClient implements ClientConnection.User {
     }
 
     @Override
+    public boolean keepsHistory() {
+        return true;
+    }
+
+    @Override
     public void onConnected() {
         int server = Objects.requireNonNull(connection.server()).id.value();
         all.history().connected(connection.session(), server, timeoutNanos, world.now());
