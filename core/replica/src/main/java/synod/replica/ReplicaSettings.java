@@ -169,8 +169,10 @@ public record ReplicaSettings(
                 newFlow);
     }
 
-    /** Returns how long a leader may not hear this server before this server takes no new clients and renews the link. */
+    /** Returns how long a leader may not hear this server before this server takes no new clients and renews the link. On a long link,
+     * a new leader hears nothing for a round trip, and a new link would end its leadership.
+     */
     public long unheardNanos() {
-        return zookeeper.tickNanos() / 2;
+        return Math.min(leaderlessNanos, 3 * zookeeper.tickNanos() / 2);
     }
 }

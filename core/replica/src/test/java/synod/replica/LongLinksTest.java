@@ -256,4 +256,14 @@ final class LongLinksTest {
                 .map(note -> ((CatchUpNote.Stalled) note).reason())
                 .toList();
     }
+
+    @Test
+    void suddenRoundTripOfTwoSecondsBreaksNoLink() {
+        TestClient writer = start(0);
+        ensemble.delayMillis = 1_000;
+        for (int i = 0; i < 5; i++) {
+            assertThat(writer.set("/n", "", -1).error()).isZero();
+        }
+        assertThat(ensemble.all()).allMatch(node -> node.relinked.isEmpty());
+    }
 }

@@ -55,11 +55,11 @@ final class GuaranteePlantedBugTest {
 
     private static PlantedBug lateNotice() {
         return bug(
-                "a server waits for 15 s before it sends a client away",
+                "a server that is cut off keeps its clients",
                 Guarantee.EARLY_NOTICE,
-                "SessionLeases",
-                "Math.min(times.sendAwayNanos(timeoutMillis), server.settings.maxAgeNanos())",
-                "15_000 * MILLISECOND");
+                "SessionReports",
+                NO_ANSWER,
+                NO_ANSWER + " onAnswer(next, 0);");
     }
 
     private static List<PlantedBug> ofThinLinks() {
@@ -115,11 +115,12 @@ final class GuaranteePlantedBugTest {
     private static List<PlantedBug> ofLocks() {
         return List.of(
                 bug(
-                        "all inputs of a turn have the time of its start",
-                        Guarantee.ONE_HOLDER,
-                        "Turns",
-                        "if (isOpen) {\n            advance();",
-                        "if (isOpen) {"),
+                                "all inputs of a turn have the time of its start",
+                                Guarantee.ONE_HOLDER,
+                                "Turns",
+                                "if (isOpen) {\n            advance();",
+                                "if (isOpen) {")
+                        .and("LockMaster", "stalledNanos >= SCAN_NANOS", "false"),
                 bug(
                         "each stall of the master restarts all leases",
                         Guarantee.DEAD_SESSION_ENDS,

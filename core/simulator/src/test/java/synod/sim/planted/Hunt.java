@@ -288,10 +288,14 @@ public final class Hunt {
     }
 
     public static @Nullable String pausingMaster(long seed) {
-        return episodes(
-                seed,
-                new Timers(2_000, 0, false, false, true),
-                episode -> episode.atLeader() && episode.kinds().equals(Set.of(Kind.PAUSES)));
+        // In an ensemble, a long pause would end the leadership.
+        return GuaranteeWorkload.run(
+                        seed,
+                        1,
+                        null,
+                        new Timers(2_000, 0, false, false, true),
+                        episode -> episode.kinds().equals(Set.of(Kind.PAUSES)))
+                .failure();
     }
 
     /** Stands for a simulation whose checker notices nothing. */
