@@ -286,7 +286,7 @@ final class ReplicaTest {
             ensemble.run(250);
         }
         assertThat(client.answers).isNotEmpty().allMatch(answer -> answer.error() == 0);
-        assertThat(client.closed).isTrue();
+        assertThat(client.reason).isEqualTo(CloseReason.SESSION_EXPIRED);
     }
 
     /** A session lasts at least its timeout after the last message of its client, even if the connection is lost. */

@@ -259,7 +259,21 @@ final class Leadership {
 
     private void answerSyncs() {
         while (!syncs.isEmpty() && syncs.getFirst().zxid <= applied && rounds.isConfirmed(syncs.getFirst().round)) {
-            host.reply(syncs.removeFirst().connection, new QuorumPacket(SessionPackets.SYNC, 0, null));
+            answerFirstSync();
         }
+    }
+
+    /**
+     * Answers the syncs that came before a transaction, whose quorum confirms them too. A follower of Apache ZooKeeper needs the results of
+     * its requests in their order, and otherwise never completes a write again.
+     */
+    void beforeCommit(long zxid) {
+        while (!syncs.isEmpty() && syncs.getFirst().zxid < zxid) {
+            answerFirstSync();
+        }
+    }
+
+    private void answerFirstSync() {
+        host.reply(syncs.removeFirst().connection, new QuorumPacket(SessionPackets.SYNC, 0, null));
     }
 }

@@ -501,6 +501,11 @@ public final class ZabReplica implements Node {
             // The waiting packets show the learner that this server works.
             return;
         }
+        if (leadership != null && message instanceof Message.Commit commit) {
+            leadership.beforeCommit(commit.zxid());
+        } else if (leadership != null && message instanceof Message.Inform inform) {
+            leadership.beforeCommit(inform.transaction().zxid());
+        }
         if (message instanceof Message.Proposal proposal
                 && learners.isApache(connection)
                 && core.isEstablished()

@@ -172,7 +172,7 @@ final class LockPlantedBugTest {
                         .and(
                                 CLIENTS,
                                 "submit(call, new LockCommand.MarkCached(session.id(), cached.path()));",
-                                "await(call);"),
+                                "log.awaitLeasedRead(remember(call));"),
                 PlantedBug.of(
                         "clients cache a node that is changing",
                         "from a cache after the write",

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -66,6 +68,23 @@ class LeaderIT {
         TreeCopy.assertEqual(cluster.servers());
         here.close();
         there.close();
+    }
+
+    @Test
+    void apacheFollowerGetsSyncsAndCommitsInOrder() throws Exception {
+        Cluster cluster =
+                Cluster.startMixed(List.of(Product.APACHE, Product.ZAB, Product.ZAB), List.of(), LONG_SESSIONS);
+        cluster.moveLeadership(Product.ZAB);
+        ZooKeeper reader = Clients.connect(cluster.servers().get(0).address());
+        ZooKeeper writer = Clients.connect(cluster.servers().get(0).address());
+        BlockingQueue<Integer> codes = new LinkedBlockingQueue<>();
+        for (int i = 0; i < 2_000; i++) {
+            reader.sync("/", (code, path, context) -> codes.add(code), null);
+            writer.setData("/", bytes("x"), -1, (code, path, context, stat) -> codes.add(code), null);
+            assertThat(List.of(codes.take(), codes.take())).containsOnly(0);
+        }
+        reader.close();
+        writer.close();
     }
 
     private static KeeperException.Code refusal(ZooKeeper client, String path) throws InterruptedException {

@@ -147,7 +147,7 @@ final class RequestRouter {
                 }
             }
             case CLOSE_SESSION -> closeSession(connection, header.xid(), request);
-            case AUTH -> logins.prove(connection, header.xid(), (ClientRequest.Auth) request);
+            case AUTH -> prove(connection, header.xid(), (ClientRequest.Auth) request);
             case SASL -> logins.step(connection, header.xid(), ((ClientRequest.Sasl) request).token());
             case UNKNOWN -> {
                 connection.state = ClientState.State.CLOSING;
@@ -176,6 +176,13 @@ final class RequestRouter {
                 reconfigure(connection, header, RequestHeader.body(frame), (ClientRequest.Reconfig) request);
         }
         backpressure.limit(connection);
+    }
+
+    /** The reply to credentials does not renew the session either. */
+    private void prove(ClientState connection, int xid, ClientRequest.Auth credentials) {
+        boolean hadUnsentReply = connection.hasUnsentReply;
+        logins.prove(connection, xid, credentials);
+        connection.hasUnsentReply = hadUnsentReply;
     }
 
     private void closeWithoutLogin(ClientState connection, int xid) {
