@@ -39,6 +39,14 @@ final class GuaranteePlantedBugTest {
                                 "PaxosLog",
                                 "isLeaseEnough && !needsQuorum",
                                 "true"))),
+                new BugList(
+                        "cutLeader",
+                        List.of(bug(
+                                "a read is answered on an expired lease",
+                                Guarantee.FRESH_SYNC,
+                                "Heartbeats",
+                                "now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound)",
+                                "true"))),
                 new BugList("localSessions", ofLocalSessions()),
                 new BugList("zabGuarantees", ofZab()),
                 new BugList("pausingMaster", ofLocks()));

@@ -122,12 +122,6 @@ final class ReplicaPlantedBugTest {
                                 "        if (in.readLong() >= 0) {")
                         .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {"),
                 PlantedBug.of(
-                        "a read is answered on an expired lease",
-                        "linearizability",
-                        "Heartbeats",
-                        "        return !isReleased && hasLease && now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound);",
-                        "        return hasLease;"),
-                PlantedBug.of(
                         "a sync is answered by whoever is asked",
                         "linearizability",
                         "RequestRouter",

@@ -106,6 +106,10 @@ public final class Episodes implements Workload {
                 random.nextLong(tickNanos / 2, 2 * tickNanos));
     }
 
+    static boolean hasSuspended(World world) {
+        return world.countOf("episode " + Kind.SUSPENSION) > 0;
+    }
+
     private static boolean leads(SimServer node) {
         Status status = node.status();
         return status != null && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);

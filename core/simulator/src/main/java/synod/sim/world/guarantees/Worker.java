@@ -110,7 +110,8 @@ final class Worker {
         Runnable get = () -> connection.send(new ClientRequest.GetData(SimRequests.bytes(counter), false), reply -> {
             if (reply.error() == 0 || reply.error() == ErrorCode.NO_NODE.code()) {
                 long found = reply.error() == 0 ? Long.parseLong(reply.readString()) : 0;
-                boolean isFresh = isSynced || (world.areReadsLinearizable() && !world.readsRelyOnClocks());
+                boolean isLeaseWrong = world.readsRelyOnClocks() && Episodes.hasSuspended(world);
+                boolean isFresh = isSynced || (world.areReadsLinearizable() && !isLeaseWrong);
                 all.history().read(counter, new ClientHistory.Read(found, isFresh, isOwn, askedAt, world.now()));
                 doubtfulSession = 0;
             }
