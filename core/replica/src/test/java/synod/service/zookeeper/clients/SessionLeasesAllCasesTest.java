@@ -84,7 +84,9 @@ final class SessionLeasesAllCasesTest {
         long lastByteMillis;
         long expiredMillis;
 
+        @SuppressWarnings("NullAway") // The leases use neither local sessions, nor loans, nor the log.
         private final ServerContext server = new ServerContext(SETTINGS, state, null, null, null, this, 0);
+
         private final Connections connections = Connections.of(server);
         private final ArrayDeque<SessionReport> reports = new ArrayDeque<>();
         private final ArrayDeque<SessionReport> answers = new ArrayDeque<>();
