@@ -162,7 +162,7 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
             all().world()
                     .timeline()
                     .after(
-                            2 * i * MILLISECOND,
+                            2L * i * MILLISECOND,
                             () -> workers.forEach(worker -> worker.client.ifIdle(worker::useCounter)));
         }
     }

@@ -62,7 +62,7 @@ public record Timers(int tickMillis, int electionMillis, boolean hasZab, boolean
         return new ReplicaSettings(
                 usual.self(),
                 usual.membership(),
-                Math.max(usual.leaderlessNanos(), 10 * electionMillis * MILLISECOND),
+                Math.max(usual.leaderlessNanos(), 10L * electionMillis * MILLISECOND),
                 paxos(usual.paxos()),
                 usual.log(),
                 usual.upgrade(),
