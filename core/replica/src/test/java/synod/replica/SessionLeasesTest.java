@@ -154,4 +154,23 @@ final class SessionLeasesTest {
         assertThat(TestClient.resume(ensemble, follower, TIMEOUT, client.session, client.password).closed)
                 .isFalse();
     }
+
+    @Test
+    void sessionOutlastsLinksThatAreTooSlowForItEverywhere() {
+        client = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
+        for (int millis = 100; millis <= 3_500; millis += 100) {
+            ensemble.delayMillis = millis;
+            client.ping();
+            ensemble.run(1_000);
+        }
+        ensemble.run(4 * TIMEOUT);
+        assertThat(client.closed).isTrue();
+        assertThat(ensemble.leader().replica().sessions().contains(client.session))
+                .isTrue();
+
+        ensemble.delayMillis = 2;
+        ensemble.run(TIMEOUT + 2_000);
+        assertThat(ensemble.leader().replica().sessions().contains(client.session))
+                .isFalse();
+    }
 }

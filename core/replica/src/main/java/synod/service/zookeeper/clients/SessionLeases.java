@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import synod.replica.log.CloseReason;
-import synod.service.zookeeper.session.AbandonedSessions;
 import synod.service.zookeeper.session.LeaseTimes;
+import synod.service.zookeeper.session.SessionExpiry;
 import synod.wire.zookeeper.ReplyEncoder;
 import synod.wire.zookeeper.Xid;
 
@@ -22,7 +22,7 @@ public final class SessionLeases {
     private final ClientTable clients;
     private final Replies replies;
     private final SessionTouches touches;
-    private final AbandonedSessions abandoned;
+    private final SessionExpiry expiry;
     private final Consumer<ClientState> released;
 
     /** The reports since the last one with which this server has caught up, as far as they are not too old. */
@@ -45,18 +45,14 @@ public final class SessionLeases {
     private boolean isSendingAway;
 
     /** @param released receives each connection whose output has waited, and may leave now */
-    SessionLeases(
-            ServerContext server,
-            Connections connections,
-            AbandonedSessions abandoned,
-            Consumer<ClientState> released) {
+    SessionLeases(ServerContext server, Connections connections, SessionExpiry expiry, Consumer<ClientState> released) {
         this.server = server;
         this.times = new LeaseTimes(server.settings.tickNanos());
         this.port = server.leased;
         this.clients = connections.clients();
         this.replies = connections.replies();
         this.touches = connections.touches();
-        this.abandoned = abandoned;
+        this.expiry = expiry;
         this.released = released;
         this.reportedAt = server.now;
         this.caughtUpAt = server.now;
@@ -136,6 +132,8 @@ public final class SessionLeases {
         if (!isTooFarBehindFor(server.settings.minSessionTimeoutMillis())) {
             return;
         }
+        // If the leader lags behind its quorum, no server takes these clients, so their silence is not their fault.
+        expiry.postpone(server.now - reportedAt, this::isTooFarBehindFor);
         boolean hasClosed = clients.closeIf(
                 connection -> connection.session != 0
                         && !connection.isReadOnly
@@ -172,7 +170,7 @@ public final class SessionLeases {
     private void report() {
         reportedAt = server.now;
         isUrgent = false;
-        Report report = new Report(touches.take(abandoned));
+        Report report = new Report(touches.take(expiry.abandoned()));
         open.addLast(report);
         leader.accept(report);
     }

@@ -96,7 +96,7 @@ public final class ZooKeeperClients implements ClientSide {
         server.held.whenReleased(budget::onWritten);
         this.router = new RequestRouter(server, connections, logins, reads, budget, this::upgrade);
         this.lifetimes = new SessionLifetimes(server, connections);
-        this.leases = new SessionLeases(server, connections, lifetimes.expiry().abandoned(), this::onLeased);
+        this.leases = new SessionLeases(server, connections, lifetimes.expiry(), this::onLeased);
         this.handshake = new SessionHandshake(server, connections, secrets, router, leases, this::takePaused);
         WriteReplies results = new WriteReplies(server, connections, watches, router, handshake, lifetimes.expiry());
         commands.setResults(results);

@@ -1,5 +1,7 @@
 package synod.service.zookeeper.session;
 
+import java.util.function.IntPredicate;
+
 /**
  * Ends the sessions of dead clients while leaders keep changing. After a failure, a leader must give each session a whole timeout, because it
  * does not know when the client got its last answer. The server of the present attachment knows that, so it measures the silence too.
@@ -26,6 +28,11 @@ public final class AbandonedSessions {
             long millis = 2L * sessions.timeoutMillis(session) + tickMillis;
             timers.add(session, (int) Math.min(Integer.MAX_VALUE, millis), now);
         }
+    }
+
+    /** See {@link SessionExpiry#postpone}. */
+    void postpone(long nanos, IntPredicate timeoutMillis) {
+        timers.postpone(nanos, waitMillis -> timeoutMillis.test((waitMillis - tickMillis) / 2));
     }
 
     /** Forgets a session that has ended or has a new attachment. */

@@ -1,5 +1,7 @@
 package synod.service.zookeeper.session;
 
+import java.util.function.IntPredicate;
+
 /**
  * Ends silent sessions, on the leader. Time counts only while a quorum answers the leader. Only then can every client
  * that reaches a majority also be heard by the leader.
@@ -82,6 +84,12 @@ public final class SessionExpiry {
         if (leading && sessions.contains(session) && sessions.attachment(session) == attachment) {
             timers.backdate(session, Math.min(silentMillis, sessions.timeoutMillis(session) / 4 * 3L));
         }
+    }
+
+    /** This time does not count for the sessions whose timeouts pass a test. */
+    public void postpone(long nanos, IntPredicate timeoutMillis) {
+        timers.postpone(nanos, timeoutMillis);
+        abandoned.postpone(nanos, timeoutMillis);
     }
 
     public void onSteppedDown() {

@@ -1,6 +1,7 @@
 package synod.service.zookeeper.session;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * Timers that expire sessions. Only the leader has them, and they are not stored.
@@ -146,6 +147,16 @@ public final class SessionTimers {
         }
         deadlines[slot] = deadlineOf(timeouts[slot]);
         return true;
+    }
+
+    /** Gives this time back to the sessions whose timeouts pass a test, unless the timers stand still anyway. */
+    void postpone(long nanos, IntPredicate timeoutMillis) {
+        for (int slot = 0; isRunning && slot < slots.bound(); slot++) {
+            if (slots.id(slot) != 0 && timeoutMillis.test(timeouts[slot])) {
+                long later = deadlines[slot] + (nanos + intervalNanos - 1) / intervalNanos;
+                deadlines[slot] = Math.max(deadlines[slot], Math.min(later, deadlineOf(timeouts[slot])));
+            }
+        }
     }
 
     /** Lets a session expire as if it had been silent for this time. */

@@ -96,7 +96,7 @@ final class SessionLeasesAllCasesTest {
         private long suspendedMillis;
 
         Run() {
-            leases = new SessionLeases(server, connections, leader.abandoned(), released -> {});
+            leases = new SessionLeases(server, connections, leader, released -> {});
             leases.reportTo(SessionReport::onCaughtUp);
             leases.onLeaderReachable();
             leases.reportTo(reports::addLast);
