@@ -15,7 +15,7 @@ import synod.sim.world.upgrade.UpgradeWorkload;
 @Tag("full")
 final class SubtreeSimTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final int SEEDS = 6;
+    private static final int SEEDS = 15;
 
     @Test
     void subtreeIsWholeOrGone() {
