@@ -22,6 +22,7 @@ final class ExpiryChecker {
     private final Set<Long> abandoned = new HashSet<>();
 
     private final Map<Long, Integer> timeoutMillis = new HashMap<>();
+    private final Set<Long> silentAtLeader = new HashSet<>();
     private boolean hasEarlierRelease;
     private boolean isHandedOver;
 
@@ -63,6 +64,8 @@ final class ExpiryChecker {
         timeoutMillis.put(note.session(), note.timeoutMillis());
         if (note.silentMillis() >= 2L * note.timeoutMillis()) {
             abandoned.add(note.session());
+        } else {
+            silentAtLeader.add(note.session());
         }
     }
 
@@ -70,9 +73,11 @@ final class ExpiryChecker {
     boolean onExpired(long session) {
         Long last = answeredAt.get(session);
         Integer millis = timeoutMillis.get(session);
-        if (last != null && millis != null && !hasEarlierRelease) {
+        // The server of a session knows its last answer, with any release. So it must wait for the whole timeout.
+        boolean isByOwnServer = !silentAtLeader.contains(session) && abandoned.contains(session);
+        if (last != null && millis != null && (isByOwnServer || !hasEarlierRelease)) {
             world.judge(Check.EXPIRY_AFTER_SILENCE);
-            if (world.now() - last < millis * MILLISECOND * 2 / 3) {
+            if (world.now() - last < millis * MILLISECOND * (isByOwnServer ? 3 : 2) / 3) {
                 throw new ViolationException("session " + Long.toHexString(session) + " ends "
                         + (world.now() - last) / MILLISECOND + " ms after the last answer to its client");
             }
