@@ -175,4 +175,11 @@ final class ShownTest {
             assertThat(Lab.show(trace, format)).isNotEmpty();
         }
     }
+
+    @Test
+    void jsonKeepsTheReleasedNamesOfMessages() {
+        assertThat(Lab.show(Lab.play(Library.scenario("3pc-commit"), null, 0), Format.JSON))
+                .contains("\"name\": \"Prepare\", \"label\": \"CanCommit\"")
+                .contains("\"name\": \"Decided\", \"label\": \"doCommit\", \"text\": \"commit\"");
+    }
 }

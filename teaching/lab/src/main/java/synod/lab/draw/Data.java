@@ -2,6 +2,7 @@ package synod.lab.draw;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import synod.lab.trace.Trace;
 import synod.lab.trace.Trace.Check;
@@ -11,6 +12,14 @@ import synod.lab.trace.Trace.Verdict;
 
 /** Shows a run as JSON, with all recorded data. */
 public final class Data {
+    private record Message(String name, String text) {}
+
+    /** The pictures label these messages of three-phase commit as textbooks do. Programs know them by the names of all commit protocols. */
+    private static final Map<String, Message> BY_LABEL = Map.of(
+            "CanCommit", new Message("Prepare", ""),
+            "doCommit", new Message("Decided", "commit"),
+            "Abort", new Message("Decided", "abort"));
+
     private Data() {}
 
     /** Returns the JSON text, with one line for each step. */
@@ -54,8 +63,11 @@ public final class Data {
                         ? ""
                         : ", \"other\": " + Markup.json(trace.nodes().get(event.other())));
         out.append(event.message() == 0 ? "" : ", \"message\": " + event.message());
-        out.append(", \"name\": ").append(Markup.json(event.name()));
-        out.append(event.text().isEmpty() ? "" : ", \"text\": " + Markup.json(event.text()));
+        Message message = BY_LABEL.getOrDefault(event.name(), new Message(event.name(), ""));
+        String text = event.text().isEmpty() ? message.text() : event.text();
+        out.append(", \"name\": ").append(Markup.json(message.name()));
+        out.append(BY_LABEL.containsKey(event.name()) ? ", \"label\": " + Markup.json(event.name()) : "");
+        out.append(text.isEmpty() ? "" : ", \"text\": " + Markup.json(text));
         return out.append(", \"tone\": ").append(word(event.tone())).append('}').toString();
     }
 
