@@ -22,8 +22,8 @@ final class LeasedPort implements ClientPort {
     private static final int WRITE_BYTES = 32;
 
     /** After the last reply before these ends, a client does not count on its session. */
-    private static final Set<CloseReason> FINAL_REPLIES =
-            Set.of(CloseReason.SESSION_CLOSED, CloseReason.AUTHENTICATION_FAILED, CloseReason.AUTHENTICATION_REQUIRED);
+    private static final List<CloseReason> FINAL_REPLIES =
+            List.of(CloseReason.SESSION_CLOSED, CloseReason.AUTHENTICATION_FAILED, CloseReason.AUTHENTICATION_REQUIRED);
 
     private static final class Waiting {
         final ClientState connection;
