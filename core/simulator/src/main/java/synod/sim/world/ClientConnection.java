@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
+import synod.replica.paxos.PaxosReplica;
+import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.host.SimConnection;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
@@ -79,10 +82,19 @@ public final class ClientConnection implements SimConnection {
     private boolean isAccepted;
     private boolean hasTimers;
 
+    /** The reply to the connect request, from the moment at which the server sends it. */
+    private @Nullable ConnectReply grant;
+
     /** The time of the last frame from the server, or of the connect request. */
     private long lastReceivedAt;
 
     private long lastSentAt;
+    /** True if the server had a feature level below 4 when this connection began. */
+    private boolean isBelowFourthLevel;
+
+    /** True if such a server has accepted or refused the session. */
+    private boolean hasMetEarlierLevel;
+
     private long session;
     private Bytes password = Bytes.EMPTY;
     private int timeoutMillis;
@@ -123,6 +135,11 @@ public final class ClientConnection implements SimConnection {
 
     public long lastZxid() {
         return lastZxid;
+    }
+
+    /** Below feature level 4, the guarantees let the write of a local session follow its end. */
+    boolean mayWriteAfterItsEnd() {
+        return hasMetEarlierLevel && LocalSessions.isLocalId(session) && world.hasLocalSessions();
     }
 
     /** Returns the number of requests and pings without a reply. */
@@ -194,6 +211,9 @@ public final class ClientConnection implements SimConnection {
         to.toNode(node -> node.onClientConnected(number, SimServer.CLIENT_ADDRESS, user.identities()));
         server = to;
         isAccepted = false;
+        grant = null;
+        PaxosReplica replica = to.replica();
+        isBelowFourthLevel = replica != null && replica.featureLevel() < FeatureLevel.FOURTH;
         lastReceivedAt = world.now();
         ByteWriter out = new ByteWriter(64);
         RequestEncoder.connect(
@@ -205,6 +225,7 @@ public final class ClientConnection implements SimConnection {
     /** Lets the next connection ask for a new session. */
     public void forgetSession() {
         session = 0;
+        hasMetEarlierLevel = false;
         password = Bytes.EMPTY;
         lastZxid = 0;
     }
@@ -284,11 +305,24 @@ public final class ClientConnection implements SimConnection {
 
     @Override
     public void receive(Bytes frames, long over) {
-        // A mirror serves the sessions of its source without keeping them.
-        if (over == connection && isConnected() && world.nodes().contains(server) && !user.keepsHistory()) {
-            world.onAnswered(session);
+        if (over == connection && server != null && !user.keepsHistory()) {
+            reportAnswer(server, frames);
         }
         route.toClient(frames, whileOpen(over, () -> read(frames)));
+    }
+
+    /** The reply to a connect request makes a client believe in its session, like each later byte. */
+    private void reportAnswer(SimServer from, Bytes frames) {
+        if (grant == null) {
+            try {
+                grant = ConnectReply.decode(new ByteReader(frames).readSized());
+            } catch (MalformedBytesException e) {
+                throw new ViolationException(user + " cannot decode a reply: " + e.getMessage());
+            }
+        }
+        if (grant.isGranted()) {
+            world.onAnswered(from, grant.sessionId(), grant.timeoutMillis());
+        }
     }
 
     private void read(Bytes frames) {
@@ -307,6 +341,7 @@ public final class ClientConnection implements SimConnection {
     }
 
     private void onConnectReply(ConnectReply reply) {
+        hasMetEarlierLevel |= isBelowFourthLevel;
         if (!reply.isGranted()) {
             world.count("session ended");
             world.trace(null, "session " + Long.toHexString(session) + " has ended");

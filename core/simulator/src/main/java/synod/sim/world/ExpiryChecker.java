@@ -7,6 +7,8 @@ import java.util.Set;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.multipaxos.ConsensusNote;
+import synod.replica.Status;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.zookeeper.ClientNote;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
@@ -15,15 +17,21 @@ import synod.sim.host.ViolationException;
 final class ExpiryChecker {
     private static final long MILLISECOND = 1_000_000L;
 
+    /** The last bytes to a client, and the timeout that it was granted. */
+    private record Answer(long at, int timeoutMillis, boolean isOfEarlierRelease) {}
+
     private final World world;
-    private final Map<Long, Long> answeredAt = new HashMap<>();
+    private final Map<Long, Answer> answers = new HashMap<>();
 
     /** The sessions whose own server has submitted their end. */
     private final Set<Long> abandoned = new HashSet<>();
 
     private final Map<Long, Integer> timeoutMillis = new HashMap<>();
     private final Set<Long> silentAtLeader = new HashSet<>();
-    private boolean hasEarlierRelease;
+
+    /** The last time at which a server of an earlier release was the leader. */
+    private long earlierReleaseLedAt = -1;
+
     private boolean isHandedOver;
 
     /** The servers whose last election followed a hand-over. */
@@ -33,9 +41,14 @@ final class ExpiryChecker {
         this.world = world;
     }
 
-    /** An earlier release confirms a report that it may not have received. */
-    void onStarted(SimServer server) {
-        hasEarlierRelease |= !server.levels().supports(FeatureLevel.FOURTH);
+    private static boolean isEarlierRelease(SimServer server) {
+        return !server.levels().supports(FeatureLevel.FOURTH);
+    }
+
+    void onTurn(SimServer server, PaxosReplica replica) {
+        if (isEarlierRelease(server) && (server.isLeading() || replica.status().role() == Status.Role.STANDALONE)) {
+            earlierReleaseLedAt = world.now();
+        }
     }
 
     void onSteppedDown(ConsensusNote.SteppedDown note) {
@@ -55,8 +68,17 @@ final class ExpiryChecker {
         return timeoutMillis.getOrDefault(session, 0) / (successors.contains(leader) ? 4 : 1);
     }
 
-    void onAnswered(long session) {
-        answeredAt.put(session, world.now());
+    void onAnswered(SimServer server, long session, int grantedMillis) {
+        PaxosReplica replica = server.replica();
+        // A mirror and a fenced source serve the sessions of the writable site without keeping them.
+        if (replica == null || !replica.front().state().shipping().isFrozen()) {
+            answers.put(session, new Answer(world.now(), grantedMillis, isEarlierRelease(server)));
+        }
+    }
+
+    /** The guarantees except the clients of an earlier release, and the time in which it leads. */
+    private boolean isExcepted(Answer last) {
+        return last.isOfEarlierRelease || earlierReleaseLedAt >= last.at;
     }
 
     /** A server has submitted the end of a session. */
@@ -71,15 +93,14 @@ final class ExpiryChecker {
 
     /** Returns true if the server of the session has ended it. Otherwise a leader has. */
     boolean onExpired(long session) {
-        Long last = answeredAt.get(session);
-        Integer millis = timeoutMillis.get(session);
+        Answer last = answers.get(session);
         // The server of a session knows its last answer, with any release. So it must wait for the whole timeout.
         boolean isByOwnServer = !silentAtLeader.contains(session) && abandoned.contains(session);
-        if (last != null && millis != null && (isByOwnServer || !hasEarlierRelease)) {
+        if (last != null && (isByOwnServer || !isExcepted(last))) {
             world.judge(Check.EXPIRY_AFTER_SILENCE);
-            if (world.now() - last < millis * MILLISECOND * (isByOwnServer ? 3 : 2) / 3) {
+            if (world.now() - last.at < last.timeoutMillis * MILLISECOND * (isByOwnServer ? 3 : 2) / 3) {
                 throw new ViolationException("session " + Long.toHexString(session) + " ends "
-                        + (world.now() - last) / MILLISECOND + " ms after the last answer to its client");
+                        + (world.now() - last.at) / MILLISECOND + " ms after the last answer to its client");
             }
         }
         if (abandoned.contains(session)) {

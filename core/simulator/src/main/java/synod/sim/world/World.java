@@ -18,7 +18,6 @@ import synod.replica.Status;
 import synod.replica.members.list.ServerList;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.SessionRules;
-import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.disk.CrashStyle;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.RunLog;
@@ -58,6 +57,10 @@ public final class World {
     private final List<SimClient> clients = new ArrayList<>();
     private final List<WorldMachine> machines = new ArrayList<>();
     private final Tally tally = new Tally();
+
+    /** This world, and the others whose servers its clients can use. */
+    private final List<World> sites = new ArrayList<>();
+
     private final SimNetwork network;
 
     private FaultPlan plan;
@@ -76,6 +79,7 @@ public final class World {
             @Nullable Consumer<String> trace,
             List<? extends Workload> workloads,
             Timeline timeline) {
+        sites.add(this);
         this.timeline = timeline;
         this.settings = settings;
         this.seed = seed;
@@ -146,10 +150,9 @@ public final class World {
         return node.value() <= voters();
     }
 
-    /** Returns true for a local session that an ensemble below feature level 4, or a mirror, may have refused without a trace. */
-    public boolean mayWriteAfterItsEnd(long session) {
-        return LocalSessions.isLocalId(session)
-                && (owner.hadEarlierLevel() || nodes.get(0).hasMirrorPort());
+    /** Returns true if the servers of any site give local sessions. */
+    boolean hasLocalSessions() {
+        return sites.stream().anyMatch(site -> site.countOf("local sessions") > 0);
     }
 
     /** Returns the first members. */
@@ -222,9 +225,18 @@ public final class World {
         return timeline.nextConnection();
     }
 
-    /** A server has answered the client of a session. */
-    void onAnswered(long session) {
-        owner.expiries.onAnswered(session);
+    /** Lets the clients of this world use the servers of another one. */
+    public void addSite(World other) {
+        sites.add(other);
+    }
+
+    /** A server of any site has sent bytes to the client of a session. */
+    void onAnswered(SimServer server, long session, int timeoutMillis) {
+        for (World site : sites) {
+            if (site.nodes.contains(server)) {
+                site.owner.expiries.onAnswered(server, session, timeoutMillis);
+            }
+        }
     }
 
     public void onOperation() {

@@ -5,7 +5,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
-import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
@@ -46,7 +45,6 @@ final class WorldOwner implements ServerOwner {
     private final ZabLogChecker zabChecker;
 
     final ExpiryChecker expiries;
-    private boolean hadEarlierLevel;
 
     /** @param service changes the settings of the ZooKeeper service of all servers */
     WorldOwner(World world, UnaryOperator<ZooKeeperSettings> service) {
@@ -54,11 +52,6 @@ final class WorldOwner implements ServerOwner {
         this.service = service;
         this.expiries = new ExpiryChecker(world);
         this.zabChecker = new ZabLogChecker(world);
-    }
-
-    /** Returns true if a server with Multi-Paxos has answered a client below feature level 4. */
-    boolean hadEarlierLevel() {
-        return hadEarlierLevel;
     }
 
     WorldChecker checker(SimServer node) {
@@ -120,7 +113,7 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onStarted(SimServer node, NodeStorage storage) {
-        expiries.onStarted(node);
+
         if (node.usesZab()) {
             zabChecker.onStarted(node, storage);
         } else {
@@ -218,7 +211,7 @@ final class WorldOwner implements ServerOwner {
     @Override
     public void onReply(SimServer node, Node running) {
         if (running instanceof PaxosReplica replica) {
-            hadEarlierLevel |= replica.featureLevel() < FeatureLevel.FOURTH;
+
             checker(node).onReply(node, replica);
         } else {
             zabChecker.onReply(node, running);
@@ -228,6 +221,7 @@ final class WorldOwner implements ServerOwner {
     @Override
     public void onTurn(SimServer node, Node running) {
         if (running instanceof PaxosReplica replica) {
+            expiries.onTurn(node, replica);
             checker(node).onTurn(node, replica);
         } else {
             zabChecker.onTurn(node, running);

@@ -58,6 +58,7 @@ final class Sites {
         Consumer<String> out = trace;
         Site site =
                 new Site(this, name, settings, limits, workloads, out == null ? null : text -> out.accept(name + text));
+        all.forEach(earlier -> earlier.world.addSite(site.world));
         all.add(site);
         return site;
     }

@@ -24,10 +24,10 @@ public final class KeyWorkload implements Workload {
 
     @Override
     public void onCreated(World world) {
-        world.clients().stream().limit(MAX_CLIENTS).forEach(client -> offer(world, client));
+        world.clients().stream().limit(MAX_CLIENTS).forEach(this::offer);
     }
 
-    private void offer(World world, SimClient client) {
+    private void offer(SimClient client) {
         ClientScript script = client.script();
         KeyRequests keys = new KeyRequests(client, history);
         if (!client.isReader()) {
@@ -47,15 +47,12 @@ public final class KeyWorkload implements Workload {
         script.listen(new ClientScript.Listener() {
             @Override
             public void onConnected(long lastZxid) {
-                // A mirror does not know which writes its source still has to order.
-                if (world.serverOf(client).isPresent()) {
-                    history.reconnected(client.session());
-                }
+                history.reconnected(client.session());
             }
 
             @Override
             public void onSessionEnded(long session) {
-                if (session != 0 && !world.mayWriteAfterItsEnd(session)) {
+                if (session != 0 && !client.mayWriteAfterItsEnd()) {
                     history.sessionEnded(session);
                 }
             }

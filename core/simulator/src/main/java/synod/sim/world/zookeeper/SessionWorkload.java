@@ -25,20 +25,19 @@ public final class SessionWorkload implements Workload {
     public void onCreated(World world) {
         for (SimClient client : world.clients()) {
             if (!client.isReader()) {
-                new Writer(world, client).offer();
+                new Writer(client).offer();
             }
         }
     }
 
     private static final class Writer implements ClientScript.Listener {
-        private final World world;
+
         private final SimClient client;
         private final ClientScript script;
         private final ContainerRequests container;
         private boolean hasEphemeral;
 
-        Writer(World world, SimClient client) {
-            this.world = world;
+        Writer(SimClient client) {
             this.client = client;
             this.script = client.script();
             this.container = new ContainerRequests(client, script.number());
@@ -78,7 +77,7 @@ public final class SessionWorkload implements Workload {
         @Override
         public void onSessionEnded(long session) {
             hasEphemeral = false;
-            if (world.mayWriteAfterItsEnd(session)) {
+            if (client.mayWriteAfterItsEnd()) {
                 container.abandon();
             }
         }
