@@ -48,7 +48,7 @@ import synod.sim.world.all.WorldShape;
             "  shrink       drops workloads, faults, clients and time from a failing seed",
             "               of all, while the same rule fails",
             "",
-            "Exit code 0 if no rule was broken, 1 otherwise.",
+            "Exit code 1 if a rule was broken or more than 1 % of the runs are undecided, 0 otherwise.",
             "",
             "Examples:",
             "  synod sim all --seeds 1000 --from 5001",

@@ -57,6 +57,8 @@ final class CampaignReport {
 
     private final List<String> failures = new ArrayList<>();
     private final Map<WorkloadKind, Integer> workloads = new TreeMap<>();
+    private final List<String> undecided = new ArrayList<>();
+    private int runs;
     private long events;
     private long simulatedNanos;
 
@@ -67,6 +69,7 @@ final class CampaignReport {
     void add(SeedRun run) {
         WorldResult result = run.result();
         String failure = result.failure();
+        runs++;
         events += result.events();
         simulatedNanos += result.simulatedNanos();
         result.effects()
@@ -86,6 +89,8 @@ final class CampaignReport {
         if (failure != null) {
             failure.lines().forEach(line -> out.println("  " + line));
             failures.add(run.command());
+        } else if (result.isUndecided()) {
+            undecided.add(run.command());
         }
     }
 
@@ -93,9 +98,7 @@ final class CampaignReport {
         if (result.failure() != null) {
             return "FAILED";
         }
-        return result.effects().containsKey(TooManyFaultsException.UNDECIDED)
-                ? TooManyFaultsException.UNDECIDED
-                : "passed";
+        return result.isUndecided() ? TooManyFaultsException.UNDECIDED : "passed";
     }
 
     void printTotals(int seeds, long wallNanos, long cpuNanos) {
@@ -134,6 +137,22 @@ final class CampaignReport {
                 MARKED.stream().filter(name -> !counts.containsKey(name)).toList();
         out.println("marked situations that were never reached: "
                 + (missed.isEmpty() ? "none" : String.join(", ", missed)));
+    }
+
+    /** Prints the commands that repeat the undecided and the failed runs. Returns true if the campaign has passed. */
+    boolean printVerdict() {
+        undecided.forEach(command -> out.println("replay an undecided run: " + command));
+        boolean isDecided = (long) undecided.size() * TooManyFaultsException.RUNS_FOR_ONE <= runs;
+        if (!isDecided) {
+            out.printf(
+                    Locale.ROOT,
+                    "FAILED: %d of %s undecided, and the limit is one in %d%n",
+                    undecided.size(),
+                    SimMain.count(runs, "run"),
+                    TooManyFaultsException.RUNS_FOR_ONE);
+        }
+        SimMain.printReplays(failures, out);
+        return isDecided && failures.isEmpty();
     }
 
     /** Returns the commands that repeat the failed runs. */

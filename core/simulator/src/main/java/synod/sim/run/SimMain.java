@@ -140,7 +140,7 @@ public final class SimMain {
     /**
      * Runs the simulation and prints its results.
      *
-     * @return the exit code: 0 if no rule was broken, otherwise 1
+     * @return the exit code: 0 if no rule was broken and nearly all runs were decided, otherwise 1
      */
     public static int run(Options options, PrintStream out) {
         SimMain main = new SimMain(options, out);
@@ -208,8 +208,7 @@ public final class SimMain {
         if (options.subject == Subject.ALL) {
             report.printReach();
         }
-        printReplays(report.failures(), out);
-        return report.failures().isEmpty() ? 0 : 1;
+        return report.printVerdict() ? 0 : 1;
     }
 
     private List<SeedRun> runTimed(long seed) {

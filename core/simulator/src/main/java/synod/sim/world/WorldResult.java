@@ -28,6 +28,11 @@ public record WorldResult(
         return failure == null;
     }
 
+    /** Returns true if the run has broken no rule, but has ended before the checks of progress. */
+    public boolean isUndecided() {
+        return failure == null && effects.containsKey(TooManyFaultsException.UNDECIDED);
+    }
+
     /** Returns the text of a failure. Its last line has the place in the code that has found it. */
     static String describe(String message, Throwable failure, int frames) {
         return message + "\nat "

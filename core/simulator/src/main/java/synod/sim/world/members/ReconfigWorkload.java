@@ -4,10 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.Status;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 import synod.sim.world.Check;
@@ -37,6 +41,12 @@ public final class ReconfigWorkload implements Workload {
 
     private final List<ReconfigCall> calls = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
+
+    /** The servers that have been outside the voters, and have not voted since. */
+    private final Set<NodeId> newcomers = new TreeSet<>();
+
+    private final List<NodeId> known = new ArrayList<>();
+    private @Nullable Membership ofLeader;
     private boolean isReturning;
 
     public ReconfigWorkload(long seed) {
@@ -90,6 +100,7 @@ public final class ReconfigWorkload implements Workload {
 
     @Override
     public void onCreated(World world) {
+        world.nodes().forEach(node -> known.add(node.id));
         for (SimClient client : world.clients()) {
             Connection connection = new Connection(world, client);
             connections.add(connection);
@@ -103,6 +114,18 @@ public final class ReconfigWorkload implements Workload {
         PaxosReplica replica = node.replica();
         if (replica != null) {
             logs.computeIfAbsent(node.lastSwitch(), zxid -> new ChosenLists(replica.membership()));
+        }
+    }
+
+    @Override
+    public void onTurn(SimServer node, PaxosReplica replica) {
+        Membership members = replica.membership();
+        if (node.isLeading() || replica.status().role() == Status.Role.STANDALONE) {
+            ofLeader = members;
+            known.stream().filter(id -> members.indexOf(id) < 0).forEach(newcomers::add);
+        }
+        if (members.indexOf(node.id) >= 0 && replica.log().isVoting() && members.equals(ofLeader)) {
+            newcomers.remove(node.id);
         }
     }
 
@@ -164,7 +187,7 @@ public final class ReconfigWorkload implements Workload {
      * A voter that was absent at its reconfig counts as failed until it has recovered, and the manual says so. If a bad disk loses
      * its votes in that time, the two failures can leave no quorum.
      */
-    private static void endIfNewVoterCameTooLate(World world) {
+    private void endIfNewVoterCameTooLate(World world) {
         PaxosReplica any = world.nodes().get(0).replica();
         if (any == null) {
             return;
@@ -180,6 +203,10 @@ public final class ReconfigWorkload implements Workload {
                 return;
             }
             if (!replica.log().isVoting()) {
+                if (!node.mayLoseDisk() && !newcomers.contains(node.id)) {
+                    // Nothing excuses this voter, so the checks of progress must see it.
+                    return;
+                }
                 withoutVote.add(node);
             }
         }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import synod.check.Guarantee;
 import synod.sim.run.SimMain;
 import synod.sim.world.Check;
+import synod.sim.world.TooManyFaultsException;
 import synod.sim.world.WorldResult;
 
 /** Runs worlds with any set of workloads. {@code bin/synod sim all} does the same. */
@@ -71,6 +72,7 @@ final class CombinedSimTest {
         Set<List<WorkloadKind>> pairs = new HashSet<>();
         kinds.forEach(one -> kinds.forEach(other -> pairs.add(List.of(one, other))));
         pairs.removeIf(pair -> pair.get(0).excludes(pair.get(1)) || pair.get(1).excludes(pair.get(0)));
+
         return pairs;
     }
 
@@ -111,7 +113,10 @@ final class CombinedSimTest {
     void consecutiveSeedsPass() {
         long first = Long.getLong("synod.from", 1);
         System.out.println("to repeat these worlds: bin/synod sim all --from " + first + " --seeds " + WORLDS);
-        LongStream.range(first, first + WORLDS).forEach(CombinedSimTest::run);
+        assertThat(LongStream.range(first, first + WORLDS)
+                        .filter(seed -> run(seed).isUndecided()))
+                .as("the undecided seeds")
+                .hasSizeLessThanOrEqualTo(WORLDS / TooManyFaultsException.RUNS_FOR_ONE);
     }
 
     @Test
