@@ -59,7 +59,7 @@ final class SoleHolder {
     private Pending<Done> acquire() {
         // After a switch of the sites, a cell grants no lock for some time. That is before the first grant of a
         // session.
-        boolean mayBeDelayed = !hasAcquired && world.nodes().get(0).hasMirrorPort();
+        boolean mayBeDelayed = !hasAcquired && world.countOf("planned promotion") > 0;
         boolean isFree = !mayBeDelayed && !process.hasBackgroundWork();
         int locked = client.lockedAnswers();
         return client.locks()

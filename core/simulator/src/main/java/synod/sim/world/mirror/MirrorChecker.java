@@ -1,5 +1,6 @@
 package synod.sim.world.mirror;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -10,6 +11,7 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
+import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.Position;
@@ -48,6 +50,9 @@ final class MirrorChecker {
     /** For each server, the highest slot that it has applied in any incarnation. A start applies the slots up to there again. */
     private final TreeMap<String, Long> highestSlots = new TreeMap<>();
 
+    /** The settings that any mirror of subtrees has had. */
+    private final List<MirrorConfig> parts = new ArrayList<>();
+
     private int longestCommandBytes;
 
     /** Returns the length of the longest change entry, chunk or copy of an outcome registry that a source has sent. */
@@ -60,7 +65,14 @@ final class MirrorChecker {
         lossy.add(mirror.name);
     }
 
-    /** Returns the highest zxid of its source that a mirror has had. */
+    /** An operator has prepared the settings of a mirror. */
+    void onConfigured(MirrorConfig config) {
+        if (!config.filter().isWhole() && !parts.contains(config)) {
+            parts.add(config);
+        }
+    }
+
+    /** Returns the highest zxid of its source that the readers of a mirror could see. */
     long reached(Site mirror) {
         return reached.getOrDefault(mirror.name, -1L);
     }
@@ -148,7 +160,7 @@ final class MirrorChecker {
 
     private void onFollowing(SiteServer server, MirrorState mirror) {
         Seen now = new Seen(mirror.applied(), mirror.copy() != null);
-        reached.merge(server.site.name, mirror.position().zxid(), Math::max);
+        reached.merge(server.site.name, mirror.applied().zxid(), Math::max);
         Seen before = seen.computeIfAbsent(server.toString(), key -> new TreeMap<>())
                 .put(mirror.config().name(), now);
         if (comparesStates && !mirror.failure().isEmpty()) {
@@ -170,8 +182,7 @@ final class MirrorChecker {
             server.site.world.count("copy completed");
         }
         TreeView source = stateAt(now.position);
-        // During a copy, a part may have a new filter and the znodes of the old one.
-        if (source == null || (now.isCopying && !mirror.config().filter().isWhole())) {
+        if (source == null) {
             server.site.world.count("state of a mirror not compared");
         } else if (comparesStates) {
             server.site.world.judge(Check.MIRRORED_STATE);
@@ -184,19 +195,30 @@ final class MirrorChecker {
         return history == null ? null : history.get(position.zxid());
     }
 
-    private static void compare(SiteServer server, MirrorState mirror, TreeView source) {
-        PathFilter filter = mirror.config().filter();
+    private void compare(SiteServer server, MirrorState mirror, TreeView source) {
         TreeView own = TreeView.of(server.replica());
-        String difference = filter.isWhole()
-                ? TreeView.difference(source.znodes(), own.znodes())
-                : TreeView.difference(source.selected(filter, filter.hasEphemerals()), own.mirrored(mirror.config()));
-        if (difference == null && filter.hasSessions() && !source.sessions().equals(own.sessions())) {
-            difference = "the sessions are " + own.sessions() + " instead of " + source.sessions();
-        }
-        if (difference != null) {
+        String difference = difference(mirror.config(), source, own);
+        // During a copy, a part may have a new filter and the znodes of an old one.
+        boolean hasOldFilter = difference != null
+                && mirror.copy() != null
+                && parts.stream()
+                        .filter(old -> old.name().equals(mirror.config().name()))
+                        .anyMatch(old -> difference(old, source, own) == null);
+        if (difference != null && !hasOldFilter) {
             throw new ViolationException(
                     server + " has a state at " + mirror.applied() + " that its source did not have: " + difference);
         }
+    }
+
+    private static @Nullable String difference(MirrorConfig config, TreeView source, TreeView own) {
+        PathFilter filter = config.filter();
+        String difference = filter.isWhole()
+                ? TreeView.difference(source.znodes(), own.znodes())
+                : TreeView.difference(source.selected(filter, filter.hasEphemerals()), own.mirrored(config));
+        if (difference == null && filter.hasSessions() && !source.sessions().equals(own.sessions())) {
+            difference = "the sessions are " + own.sessions() + " instead of " + source.sessions();
+        }
+        return difference;
     }
 
     private void onPromoted(SiteServer server, MirrorState mirror) {

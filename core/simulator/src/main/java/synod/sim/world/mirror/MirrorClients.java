@@ -106,9 +106,12 @@ final class MirrorClients {
     }
 
     private void onSynced(SiteClient.Result result, long answered) {
-        if (result.error() != 0) {
+        if (result.error() == SiteClient.LOST) {
             second.world.count("sync failed");
             return;
+        }
+        if (result.error() != 0) {
+            throw new ViolationException("a sync at the mirror gets the error " + result.error());
         }
         second.world.judge(Check.SYNC_AT_MIRROR);
         if (result.zxid() < answered) {

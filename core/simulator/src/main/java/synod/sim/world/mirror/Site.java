@@ -102,7 +102,10 @@ final class Site implements Workload {
     MirrorConfig config(
             PathFilter filter, String under, long delayMillis, boolean isSemiSync, MirrorConfig.Serve serve) {
         List<String> addresses = servers.stream().map(SiteServer::toString).toList();
-        return new MirrorConfig(name, addresses, "", false, filter, Paths.of(under), delayMillis, serve, isSemiSync);
+        MirrorConfig config =
+                new MirrorConfig(name, addresses, "", false, filter, Paths.of(under), delayMillis, serve, isSemiSync);
+        sites.checker.onConfigured(config);
+        return config;
     }
 
     /** Gives an operator's request to the leader, and waits. Returns the refusal, or an empty text. */

@@ -143,9 +143,10 @@ final class SiteLine {
                 bytes += encoded.length();
                 server.site.world.mix(other.server.node.id.value(), encoded.length());
                 onWritten(encoded.length());
+                boolean isChanged = tap != FAITHFUL && !encoded.equals(message.encode());
                 carry(() -> {
                     waitingBytes -= encoded.length();
-                    other.receive(encoded);
+                    other.receive(encoded, isChanged);
                 });
             }
         }
@@ -178,13 +179,13 @@ final class SiteLine {
             }
         }
 
-        void receive(Bytes encoded) {
+        void receive(Bytes encoded, boolean isChanged) {
             try {
                 if (receiver != null && !isClosed) {
                     receiver.send(MirrorMessage.decode(encoded));
                 }
             } catch (MalformedBytesException e) {
-                if (tap == FAITHFUL) {
+                if (!isChanged) {
                     throw new ViolationException(server + " cannot decode a message: " + e.getMessage());
                 }
                 onClosed(String.valueOf(e.getMessage()));
