@@ -20,7 +20,6 @@ import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.wire.quorum.ZabRecordCodec;
 import synod.service.zookeeper.tree.CanonicalTree;
-import synod.service.zookeeper.tree.Tree;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
@@ -46,14 +45,8 @@ final class ZabLogChecker {
         @Nullable
         SimDisk disk;
 
-        @Nullable
-        Tree tree;
-
         /** Last transaction with which this incarnation has served clients. */
         long applied;
-
-        /** A leader sends its state while that changes. The copy is exact again after this transaction. */
-        long exactFrom;
 
         /** A server that is told of the switch applies its last transactions past its core. The operator compares that state. */
         boolean hasLeft;
@@ -77,8 +70,6 @@ final class ZabLogChecker {
 
     /** The members with which ZAB has begun: at the zxid 0, and at each switch that the other protocol has committed. */
     private final TreeMap<Long, Membership> beginnings = new TreeMap<>();
-
-    private long highestApplied;
 
     ZabLogChecker(World world) {
         this.world = world;
@@ -182,12 +173,7 @@ final class ZabLogChecker {
     void onTurn(SimServer server, Node node) {
         Watched watched = watched(server);
         long zxid = node.appliedSlot();
-        if (watched.tree != node.tree()) {
-            // The server has started, or has received the state of its leader.
-            watched.tree = node.tree();
-            watched.exactFrom = highestApplied;
-        }
-        highestApplied = Math.max(highestApplied, zxid);
+
         // A new leader may send an older state, followed by the transactions that it has not applied yet.
         if (zxid == watched.applied || watched.hasLeft || !node.status().serving()) {
             return;
@@ -198,11 +184,9 @@ final class ZabLogChecker {
         }
         watched.applied = zxid;
         world.mix(server.id.value(), zxid);
-        if (zxid >= watched.exactFrom) {
-            checkEphemerals(server, node);
-            if (zxid % (1 + node.tree().nodeCount() / ZNODES_PER_STEP) == 0) {
-                checkState(server, node, zxid);
-            }
+        checkEphemerals(server, node);
+        if (zxid % (1 + node.tree().nodeCount() / ZNODES_PER_STEP) == 0) {
+            checkState(server, node, zxid);
         }
     }
 

@@ -17,6 +17,7 @@ import synod.sim.world.SimRequests;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.tree.CreateMode;
+import synod.tree.ErrorCode;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyDecoder;
 import synod.zab.Zxid;
@@ -153,6 +154,7 @@ public final class AcknowledgedWrites implements Workload {
             String path = Objects.requireNonNull(pending);
             pending = null;
             if (reply.error() != 0) {
+                requireReason(path, reply.error());
                 return;
             }
             if (reply.zxid() <= lastZxid) {
@@ -166,6 +168,16 @@ public final class AcknowledgedWrites implements Workload {
                 acknowledged.add(path);
                 recent++;
                 world.count(ACKNOWLEDGED);
+            }
+        }
+
+        /** Each path is new, so NodeExists would show a write that was carried out twice. */
+        private void requireReason(String path, int error) {
+            boolean needsGlobalSession = isPendingEphemeral && error == ErrorCode.EPHEMERAL_ON_LOCAL_SESSION.code();
+            if (!needsGlobalSession
+                    && error != ErrorCode.SESSION_EXPIRED.code()
+                    && error != ErrorCode.SESSION_MOVED.code()) {
+                throw new ViolationException(client + " gets the error " + error + " for the new znode " + path);
             }
         }
 

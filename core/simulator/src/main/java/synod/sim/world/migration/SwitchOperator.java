@@ -34,6 +34,7 @@ import synod.sim.host.RunLog;
 import synod.sim.host.SimNetwork;
 import synod.sim.host.SimServer;
 import synod.sim.host.Timeline;
+import synod.sim.host.ViolationException;
 import synod.sim.world.World;
 
 /**
@@ -217,8 +218,17 @@ final class SwitchOperator {
             log.count("replacement");
             log.trace(server.id, "is replaced");
         } catch (UnusableStateException | DiskFullException e) {
+            // Only the refusals that advise another start belong to the procedure.
+            if (e instanceof UnusableStateException && !server.mayLoseDisk() && !isTemporary(e)) {
+                throw new ViolationException(server + " has a good disk, but cannot be replaced: " + e.getMessage());
+            }
             log.count("refused replacement");
         }
+    }
+
+    private static boolean isTemporary(RuntimeException refusal) {
+        String text = String.valueOf(refusal.getMessage());
+        return text.contains("wait until it serves clients") && !text.contains("has lost data");
     }
 
     private ZabData read(SimServer server) {

@@ -18,6 +18,7 @@ import synod.registry.RegistryCommand;
 import synod.registry.RegistryReply;
 import synod.registry.RegistryRequest;
 import synod.registry.Ruling;
+import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimClient;
@@ -203,8 +204,22 @@ public final class RegistryWorkload implements Workload {
             }
         }
 
+        /** The realm exists before its first epoch. ZAB has no registry, and a fenced site or a full disk takes no calls. */
+        private void requireReason(RegistryCommand command, int error, boolean mayUseZab) {
+            boolean hasReason = switch (Objects.requireNonNull(ErrorCode.of(error), "an unknown error code")) {
+                case NO_NODE -> command instanceof RegistryCommand.Open;
+                case UNIMPLEMENTED -> mayUseZab;
+                case SESSION_EXPIRED, SESSION_MOVED, NOT_READ_ONLY, SYSTEM_ERROR -> true;
+                default -> false;
+            };
+            if (!hasReason) {
+                throw new ViolationException("the registry refuses " + command + " with the error " + error);
+            }
+        }
+
         private void send(RegistryCommand command, Consumer<RegistryReply> onReply) {
             isWaiting = true;
+            boolean mayUseZab = world.nodes().stream().anyMatch(SimServer::usesZab);
             Bytes body = new RegistryRequest(REALM, command).encode();
             client.send(new ClientRequest.ServiceCall(RegistryRequest.SERVICE, body), new ReplyHandler() {
                 @Override
@@ -213,6 +228,7 @@ public final class RegistryWorkload implements Workload {
                     if (reply.error() == ErrorCode.OK.code()) {
                         onReply.accept(RegistryReply.decode(Objects.requireNonNull(reply.readBuffer())));
                     } else {
+                        requireReason(command, reply.error(), mayUseZab);
                         world.count("registry call refused with " + reply.error());
                     }
                 }
