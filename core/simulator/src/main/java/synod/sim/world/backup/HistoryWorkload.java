@@ -173,7 +173,10 @@ public final class HistoryWorkload implements Workload {
             world.judge(Check.RESTORE);
             moment.requireIn(copy);
         } catch (UndoException e) {
-            requireExpected(e, moment, world);
+            if (e.code() == UndoException.Code.NO_AUTH) {
+                throw new ViolationException("an access list stops a restore of the super user: " + e.getMessage());
+            }
+            requireExpected(e, moment, view, world);
         }
     }
 
@@ -208,10 +211,11 @@ public final class HistoryWorkload implements Workload {
     }
 
     /** A restore may be refused for a gap, a guard or an access list. A missing znode must be one that the model lacks, or the parent. */
-    static void requireExpected(UndoException refusal, SavedMoment moment, World world) {
+    static void requireExpected(UndoException refusal, SavedMoment moment, HistoryView view, World world) {
         SavedZnode root = moment.znodes().get(Paths.text(moment.root()));
         boolean isExpected = switch (refusal.code()) {
-            case TOO_EARLY, GUARDED, NO_AUTH -> true;
+            case TOO_EARLY -> moment.zxid() < view.reach().zxid();
+            case GUARDED, NO_AUTH -> true;
             case NO_NODE ->
                 root == null
                         || root.isEphemeral()
@@ -241,14 +245,20 @@ public final class HistoryWorkload implements Workload {
         if (view.reach().limit() == Reach.Limit.DISK) {
             throw new ViolationException("the history of " + node + " has a damaged block");
         }
-        // A mirror may copy the result of several writes.
-        if (changes.stream().anyMatch(entry -> entry.first().author().cause() == ZnodeChange.Cause.MIRROR)) {
-            return;
+        // A mirror may copy the result of several writes, so only the writes after its last change are judged.
+        long mirrored = changes.stream()
+                .filter(entry -> entry.first().author().cause() == ZnodeChange.Cause.MIRROR)
+                .mapToLong(entry -> entry.first().zxid())
+                .max()
+                .orElse(0);
+        if (mirrored > 0 && !node.hasMirrorPort()) {
+            throw new ViolationException("the history of " + node + " names a mirror as the author of a change");
         }
         ChangePage.Cursor next = page.next();
         // After a restart, the state can be older than the start of the history.
         long oldest = Math.min(view.reach().zxid(), view.zxid());
-        for (Acknowledged write : ledger.between(next == null ? oldest : next.zxid(), view.zxid())) {
+        for (Acknowledged write :
+                ledger.between(Math.max(mirrored, next == null ? oldest : next.zxid()), view.zxid())) {
             List<ChangeGroup> found = changes.stream()
                     .filter(entry -> entry.first().zxid() == write.zxid())
                     .toList();

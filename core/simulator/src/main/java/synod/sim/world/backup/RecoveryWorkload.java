@@ -12,6 +12,7 @@ import synod.journal.DiskFailureException;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
 import synod.replica.LoadedSnapshot;
@@ -149,15 +150,26 @@ public final class RecoveryWorkload implements Workload {
 
     /** The operator must not lose writes without a need, and must not be sent away without a quorum. */
     private static void judgeQuorum(World world, List<Remaining> disks, boolean isRefused) {
-        if (world.workloads.changesMembers() || disks.get(0).node.lastSwitch() != 0) {
+        // The plan follows the voters of the newest disk. A disk that lacks a change of them cannot tell a quorum.
+        Membership members =
+                world.workloads.changesMembers() ? disks.get(0).facts.members() : world.membership();
+        if (world.workloads.changesMembers()
+                && disks.stream()
+                        .anyMatch(disk -> !disk.facts.members().voters().equals(members.voters()))) {
             return;
         }
+        boolean hasFirstVoters =
+                !world.workloads.changesMembers() && disks.get(0).node.lastSwitch() == 0;
         List<SimServer> voters = disks.stream()
                 .map(Remaining::node)
-                .filter(node -> world.membership().indexOf(node.id) >= 0)
+                .filter(node -> members.indexOf(node.id) >= 0)
                 .toList();
-        long certain = voters.stream().filter(node -> !node.mayLoseDisk()).count();
-        int half = world.membership().voters().size() / 2;
+        // A voter that a change or a switch has brought may not vote yet.
+        long certain = disks.stream()
+                .filter(disk -> voters.contains(disk.node) && !disk.node.mayLoseDisk())
+                .filter(disk -> hasFirstVoters || disk.facts.isVoting())
+                .count();
+        int half = members.voters().size() / 2;
         if (isRefused ? voters.size() <= half : certain > half) {
             throw new ViolationException(
                     "a recovery from the voters " + voters + " is " + (isRefused ? "refused" : "not refused"));

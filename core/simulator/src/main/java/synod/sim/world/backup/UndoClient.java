@@ -150,7 +150,7 @@ final class UndoClient {
                 write(undo, first);
             }
         } catch (UndoException e) {
-            HistoryWorkload.requireExpected(e, moment, world);
+            HistoryWorkload.requireExpected(e, moment, view, world);
             wanted = null;
         }
     }

@@ -138,6 +138,23 @@ public final class OverloadWorkload implements Workload {
         isHealed = true;
     }
 
+    /** The data is judged by the smallest voter only while its limit is in force, so that time must come. */
+    @Override
+    public void onHealed(World world) {
+        world.await(
+                "the limit of the smallest voter is in force",
+                10 * SECOND,
+                () -> !world.nodes().stream().allMatch(SimServer::isServing)
+                        || world.nodes().stream().allMatch(this::knowsTheLimit));
+    }
+
+    private boolean knowsTheLimit(SimServer node) {
+        PaxosReplica replica = node.replica();
+        return replica == null
+                || replica.featureLevel() < FeatureLevel.SECOND
+                || replica.front().state().memory().limitBytes() == smallestBytes(replica);
+    }
+
     /** Returns true if the greedy clients must delete their data and wait for their last replies. */
     boolean isHealed() {
         return isHealed;
@@ -187,11 +204,7 @@ public final class OverloadWorkload implements Workload {
         }
         long dataBytes = memory.data().bytes();
         requireData(node, dataBytes, (long) extraBytes + MAX_STATE_BYTES, unlimitedBytes);
-        long smallestBytes = replica.membership().voters().stream()
-                .map(voter -> limits.get(voter.id()))
-                .mapToLong(own -> own == null ? 0 : own.stateBytes())
-                .min()
-                .orElseThrow();
+        long smallestBytes = smallestBytes(replica);
         long inForce = replica.front().state().memory().limitBytes();
         if (!Objects.equals(announced.put(node.id, inForce), smallestBytes) || inForce != smallestBytes) {
             unannouncedBytes = Math.max(unannouncedBytes, dataBytes);
@@ -205,6 +218,14 @@ public final class OverloadWorkload implements Workload {
             throw new ViolationException(node + " counts " + memory.data().bytes() + " bytes of data at slot "
                     + replica.appliedSlot() + ", and another server " + others);
         }
+    }
+
+    private long smallestBytes(PaxosReplica replica) {
+        return replica.membership().voters().stream()
+                .map(voter -> limits.get(voter.id()))
+                .mapToLong(own -> own == null ? 0 : own.stateBytes())
+                .min()
+                .orElseThrow();
     }
 
     /** @param earlierBytes the most data from a time in which this limit did not apply */
