@@ -105,8 +105,9 @@ public final class CombinedWorld {
         return kinds.contains(WorkloadKind.RECONFIG) || kinds.contains(WorkloadKind.RATE_LIMITS);
     }
 
-    private static boolean hasLockSessions(Set<WorkloadKind> kinds) {
-        return kinds.contains(WorkloadKind.LOCKS) || kinds.contains(WorkloadKind.LOCK_LISTINGS);
+    private static boolean hasManySessions(Set<WorkloadKind> kinds) {
+        return !Collections.disjoint(
+                kinds, Set.of(WorkloadKind.LOCKS, WorkloadKind.LOCK_LISTINGS, WorkloadKind.GUARANTEES));
     }
 
     /** Several constants of a server are 64 KiB. Only its default limits have room for longer values, and some workloads lower them. */
@@ -124,8 +125,9 @@ public final class CombinedWorld {
             case KEYS -> new KeyWorkload();
             case WATCHES -> new WatchWorkload(true);
             case MEMBERS -> new MemberWorkload(seed);
-            case UPGRADE -> new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L));
-            case OVERLOAD -> new OverloadWorkload(seed, 2, hasLockSessions(kinds) ? LOCK_SESSION_BYTES : 0);
+            case UPGRADE ->
+                new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L), !kinds.contains(WorkloadKind.GUARANTEES));
+            case OVERLOAD -> new OverloadWorkload(seed, 2, hasManySessions(kinds) ? LOCK_SESSION_BYTES : 0);
             case LARGE_VALUES -> new LargeValueWorkload(seed, largeValueBytes(kinds));
             case MIRROR -> Objects.requireNonNull(mirror);
             case XA -> new RegistryWorkload(seed);

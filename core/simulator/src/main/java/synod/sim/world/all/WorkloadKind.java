@@ -84,11 +84,6 @@ public enum WorkloadKind {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    /** Little memory has no room for the sessions of the guarantees, and their page promises less for earlier releases and for mirrors. */
-    boolean excludes(WorkloadKind other) {
-        return this == GUARANTEES && Set.of(OVERLOAD, UPGRADE, MIRROR).contains(other);
-    }
-
     /** Returns the workloads of a seed. Each choice has its own random number, so a new workload changes no other one. */
     public static Set<WorkloadKind> of(long seed) {
         long mixed = new SplittableRandom(seed).nextLong();
@@ -101,9 +96,7 @@ public enum WorkloadKind {
         if (!kinds.contains(SWITCH)) {
             kinds.removeAll(Set.of(ZAB_FAULTS, FIRST_ELECTION));
         }
-        if (kinds.stream().anyMatch(GUARANTEES::excludes)) {
-            kinds.remove(GUARANTEES);
-        }
+
         return kinds;
     }
 }

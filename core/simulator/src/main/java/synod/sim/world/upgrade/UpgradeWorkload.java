@@ -11,6 +11,7 @@ import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.UpgradeSettings;
 import synod.replica.paxos.PaxosReplica;
+import synod.service.zookeeper.SessionRules;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
@@ -41,10 +42,20 @@ public final class UpgradeWorkload implements Workload {
     private final TreeMap<NodeId, Long> startedAt = new TreeMap<>();
 
     private @Nullable World world;
+    private final boolean mixesReleases;
     private boolean isLastPhase;
 
     /** Creates an operator who takes these random decisions. */
     public UpgradeWorkload(SplittableRandom random) {
+        this(random, true);
+    }
+
+    /**
+     * @param mixesReleases false if the older release only forms the ensemble, and no session is local. All guarantees then hold while the
+     *     upgrade is not finished
+     */
+    public UpgradeWorkload(SplittableRandom random, boolean mixesReleases) {
+        this.mixesReleases = mixesReleases;
         this.random = random;
         this.older = new LevelRange(FeatureLevel.FIRST, random.nextInt(FeatureLevel.FIRST, NEWEST));
     }
@@ -63,9 +74,17 @@ public final class UpgradeWorkload implements Workload {
         // A node with data refuses an older release by itself. Only without data does it get as far as the other nodes.
         boolean isReplaced = startedAt.put(node.id, world().now()) != null
                 && node.disk().list().isEmpty();
-        boolean isNewer = isLastPhase || refused.remove(node.id) || (random.nextInt(4) > 0 && !isReplaced);
-        return settings.withUpgrade(new UpgradeSettings(
-                isNewer ? FeatureLevel.SUPPORTED : older, 5 * SECOND + random.nextLong(20 * SECOND)));
+        boolean isNewer =
+                isLastPhase || refused.remove(node.id) || (mixesReleases && random.nextInt(4) > 0 && !isReplaced);
+        return (mixesReleases ? settings : withGlobalSessions(settings))
+                .withUpgrade(new UpgradeSettings(
+                        isNewer ? FeatureLevel.SUPPORTED : older, 5 * SECOND + random.nextLong(20 * SECOND)));
+    }
+
+    private static ReplicaSettings withGlobalSessions(ReplicaSettings settings) {
+        SessionRules usual = settings.zookeeper().sessions();
+        return settings.withZooKeeper(settings.zookeeper()
+                .withSessions(new SessionRules(false, false, SessionRules.NEVER, usual.keptChanges())));
     }
 
     /** The leader need not know the release of a node that has left the ensemble. */
@@ -82,7 +101,8 @@ public final class UpgradeWorkload implements Workload {
             return false;
         }
         long age = world().now() - startedAt.getOrDefault(node.id, 0L);
-        if (age > KNOWN_NANOS && world().plan().partitionMeanNanos() == 0) {
+        boolean mayBeUnknown = world().countOf("partition") + world().countOf("one-way partition") > 0;
+        if (age > KNOWN_NANOS && !mayBeUnknown) {
             throw new ViolationException("the level was raised although " + node + " does not support it");
         }
         world().count("older release refused");
@@ -92,6 +112,13 @@ public final class UpgradeWorkload implements Workload {
 
     @Override
     public void onFormed(World world) {
+        if (!mixesReleases) {
+            isLastPhase = true;
+            for (SimServer node : world.nodes()) {
+                node.crashHere();
+                node.start();
+            }
+        }
         askToFinish(world);
     }
 

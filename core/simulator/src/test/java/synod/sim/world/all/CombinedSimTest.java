@@ -71,7 +71,6 @@ final class CombinedSimTest {
     private static Set<List<WorkloadKind>> pairs(Collection<WorkloadKind> kinds) {
         Set<List<WorkloadKind>> pairs = new HashSet<>();
         kinds.forEach(one -> kinds.forEach(other -> pairs.add(List.of(one, other))));
-        pairs.removeIf(pair -> pair.get(0).excludes(pair.get(1)) || pair.get(1).excludes(pair.get(0)));
 
         return pairs;
     }
