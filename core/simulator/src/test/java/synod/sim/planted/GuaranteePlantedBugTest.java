@@ -47,6 +47,15 @@ final class GuaranteePlantedBugTest {
                                 "Heartbeats",
                                 "now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound)",
                                 "true"))),
+                new BugList(
+                        "pausingBridge",
+                        List.of(bug(
+                                        "a follower counts the leader's lease from the start of its turn",
+                                        Guarantee.FRESH_SYNC,
+                                        "Turns",
+                                        "if (isOpen) {\n            advance();",
+                                        "if (isOpen) {")
+                                .and("PaxosLog", "isLeaseEnough && !needsQuorum", "true"))),
                 new BugList("localSessions", ofLocalSessions()),
                 new BugList("zabGuarantees", ofZab()),
                 new BugList("pausingMaster", ofLocks()));

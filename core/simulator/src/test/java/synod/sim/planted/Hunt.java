@@ -283,6 +283,13 @@ public final class Hunt {
                 episode -> episode.atLeader() && episode.kinds().equals(Set.of(Kind.CUT)));
     }
 
+    public static @Nullable String pausingBridge(long seed) {
+        return episodes(
+                seed,
+                USUAL_TIMERS,
+                episode -> episode.atLeader() && episode.kinds().equals(Set.of(Kind.ONE_LINK_CUT)));
+    }
+
     public static @Nullable String localSessions(long seed) {
         return episodes(seed, new Timers(2_000, 0, false, true, false), atFollower(Kind.FLAPPING));
     }

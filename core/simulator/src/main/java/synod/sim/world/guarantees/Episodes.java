@@ -42,6 +42,7 @@ public final class Episodes implements Workload {
     }
 
     private static final long POLL_NANOS = 50_000_000L;
+    private static final long LONG_LINK_NANOS = 30_000_000L;
 
     private final SplittableRandom random;
     private final long tickNanos;
@@ -86,14 +87,18 @@ public final class Episodes implements Workload {
                     .orElseThrow();
             List<SimServer> servers = world.nodes().stream()
                     .filter(node -> world.nodes().size() == 1 || leads(node) == episode.atLeader())
-                    .filter(node -> running.stream().noneMatch(other -> other.server == node))
+                    .filter(node -> !hasEpisode(node))
                     .toList();
             if (servers.isEmpty()) {
                 planNext(world);
             } else {
-                new Running(world, servers.get(random.nextInt(servers.size())), episode).begin();
+                new Running(world, servers.get(random.nextInt(servers.size())), episode, true).begin();
             }
         });
+    }
+
+    private boolean hasEpisode(SimServer node) {
+        return running.stream().anyMatch(each -> each.server == node);
     }
 
     /** Short pauses of the leader are the most common fault in production, and a rare draw otherwise. */
@@ -122,13 +127,17 @@ public final class Episodes implements Workload {
         private final List<SimServer> peers;
         private final long from;
 
+        /** False for an episode that only accompanies another one. */
+        private final boolean plansNext;
+
         /** TCP delivers the bytes of a short cut late. After a long one, they are lost with their connection. */
         private final boolean losesBytes = random.nextBoolean();
 
         private boolean hitsQuorum;
         private boolean hasEnded;
 
-        Running(World world, SimServer server, FaultEpisode episode) {
+        Running(World world, SimServer server, FaultEpisode episode, boolean plansNext) {
+            this.plansNext = plansNext;
             this.world = world;
             this.server = server;
             this.episode = episode;
@@ -189,8 +198,29 @@ public final class Episodes implements Workload {
 
         private void cutOneLink() {
             if (!peers.isEmpty()) {
-                cut(List.of(peers.get(random.nextInt(peers.size()))), episode.nanos());
+                SimServer other = peers.get(random.nextInt(peers.size()));
+                cut(List.of(other), episode.nanos());
+                if ((leads(server) || leads(other)) && random.nextBoolean()) {
+                    peers.stream()
+                            .filter(peer -> peer != other && !hasEpisode(peer))
+                            .findFirst()
+                            .ifPresent(bridge -> pauseBridge(leads(server) ? server : other, bridge));
+                }
             }
+        }
+
+        /** The leader and its rival both need the server between them. Two episodes of their own would rarely meet like this. */
+        private void pauseBridge(SimServer leader, SimServer bridge) {
+            FaultEpisode pauses = new FaultEpisode(
+                    false,
+                    Set.of(Kind.PAUSES),
+                    episode.nanos(),
+                    random.nextLong(tickNanos / 2, 3 * tickNanos / 2),
+                    random.nextLong(tickNanos / 4, tickNanos));
+            // Behind a long link, the leader learns late that the bridge has elected the rival.
+            LinkCondition link = new LinkCondition(random.nextLong(LONG_LINK_NANOS), 0, 0);
+            world.network().setLink(leader.id, bridge.id, link);
+            new Running(world, bridge, pauses, false).begin();
         }
 
         private void cut(List<SimServer> others, long nanos) {
@@ -201,7 +231,7 @@ public final class Episodes implements Workload {
         private void standStill(LongConsumer pause) {
             long nanos = Math.min(episode.downNanos(), from + episode.nanos() - world.now());
             pause.accept(nanos);
-            boolean isFirst = world.now() == from;
+            boolean isFirst = world.now() == from || !plansNext;
             world.timeline().after(nanos, () -> listener.onResumed(isFirst));
         }
 
@@ -224,8 +254,10 @@ public final class Episodes implements Workload {
             server.disk().capacity(Long.MAX_VALUE);
             server.applyDiskFaults();
             listener.onEnded(server, episode, from, hitsQuorum);
-            world.timeline()
-                    .after(Math.max(0, world.network().busyUntil(server.id) - world.now()), () -> planNext(world));
+            if (plansNext) {
+                world.timeline()
+                        .after(Math.max(0, world.network().busyUntil(server.id) - world.now()), () -> planNext(world));
+            }
         }
     }
 }
