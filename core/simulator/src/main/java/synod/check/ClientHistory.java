@@ -48,6 +48,9 @@ public final class ClientHistory {
         boolean hadOpenRequests;
         long aliveAt;
         long endedAt = NEVER;
+
+        /** Until this time, the servers could not tell a late connect request of this session from a new one. */
+        long unorderedUntil = Long.MIN_VALUE;
     }
 
     final Map<Long, Session> sessions = new TreeMap<>();
@@ -60,6 +63,11 @@ public final class ClientHistory {
         endConnection(session, at, false);
         session(session).timeoutNanos = timeoutNanos;
         session(session).connections.add(new Connection(server, at, NEVER, false));
+    }
+
+    /** A session has connected with ZAB, or as a local one. There, an attempt that it has given up can close its connection. */
+    public synchronized void connectedUnordered(long session, long at) {
+        session(session).unorderedUntil = at;
     }
 
     /** A client has noticed that its connection is closed, or has given up a silent one. */

@@ -105,7 +105,7 @@ public final class GuaranteeChecker {
         if (before.stream().noneMatch(fault -> fault.servers().contains(connection.server()))) {
             require(
                     Guarantee.HEALTHY_CONNECTION,
-                    !connection.isLost(),
+                    !connection.isLost() || mayBeClosedByLateRequest(session, connection),
                     () -> name + " lost server " + connection.server() + " at " + time(connection.to()));
         } else if (connection.isLost()) {
             // A server that stands still can neither send a report nor notice that it gets no answer.
@@ -116,6 +116,20 @@ public final class GuaranteeChecker {
                     () -> name + " lost its server at " + time(connection.to()) + ", and had ended at "
                             + time(session.endedAt));
         }
+    }
+
+    /** A server with a fault can hold back a connect request, from an earlier reconnect until the end of that fault. */
+    private boolean mayBeClosedByLateRequest(Session session, Connection connection) {
+        for (int i = 1; i <= session.connections.indexOf(connection); i++) {
+            long leftAt = session.connections.get(i - 1).to();
+            long returnedAt = session.connections.get(i).from();
+            if (returnedAt <= session.unorderedUntil
+                    && faultsIn(leftAt, returnedAt).stream()
+                            .anyMatch(faultsIn(connection.to(), connection.to())::contains)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void checkEnd(String name, Session session, Connection last) {

@@ -52,6 +52,30 @@ class GuaranteeCheckerTest {
     }
 
     @Test
+    void onlyAnUnorderedReconnectDuringAFaultCanCostAnotherConnection() {
+        ClientHistory excused = lostAfterReconnect(true, fault(OTHER, 5_000, 20_000, false, 0));
+        assertBorder(
+                Guarantee.HEALTHY_CONNECTION,
+                excused,
+                lostAfterReconnect(false, fault(OTHER, 5_000, 20_000, false, 0)));
+        assertBorder(
+                Guarantee.HEALTHY_CONNECTION, excused, lostAfterReconnect(true, fault(OTHER, 7_001, 20_000, false, 0)));
+        assertBorder(
+                Guarantee.HEALTHY_CONNECTION, excused, lostAfterReconnect(true, fault(OTHER, 5_000, 14_999, false, 0)));
+    }
+
+    private static ClientHistory lostAfterReconnect(boolean isUnordered, Fault fault) {
+        ClientHistory history = connected(fault);
+        history.left(SESSION, nanos(6_000));
+        history.connected(SESSION, OWN, nanos(10_000), nanos(7_000));
+        if (isUnordered) {
+            history.connectedUnordered(SESSION, nanos(7_000));
+        }
+        history.disconnected(SESSION, nanos(20_000));
+        return history;
+    }
+
+    @Test
     void faultOfAnUnusedServerKeepsNoDeadSession() {
         Fault cut = fault(OTHER, 2_000, 60_000, false, 0);
         assertBorder(Guarantee.DEAD_SESSION_ENDS, dead(false, 13_100, cut), dead(false, 13_101, cut));

@@ -2,15 +2,23 @@ package synod.sim.world.guarantees;
 
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import synod.check.ClientHistory;
 import synod.sim.world.World;
 
 /**
  * The shared state of the clients of a {@link GuaranteeWorkload}.
  *
+ * @param timers null if the world has faults besides the episodes
  * @param holders the sessions that have got their ephemeral znode, until a rival misses it
  */
-record Clients(World world, ClientHistory history, SplittableRandom random, long tickNanos, SortedSet<Long> holders) {
+record Clients(
+        World world,
+        ClientHistory history,
+        SplittableRandom random,
+        long tickNanos,
+        @Nullable Timers timers,
+        SortedSet<Long> holders) {
     static String lockOf(long session) {
         return "/held-" + Long.toHexString(session);
     }
@@ -18,6 +26,11 @@ record Clients(World world, ClientHistory history, SplittableRandom random, long
     /** Returns the counter of the worker that belongs to a server. */
     static String counterOf(int server) {
         return "/count-" + server;
+    }
+
+    /** Returns true if the log orders the connect requests of a session. A holder's znode has made its session a global one. */
+    boolean ordersConnects(long session) {
+        return timers == null || (!timers.hasZab() && (!timers.hasLocalSessions() || holders.contains(session)));
     }
 
     int anyServer() {

@@ -87,7 +87,7 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
 
     @Override
     public void onFormed(World world) {
-        all = new Clients(world, history, random, bounds.tickNanos(), new TreeSet<>());
+        all = new Clients(world, history, random, bounds.tickNanos(), timers, new TreeSet<>());
         for (int server = 0; server < world.nodes().size(); server++) {
             for (Worker.Role role : Worker.Role.values()) {
                 Worker worker = new Worker(all(), role, server);
@@ -197,10 +197,6 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
         world.judge(Check.GUARANTEES);
         Map<Guarantee, GuaranteeChecker.Violation> firsts = new EnumMap<>(Guarantee.class);
         result.violations().forEach(violation -> firsts.putIfAbsent(violation.guarantee(), violation));
-        if (timers != null && (timers.hasZab() || timers.hasLocalSessions())) {
-            // The page excludes these modes: there, a late connect request cannot be told from a new one.
-            firsts.remove(Guarantee.HEALTHY_CONNECTION);
-        }
         if (!firsts.isEmpty()) {
             throw new ViolationException(firsts.values() + (timers == null ? "" : " with " + timers));
         }

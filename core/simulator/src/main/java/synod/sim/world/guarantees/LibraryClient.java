@@ -107,6 +107,9 @@ final class LibraryClient implements ClientConnection.User {
     public void onConnected() {
         int server = Objects.requireNonNull(connection.server()).id.value();
         all.history().connected(connection.session(), server, timeoutNanos, world.now());
+        if (!all.ordersConnects(connection.session())) {
+            all.history().connectedUnordered(connection.session(), world.now());
+        }
         connection.startTimers();
     }
 
