@@ -64,6 +64,11 @@ final class LeaderContact {
         batches.sendAll();
     }
 
+    /** A peer has not heard a leader for a while. */
+    void onLeaderMissed(long now, NodeId peer) {
+        reports.onLeaderMissed(now, peer);
+    }
+
     /** Does something here if this server leads, and otherwise asks the leader for it. */
     void toLeader(Runnable own, PeerMessage message) {
         NodeId leader = log.leader();

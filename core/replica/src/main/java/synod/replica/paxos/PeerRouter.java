@@ -72,6 +72,7 @@ final class PeerRouter {
             case SILENT_SESSIONS -> handover.onOffered((PeerMessage.SilentSessions) message);
             case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token(), false);
             case QUORUM_BARRIER -> onQuorumBarrier(from, (PeerMessage.QuorumBarrier) message);
+            case LEADER_MISSED -> contact.onLeaderMissed(now, from);
             case BARRIER_REPLY -> {
                 PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
                 barriers.onAnswered(reply.token(), reply.slot());

@@ -36,6 +36,7 @@ import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.commands.StateMemory;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.LeaseTimes;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.snapshot.SnapshotInfo;
 
@@ -229,7 +230,9 @@ public final class ReplicaStart implements DiskReader {
             ZooKeeperClients clients = front.clients();
             ServingState serving =
                     new ServingState(settings, clients, ports, ports::note, sides::onServing, start.now());
-            SessionReports reports = new SessionReports(self, log, applier, barriers, clients);
+            LeaseTimes times = new LeaseTimes(settings.zookeeper().tickNanos());
+            LeaderAbsence absence = new LeaderAbsence(self, ports, log, levels.linked(), times, start.now());
+            SessionReports reports = new SessionReports(self, log, applier, barriers, clients, absence);
             clients.leases().reportTo(reports::send);
             LeaderContact contact =
                     new LeaderContact(settings, ports, log, applier, batches, barriers, reports, serving, sides);

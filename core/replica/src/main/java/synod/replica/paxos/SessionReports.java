@@ -25,9 +25,17 @@ final class SessionReports {
     private final LogApplier applier;
     private final ReadBarriers barriers;
     private final ZooKeeperClients clients;
+    private final LeaderAbsence absence;
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
-    SessionReports(NodeId self, OrderedLog log, LogApplier applier, ReadBarriers barriers, ZooKeeperClients clients) {
+    SessionReports(
+            NodeId self,
+            OrderedLog log,
+            LogApplier applier,
+            ReadBarriers barriers,
+            ZooKeeperClients clients,
+            LeaderAbsence absence) {
+        this.absence = absence;
         this.self = self;
         this.log = log;
         this.applier = applier;
@@ -57,8 +65,14 @@ final class SessionReports {
         clients.leases().onLeaderReachable();
     }
 
+    void onLeaderMissed(long now, NodeId peer) {
+        absence.onMissed(now, peer);
+    }
+
     void onTick(long now) {
-        if (log.isElecting(now) || (self.equals(log.leader()) && !log.isLeading() && log.isInTouch(now))) {
+        if (absence.check(now)
+                || log.isElecting(now)
+                || (self.equals(log.leader()) && !log.isLeading() && log.isInTouch(now))) {
             clients.leases().onExpiryPaused(log.roundNanos());
         }
     }

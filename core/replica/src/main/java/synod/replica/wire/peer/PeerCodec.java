@@ -34,6 +34,7 @@ public final class PeerCodec {
     private static final int DIGEST_REPLY = 119;
     private static final int SILENT_SESSIONS = 120;
     private static final int QUORUM_BARRIER = 121;
+    private static final int LEADER_MISSED = 122;
 
     /** The position is the code. */
     private static final List<ChangeMode> CHANGE_MODES =
@@ -70,6 +71,7 @@ public final class PeerCodec {
                 out.writeLong(digest.digest());
             }
             case LIMITS -> write((PeerMessage.Limits) message, out);
+            case LEADER_MISSED -> out.writeByte(LEADER_MISSED);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
             case SILENT_SESSIONS -> write((PeerMessage.SilentSessions) message, out);
@@ -229,6 +231,7 @@ public final class PeerCodec {
             case SNAPSHOT_CHUNK -> decodeChunk(in);
             case STATE_DIGEST -> new PeerMessage.StateDigest(Fields.readSlot(in), in.readLong());
             case LIMITS -> decodeLimits(in);
+            case LEADER_MISSED -> new PeerMessage.LeaderMissed();
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();
             case SILENT_SESSIONS -> decodeSilentSessions(in);

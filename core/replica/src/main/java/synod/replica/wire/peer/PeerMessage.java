@@ -39,7 +39,8 @@ public sealed interface PeerMessage {
         PROGRESS,
         SWITCH_REPORT,
         SILENT_SESSIONS,
-        QUORUM_BARRIER
+        QUORUM_BARRIER,
+        LEADER_MISSED
     }
 
     /**
@@ -136,6 +137,14 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.QUORUM_BARRIER;
+        }
+    }
+
+    /** Says that the sender, a voter, has not heard a leader for a while. Only for a peer that supports the fourth feature level. */
+    record LeaderMissed() implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.LEADER_MISSED;
         }
     }
 
