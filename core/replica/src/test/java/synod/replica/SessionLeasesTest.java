@@ -3,9 +3,11 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
 import synod.replica.wire.peer.PeerMessage;
@@ -156,6 +158,54 @@ final class SessionLeasesTest {
     }
 
     @Test
+    void attemptsAtAServerThatLagsKeepTheSessionUntilTheBoundOnTheLag() {
+        TestClient owner = TestClient.connect(ensemble, follower, 4_000);
+        TestClient dead = TestClient.connect(ensemble, follower, 4_000);
+        owner.ping();
+        dead.ping();
+        ensemble.lost = message -> message instanceof PeerMessage.BarrierReply;
+        ensemble.runUntil("the close", () -> owner.closed);
+        Runnable attempts = () -> {
+            assertThat(TestClient.resume(ensemble, follower, 4_000, owner.session, owner.password).closed)
+                    .isTrue();
+            TestClient.resume(ensemble, follower, 4_000, dead.session, Bytes.wrap(new byte[16]));
+            ensemble.run(1_000);
+        };
+        IntStream.range(0, 7).forEach(second -> attempts.run());
+        assertThat(List.of(isAlive(owner), isAlive(dead))).containsExactly(true, false);
+        IntStream.range(0, 7).forEach(second -> attempts.run());
+        assertThat(isAlive(owner)).isFalse();
+    }
+
+    @Test
+    void eventThatPostponesAPingRenewsTheSession() {
+        TestClient node = TestClient.inOldForm(ensemble, follower, TIMEOUT);
+        node.addWatch("/lock", false);
+        ensemble.run(TIMEOUT / 3 - 100);
+        client.set("/lock", "", -1);
+        ensemble.run(TIMEOUT / 3 - 100);
+        assertThat(node.events).hasSize(1);
+        follower.cut = true;
+        ensemble.runUntil("the close", () -> node.closed);
+        ensemble.run(TIMEOUT / 4);
+        assertThat(isAlive(node)).isTrue();
+    }
+
+    @Test
+    void serverThatRefusesEveryTimeoutDoesNotServe() {
+        Ensemble hasty = new Ensemble(Membership.ofVoters(1, 2, 3), tiny -> ZooKeeperSettings.defaults(500));
+        hasty.runUntilServing();
+        hasty.lost = message -> message instanceof PeerMessage.QuorumBarrier;
+        hasty.run(5_000);
+        assertThat(TestClient.connect(hasty, hasty.follower(), 10_000).closed).isTrue();
+        assertThat(hasty.follower().status().serving()).isFalse();
+    }
+
+    private boolean isAlive(TestClient owner) {
+        return ensemble.leader().replica().sessions().contains(owner.session);
+    }
+
+    @Test
     void sessionOutlastsLinksThatAreTooSlowForItEverywhere() {
         client = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
         for (int millis = 100; millis <= 3_500; millis += 100) {
@@ -165,12 +215,10 @@ final class SessionLeasesTest {
         }
         ensemble.run(4 * TIMEOUT);
         assertThat(client.closed).isTrue();
-        assertThat(ensemble.leader().replica().sessions().contains(client.session))
-                .isTrue();
+        assertThat(isAlive(client)).isTrue();
 
         ensemble.delayMillis = 2;
         ensemble.run(TIMEOUT + 2_000);
-        assertThat(ensemble.leader().replica().sessions().contains(client.session))
-                .isFalse();
+        assertThat(isAlive(client)).isFalse();
     }
 }

@@ -11,7 +11,6 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
-import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
 import synod.replica.log.CommandLog;
@@ -67,9 +66,6 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     /** The reports without a receipt. The leader answers them in order, or the connection ends. */
     private final ArrayDeque<SessionReport> reports = new ArrayDeque<>();
 
-    /** Timeouts of sessions that clients have brought to this server. */
-    private final LongMap<Integer> timeouts = new LongMap<>();
-
     private Sessions sessions;
     private @Nullable ReadBarrier open;
 
@@ -103,7 +99,6 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
         answered.clear();
         asked.clear();
         reports.clear();
-        timeouts.clear();
         open = null;
     }
 
@@ -220,9 +215,6 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
             waiter = first.waiter;
             result = first.stats.addTo(next);
         }
-        if (next.type() == OpCode.CLOSE_SESSION) {
-            timeouts.remove(next.session());
-        }
         state.apply(result);
         waiter = 0;
     }
@@ -249,9 +241,6 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     private void finish(Answered answer, OrderedTransactions state) {
         Attach attach = answer.attach;
         boolean isValid = answer.isValid && sessions.contains(attach.session);
-        if (isValid) {
-            timeouts.put(attach.session, attach.timeoutMillis);
-        }
         waiter = attach.waiter;
         state.attach(attach.session, attach.timeoutMillis, isValid);
         waiter = 0;
@@ -316,8 +305,7 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     void report(SessionReport report) {
         ByteWriter out = new ByteWriter(64);
         for (long session : report.sessions()) {
-            Integer brought = timeouts.find(session);
-            int timeoutMillis = brought == null ? sessions.timeoutMillis(session) : brought;
+            int timeoutMillis = sessions.timeoutMillis(session);
             if (timeoutMillis > 0) {
                 out.writeLong(session);
                 out.writeInt(timeoutMillis);

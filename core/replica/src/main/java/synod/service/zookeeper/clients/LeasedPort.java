@@ -43,6 +43,7 @@ final class LeasedPort implements ClientPort {
     private final LongMap<ClientState> bound = new LongMap<>();
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private final Set<ClientState> blocked = new LinkedHashSet<>();
+    private final Set<ClientState> postponing = new LinkedHashSet<>();
     private long bytes;
     private long recentUntil;
 
@@ -87,11 +88,20 @@ final class LeasedPort implements ClientPort {
 
     /** Returns the connections whose output had to wait since the last call. */
     List<ClientState> takeBlocked() {
-        if (blocked.isEmpty()) {
+        return take(blocked);
+    }
+
+    /** Returns the connections that have got a watch event since the last call, and may therefore leave out a ping. */
+    List<ClientState> takePostponing() {
+        return take(postponing);
+    }
+
+    private static List<ClientState> take(Set<ClientState> connections) {
+        if (connections.isEmpty()) {
             return List.of();
         }
-        List<ClientState> all = List.copyOf(blocked);
-        blocked.clear();
+        List<ClientState> all = List.copyOf(connections);
+        connections.clear();
         return all;
     }
 
@@ -135,7 +145,12 @@ final class LeasedPort implements ClientPort {
         if (connection == null) {
             port.reply(id, buffer, offset, length);
         } else if (permits(connection) && (waiting.isEmpty() || !waiting.containsKey(id))) {
-            connection.eventAt = connection.hasUnsentReply ? connection.eventAt : clock.nanos();
+            if (!connection.hasUnsentReply) {
+                connection.eventAt = clock.nanos();
+                if (connection.postponesPings) {
+                    postponing.add(connection);
+                }
+            }
             connection.hasUnsentReply = false;
             port.reply(id, buffer, offset, length);
         } else {

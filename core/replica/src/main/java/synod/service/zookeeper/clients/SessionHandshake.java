@@ -99,7 +99,7 @@ final class SessionHandshake {
                 received.sessionId() == 0 && hasHashes() ? received.withPassword(secrets.nextPassword()) : received;
         boolean isReadOnly = request.readOnly() && server.isReadOnly();
         if (!isReadOnly && !server.isServing()) {
-            clients.close(connection, CloseReason.NOT_SERVING);
+            refuseForLag(connection, request);
             return;
         }
         MirrorConfig.Serve serve = state.shipping().serve();
@@ -115,7 +115,7 @@ final class SessionHandshake {
         int timeoutMillis = timeoutOf(request);
         if (!isReadOnly && leases.isTooFarBehindFor(timeoutMillis)) {
             leases.noteLag();
-            clients.close(connection, CloseReason.NOT_SERVING);
+            refuseForLag(connection, request);
             return;
         }
         connection.heardAt = server.now;
@@ -138,7 +138,18 @@ final class SessionHandshake {
         }
     }
 
+    private void refuseForLag(ClientState connection, ConnectRequest request) {
+        if (state.sessions().contains(request.sessionId()) && hasPassword(request)) {
+            leases.onRefused(request.sessionId());
+        }
+        clients.close(connection, CloseReason.NOT_SERVING);
+    }
+
     private int timeoutOf(ConnectRequest request) {
+        if (hasZab() && state.sessions().contains(request.sessionId())) {
+            // ZAB has no transaction for a new timeout, so the next leader would count with the first one.
+            return state.sessions().timeoutMillis(request.sessionId());
+        }
         return Math.max(
                 settings.minSessionTimeoutMillis(),
                 Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));

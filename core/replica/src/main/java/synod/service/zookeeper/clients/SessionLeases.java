@@ -1,8 +1,11 @@
 package synod.service.zookeeper.clients;
 
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.session.LeaseTimes;
 import synod.service.zookeeper.session.SessionExpiry;
@@ -27,6 +30,9 @@ public final class SessionLeases {
 
     /** The reports since the last one with which this server has caught up, as far as they are not too old. */
     private final ArrayDeque<Report> open = new ArrayDeque<>();
+
+    /** The sessions for the next report that have no connection. */
+    private final Set<Long> refused = new LinkedHashSet<>();
 
     private Consumer<SessionReport> leader = report -> {
         throw new IllegalStateException("the reports have no way to the leader");
@@ -86,6 +92,18 @@ public final class SessionLeases {
         connection.leasedUntil = server.now + times.leaseNanos(timeoutMillis);
     }
 
+    /**
+     * A client with the password of a session was refused, because this server lags. The client may know no better server, so its attempt
+     * keeps the session, without a lease. That ends with the bound on the lag: the session must not hold its locks for ever without service.
+     */
+    void onRefused(long session) {
+        if (server.now - caughtUpAt < server.settings.maxAgeNanos()
+                && expiry.abandoned().isOwn(session)) {
+            expiry.abandoned().onHeard(session, server.state.sessions().attachment(session), server.now);
+            refused.add(session);
+        }
+    }
+
     /** There is a new leader, or a new link to it. Repeats everything that has no confirmation. */
     public void onLeaderReachable() {
         open.forEach(Report::repeat);
@@ -103,7 +121,7 @@ public final class SessionLeases {
 
     /** Returns true if this server is too far behind for any client. */
     public boolean isTooFarBehind() {
-        return isTooFarBehindFor(Integer.MAX_VALUE);
+        return isTooFarBehindFor(server.settings.maxSessionTimeoutMillis());
     }
 
     /** After a pause of this server or an election, new reports get a moment first. The port sends nothing unsafe meanwhile. */
@@ -170,13 +188,19 @@ public final class SessionLeases {
     private void report() {
         reportedAt = server.now;
         isUrgent = false;
-        Report report = new Report(touches.take(expiry.abandoned()));
+        Report report = new Report(touches.take(expiry.abandoned()), List.copyOf(refused));
+        refused.clear();
         open.addLast(report);
         leader.accept(report);
     }
 
     /** A reply renews the lease that it waits for. A watch event usually does not, because its client may be dead. */
     void endOfBatch() {
+        for (ClientState connection : port.takePostponing()) {
+            if (!connection.gone && touches.hasPostponedPing(connection)) {
+                touches.add(connection);
+            }
+        }
         for (ClientState connection : port.takeBlocked()) {
             if (port.hasOverflowed(connection)) {
                 clients.close(connection, CloseReason.LEASE_ENDED);
@@ -200,19 +224,21 @@ public final class SessionLeases {
         final long sentAt = server.now;
         private final long sentByPortClock = port.clock.nanos();
         private final List<ClientState> connections;
+        private final List<Long> unconnected;
         boolean isConfirmed;
         private boolean isRepeated;
         private boolean isOpen = true;
 
-        Report(List<ClientState> connections) {
+        Report(List<ClientState> connections, List<Long> unconnected) {
+            this.unconnected = unconnected;
             this.connections = connections;
             connections.forEach(connection -> connection.isReported = true);
         }
 
         @Override
         public long[] sessions() {
-            return connections.stream()
-                    .mapToLong(connection -> connection.session)
+            return Stream.concat(connections.stream().map(connection -> connection.session), unconnected.stream())
+                    .mapToLong(Long::longValue)
                     .toArray();
         }
 

@@ -67,10 +67,13 @@ public final class OrderedTransactions {
 
     /** Reports that a client may continue its session here, or that it may not. */
     public void attach(long session, int timeoutMillis, boolean isValid) {
-        if (isValid) {
+        if (!isValid) {
+            state.results().onSessionRefused();
+        } else if (timeoutMillis == state.sessions().timeoutMillis(session)) {
             state.results().onSessionAttached(session, timeoutMillis, state.nextAttachment());
         } else {
-            state.results().onSessionRefused();
+            // This server did not know the session when it asked. The next attempt gets the timeout of the session.
+            state.results().onSessionMoved();
         }
     }
 }

@@ -30,6 +30,11 @@ public final class AbandonedSessions {
         }
     }
 
+    /** Returns true if this server has heard a session on its present attachment, as far as it knows. */
+    public boolean isOwn(long session) {
+        return timers.silentMillis(session) != Long.MAX_VALUE;
+    }
+
     /** See {@link SessionExpiry#postpone}. */
     void postpone(long nanos, IntPredicate timeoutMillis) {
         timers.postpone(nanos, waitMillis -> timeoutMillis.test((waitMillis - tickMillis) / 2));

@@ -57,6 +57,8 @@ public final class SessionTimers {
     private long elapsed;
     /** The last bucket that is processed. */
     private long done;
+    /** The rest of the postponements that is shorter than an interval. */
+    private long unpostponedNanos;
 
     /**
      * Creates stopped timers without sessions.
@@ -151,9 +153,11 @@ public final class SessionTimers {
 
     /** Gives this time back to the sessions whose timeouts pass a test, unless the timers stand still anyway. */
     void postpone(long nanos, IntPredicate timeoutMillis) {
+        long intervals = (unpostponedNanos + nanos) / intervalNanos;
+        unpostponedNanos = (unpostponedNanos + nanos) % intervalNanos;
         for (int slot = 0; isRunning && slot < slots.bound(); slot++) {
             if (slots.id(slot) != 0 && timeoutMillis.test(timeouts[slot])) {
-                long later = deadlines[slot] + (nanos + intervalNanos - 1) / intervalNanos;
+                long later = deadlines[slot] + intervals;
                 deadlines[slot] = Math.max(deadlines[slot], Math.min(later, deadlineOf(timeouts[slot])));
             }
         }

@@ -34,6 +34,22 @@ final class SessionTimersTest {
     }
 
     @Test
+    void postponementsAreNotRoundedUpOneByOne() {
+        SessionTimers postponed = new SessionTimers(100_000_000, 100_000_000);
+        postponed.resume(0);
+        postponed.add(1, 1_000, 0);
+        // A lag during 51 % of the time makes the session last a little over twice its timeout.
+        for (long now = 0; now <= 2_400_000_000L; now += 100_000_000) {
+            postponed.expire(now, (id, silentMillis) -> {});
+            postponed.postpone(51_000_000, timeoutMillis -> true);
+            if (now == 1_800_000_000L) {
+                assertThat(postponed.size()).isOne();
+            }
+        }
+        assertThat(postponed.size()).isZero();
+    }
+
+    @Test
     void aSessionEndsBetweenItsTimeoutAndOneIntervalMore() {
         timers.start(sessions, now);
         now += 30 * MILLI;
