@@ -26,6 +26,9 @@ public final class LevelSchedule {
     /** The levels that the linked peers support. */
     private final TreeMap<NodeId, LevelRange> linked = new TreeMap<>();
 
+    /** The highest level of each peer at its last link. */
+    private final TreeMap<NodeId, Integer> met = new TreeMap<>();
+
     private boolean isRequested;
     private boolean isProposed;
     private int possibleLevel;
@@ -39,6 +42,7 @@ public final class LevelSchedule {
     /** There is a link to a peer that supports these levels. */
     public void onLinkUp(NodeId peer, LevelRange levels) {
         linked.put(peer, levels);
+        met.put(peer, levels.highest());
     }
 
     public void onLinkDown(NodeId peer) {
@@ -82,10 +86,10 @@ public final class LevelSchedule {
         if (isProposed || current >= settings.levels().highest()) {
             return FeatureLevel.NONE;
         }
-        int common = commonLevel(membership);
         if (current == FeatureLevel.NONE) {
-            return common == FeatureLevel.NONE ? settings.levels().lowest() : common;
+            return firstLevel(membership);
         }
+        int common = commonLevel(membership);
         if (common != FeatureLevel.NONE && common != possibleLevel) {
             possibleLevel = common;
             possibleSince = now;
@@ -104,6 +108,18 @@ public final class LevelSchedule {
         boolean isWaiting = possibleLevel > current && !isRequested && !isProposed;
         boolean isAhead = isWaiting && checkedAt - possibleSince < settings.autoFinishNanos();
         return isAhead ? possibleSince + settings.autoFinishNanos() : NEVER;
+    }
+
+    /** A new ensemble has no earlier release to go back to. It has met its voters when they founded it, and observers can come any time. */
+    private int firstLevel(Membership membership) {
+        int level = settings.levels().highest();
+        for (NodeId member : membership.all()) {
+            boolean isOtherVoter = !member.equals(self) && membership.indexOf(member) >= 0;
+            level = Math.min(
+                    level,
+                    met.getOrDefault(member, isOtherVoter ? settings.levels().lowest() : level));
+        }
+        return level;
     }
 
     /** Returns the highest level that all members support; {@link FeatureLevel#NONE} while a member is not linked. */

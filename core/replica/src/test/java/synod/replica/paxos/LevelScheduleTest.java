@@ -51,8 +51,20 @@ class LevelScheduleTest {
     }
 
     @Test
-    void newEnsembleWithAMissingMemberBeginsWithLowestLevel() {
+    void newEnsembleWithAnUnknownVoterBeginsWithLowestLevel() {
         schedule.onLinkUp(TWO, NEWER);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(1);
+    }
+
+    @Test
+    void newEnsembleNeedsNeitherItsObserversNorThePresentLinksOfItsFounders() {
+        schedule.onLinkUp(TWO, NEWER);
+        schedule.onLinkUp(THREE, NEWER);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(2);
+        schedule.onLinkDown(THREE);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(2);
+        schedule.onLinkUp(OBSERVER, OLDER);
+        schedule.onLinkDown(OBSERVER);
         assertThat(due(0, FeatureLevel.NONE)).isEqualTo(1);
     }
 
