@@ -70,6 +70,8 @@ final class TestClient {
     /** The identities in the certificate of this client. */
     final List<Identity> proved;
 
+    private long seenZxid;
+
     private TestClient(Ensemble ensemble, Ensemble.Node node, List<Identity> proved) {
         this.ensemble = ensemble;
         this.node = node;
@@ -110,6 +112,14 @@ final class TestClient {
         return client;
     }
 
+    /** Sends the connect request of a new session for a client that has seen a zxid, and does not wait for the answer. */
+    static TestClient beginAfter(Ensemble ensemble, Ensemble.Node node, long zxid) {
+        TestClient client = new TestClient(ensemble, node, List.of());
+        client.seenZxid = zxid;
+        client.greet(10_000, 0, Bytes.EMPTY);
+        return client;
+    }
+
     /** Connects without the flag for read-only servers, as the clients for Node.js and Go do. */
     static TestClient inOldForm(Ensemble ensemble, Ensemble.Node node, int timeoutMillis) {
         TestClient client = new TestClient(ensemble, node, List.of());
@@ -140,7 +150,7 @@ final class TestClient {
         client.node.connect(client);
         ByteWriter out = new ByteWriter(64);
         out.writeInt(0);
-        out.writeLong(0);
+        out.writeLong(seenZxid);
         out.writeInt(timeoutMillis);
         out.writeLong(session);
         out.writeSized(password);

@@ -93,7 +93,42 @@ final class SessionHandshake {
     }
 
     /** Takes the first frame of a connection. */
-    void greet(ClientState connection, ConnectRequest received) {
+    void greet(ClientState connection, ConnectRequest request) {
+        boolean mayCatchUp =
+                server.isServing() && !hasZab() && !state.shipping().isReadOnly();
+        if (isAhead(request) && mayCatchUp && !leases.isTooFarBehindFor(timeoutOf(request))) {
+            // If a leader dies just after a reply, no server has that write until the next one is elected. Some clients
+            // fail their
+            // open requests when all servers have refused them.
+            clients.beginJoin(connection);
+            connection.paused = new PendingRequests.Paused(request, 0, new ArrayDeque<>(0));
+            backpressure.stop(connection);
+            log.awaitRead(connection.id);
+        } else {
+            admit(connection, request);
+        }
+    }
+
+    private boolean isAhead(ConnectRequest request) {
+        return request.lastZxidSeen() > Math.max(state.zxid(), server.epochStart);
+    }
+
+    /** Returns true if a connection was waiting in {@link #greet} for this server to catch up, and continues with it. */
+    boolean onCaughtUp(ClientState connection) {
+        PendingRequests.Paused paused = connection.paused;
+        ConnectRequest request = paused == null ? null : paused.request();
+        if (paused == null || request == null) {
+            return false;
+        }
+        connection.paused = null;
+        clients.endJoin(connection);
+        connection.state = ClientState.State.GREETING;
+        admit(connection, request);
+        pausedFrames.take(connection, paused.early());
+        return true;
+    }
+
+    private void admit(ClientState connection, ConnectRequest received) {
         // From here on, the request has the password of the session that it will get.
         ConnectRequest request =
                 received.sessionId() == 0 && hasHashes() ? received.withPassword(secrets.nextPassword()) : received;
@@ -107,7 +142,7 @@ final class SessionHandshake {
             clients.close(connection, CloseReason.MIRROR);
             return;
         }
-        if (request.lastZxidSeen() > Math.max(state.zxid(), server.epochStart)) {
+        if (isAhead(request)) {
             port.note(new ClientNote.ClientAhead(connection.address(), request.lastZxidSeen(), state.zxid()));
             clients.close(connection, CloseReason.CLIENT_AHEAD);
             return;

@@ -273,7 +273,7 @@ public final class ZooKeeperClients implements ClientSide {
     @Override
     public void onReadable(long waiter) {
         ClientState connection = clients.find(waiter);
-        if (connection != null) {
+        if (connection != null && !handshake.onCaughtUp(connection)) {
             router.proceed(connection, false);
         }
     }
