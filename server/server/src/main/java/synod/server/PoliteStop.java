@@ -6,7 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.locks.LockKeys;
 import synod.feature.members.MemberKeys;
+import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.Status;
@@ -36,11 +38,17 @@ final class PoliteStop {
     /** A voter has caught up if it has all slots that are older than this. */
     private static final long MAX_LAG_NANOS = 2_000_000_000L;
 
+    /** The time in which a voter that has just been started connects. */
+    private static final long RETURN_NANOS = 2_000_000_000L;
+
     private final NodeLifecycle lifecycle;
     private final NodeView node;
     private final Sockets sockets;
     private final int patienceMillis;
     private final long drainNanos;
+
+    /** True if there can be clients that the sessions of the ensemble do not show. */
+    private final boolean hasOtherClients;
 
     PoliteStop(ServerConfiguration configuration, NodeLifecycle lifecycle, Sockets sockets) {
         this.lifecycle = lifecycle;
@@ -48,6 +56,7 @@ final class PoliteStop {
         this.sockets = sockets;
         this.patienceMillis = configuration.timing().stopPatienceMillis();
         this.drainNanos = configuration.get(MemberKeys.GROUP).drainNanos();
+        this.hasOtherClients = configuration.sessions().local() || configuration.find(LockKeys.GROUP) != null;
     }
 
     /** Runs the steps. Not for the event loop. */
@@ -66,7 +75,8 @@ final class PoliteStop {
 
     /** Returns false if the quorum still needs this server at the deadline. */
     private boolean awaitOthers(long deadline) {
-        for (int step = 0; onLoop(this::isNeeded); step++) {
+        long begunAt = System.nanoTime();
+        for (int step = 0; onLoop(() -> isNeeded() && isWorthWaiting(System.nanoTime() - begunAt)); step++) {
             if (step == SILENT_STEPS) {
                 log.info(
                         "stopping when enough other voters have caught up, at the latest in {} ms (synod.stop.patienceMillis)",
@@ -97,6 +107,20 @@ final class PoliteStop {
     private boolean isNeeded() {
         Status status = node.status();
         return status != null && status.voting() && isNeededBy(node.membership(), node.self(), node.askProgress());
+    }
+
+    /** Without clients, a missing voter costs nothing. But one that is catching up may lack data that only this server can give it. */
+    private boolean isWorthWaiting(long waitedNanos) {
+        Status status = node.status();
+        Membership members = node.membership();
+        long linked = 0;
+        for (Member voter : members.voters()) {
+            linked |= !voter.id().equals(node.self()) && node.isLinked(voter.id()) ? bit(members, voter.id()) : 0;
+        }
+        return hasOtherClients
+                || (status != null && status.sessions() > 0)
+                || isQuorum(members, linked)
+                || waitedNanos < RETURN_NANOS;
     }
 
     /**

@@ -161,6 +161,20 @@ final class HealthTest extends ServersTestCase {
         }
     }
 
+    @Test
+    @Tag("full")
+    void ensembleWithoutSessionsStopsWithoutWaitingForStoppedVoters() throws Exception {
+        List<Server> three = ensemble(PATIENT);
+        awaitLine(three.get(1), "synod_peer_behind_slots{peer=\"3\"}");
+        for (Server server : three) {
+            servers.remove(server);
+            FutureTask<Boolean> stop = new FutureTask<>(server::stopPolitely, true);
+            new Thread(stop, "stop").start();
+            await(stop::isDone);
+            stop.get();
+        }
+    }
+
     /** Item 62. */
     @Test
     void voterWaitsOnlyIfThatCanSaveTheQuorum() {
