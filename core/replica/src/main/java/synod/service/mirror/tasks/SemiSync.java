@@ -57,8 +57,11 @@ final class SemiSync {
         } else if (state == ShippingStatus.Acknowledgement.SEMI_SYNC
                 && (waited >= TaskContext.SECOND || replies.isFull())) {
             state = ShippingStatus.Acknowledgement.DEGRADED;
-            context.warn(
-                    "semi-sync is off: a mirror has not confirmed a write for a second. Until it catches up, answered writes can be lost with this ensemble");
+            context.warn("semi-sync is off: "
+                    + (replies.isFull()
+                            ? "the answers that wait for a mirror fill their memory"
+                            : "a mirror has not confirmed a write for a second")
+                    + ". Until it catches up, answered writes can be lost with this ensemble");
         }
         replies.release(state == ShippingStatus.Acknowledgement.SEMI_SYNC ? confirmed : Long.MAX_VALUE);
     }
