@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -22,21 +23,37 @@ final class ClientAheadTest {
     void followerWaitsForTheLastWriteOfADeadLeader() {
         Ensemble.Node leader = ensemble.leader();
         Ensemble.Node follower = ensemble.follower();
-        long zxid =
-                TestClient.connect(ensemble, leader, 10_000).create("/a", "", 0).zxid();
+        TestClient first = TestClient.connect(ensemble, leader, 10_000);
+        long zxid = first.create("/a", "", 0).zxid();
         leader.crash();
         leader.cut = true;
         assertThat(follower.status().zxid()).isLessThan(zxid);
 
-        TestClient client = TestClient.beginAfter(ensemble, follower, zxid);
+        TestClient client = TestClient.beginAfter(ensemble, follower, zxid, first.session, first.password);
         ensemble.runUntil("an answer", () -> client.isConnected() || client.closed);
         assertThat(client.closed).isFalse();
         assertThat(client.get("/a", false).error()).isZero();
     }
 
     @Test
+    void requestThatWasGivenUpDoesNotTakeTheSessionBack() {
+        Ensemble.Node follower = ensemble.follower();
+        TestClient first = TestClient.connect(ensemble, ensemble.leader(), 10_000);
+        ensemble.run(10);
+        follower.cut = true;
+        long zxid = first.create("/a", "", 0).zxid();
+        TestClient givenUp = TestClient.beginAfter(ensemble, follower, zxid, first.session, first.password);
+        ensemble.run(1_000);
+        TestClient moved = TestClient.resume(ensemble, ensemble.leader(), 10_000, first.session, first.password);
+        follower.cut = false;
+        ensemble.run(1_000);
+        assertThat(moved.closed).isFalse();
+        assertThat(givenUp.reason).isEqualTo(CloseReason.SESSION_MOVED);
+    }
+
+    @Test
     void zxidThatTheEnsembleLacksIsRefusedAfterOneQuestion() {
-        TestClient client = TestClient.beginAfter(ensemble, ensemble.follower(), Long.MAX_VALUE);
+        TestClient client = TestClient.beginAfter(ensemble, ensemble.follower(), Long.MAX_VALUE, 0, Bytes.EMPTY);
         ensemble.run(50);
         assertThat(client.reason).isEqualTo(CloseReason.CLIENT_AHEAD);
         assertThat(ensemble.leader().status().sessions()).isZero();
@@ -46,7 +63,7 @@ final class ClientAheadTest {
     void serverThatIsCutOffEndsTheWait() {
         Ensemble.Node follower = ensemble.follower();
         follower.cut = true;
-        TestClient client = TestClient.beginAfter(ensemble, follower, Long.MAX_VALUE);
+        TestClient client = TestClient.beginAfter(ensemble, follower, Long.MAX_VALUE, 0, Bytes.EMPTY);
         ensemble.run(4_000);
         assertThat(client.closed).isTrue();
     }

@@ -112,11 +112,11 @@ final class TestClient {
         return client;
     }
 
-    /** Sends the connect request of a new session for a client that has seen a zxid, and does not wait for the answer. */
-    static TestClient beginAfter(Ensemble ensemble, Ensemble.Node node, long zxid) {
+    /** Sends the connect request of a client that has seen a zxid, and does not wait for the answer. */
+    static TestClient beginAfter(Ensemble ensemble, Ensemble.Node node, long zxid, long session, Bytes password) {
         TestClient client = new TestClient(ensemble, node, List.of());
         client.seenZxid = zxid;
-        client.greet(10_000, 0, Bytes.EMPTY);
+        client.greet(10_000, session, password);
         return client;
     }
 

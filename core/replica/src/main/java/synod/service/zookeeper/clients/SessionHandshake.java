@@ -94,6 +94,7 @@ final class SessionHandshake {
 
     /** Takes the first frame of a connection. */
     void greet(ClientState connection, ConnectRequest request) {
+        connection.heardAt = server.now;
         boolean mayCatchUp =
                 server.isServing() && !hasZab() && !state.shipping().isReadOnly();
         if (isAhead(request) && mayCatchUp && !leases.isTooFarBehindFor(timeoutOf(request))) {
@@ -101,6 +102,7 @@ final class SessionHandshake {
             // fail their
             // open requests when all servers have refused them.
             clients.beginJoin(connection);
+            connection.attachment = attachmentOf(request.sessionId());
             connection.paused = new PendingRequests.Paused(request, 0, new ArrayDeque<>(0));
             backpressure.stop(connection);
             log.awaitRead(connection.id);
@@ -120,6 +122,11 @@ final class SessionHandshake {
         if (paused == null || request == null) {
             return false;
         }
+        if (attachmentOf(request.sessionId()) != connection.attachment && !isNew(connection)) {
+            clients.close(connection, CloseReason.SESSION_MOVED);
+            return true;
+        }
+        connection.attachment = 0;
         connection.paused = null;
         clients.endJoin(connection);
         connection.state = ClientState.State.GREETING;
@@ -153,7 +160,6 @@ final class SessionHandshake {
             refuseForLag(connection, request);
             return;
         }
-        connection.heardAt = server.now;
         long session = request.sessionId();
         boolean isLocal = session == 0
                 ? isReadOnly || givesLocalSessions() || state.shipping().isReadOnly()
@@ -223,8 +229,7 @@ final class SessionHandshake {
             clients.closeOlder(session);
         }
         if (log.turn().featureLevel() >= FeatureLevel.FOURTH) {
-            long known = state.sessions().contains(session) ? state.sessions().attachment(session) : -1;
-            RequestWriter.moveSession(log.begin(), session, timeoutMillis, hashOf(request), known);
+            RequestWriter.moveSession(log.begin(), session, timeoutMillis, hashOf(request), attachmentOf(session));
         } else if (hasHashes()) {
             RequestWriter.attachSession(log.begin(), session, timeoutMillis, hashOf(request));
         } else {
@@ -232,15 +237,19 @@ final class SessionHandshake {
         }
     }
 
-    /**
-     * The log has not attached a session, because another attachment came first. If the request is new, this server only lagged a little.
-     * An old request may be one that its client has given up for that other connection.
-     */
+    private long attachmentOf(long session) {
+        return state.sessions().contains(session) ? state.sessions().attachment(session) : -1;
+    }
+
+    /** If another attachment overtakes a new request, this server only lagged a little. An old one may have been given up for it. */
+    private boolean isNew(ClientState connection) {
+        return server.now - connection.heardAt < times.slackNanos();
+    }
+
+    /** The log has not attached a session, because another attachment came first. */
     void onOvertaken(ClientState connection) {
         ConnectRequest request = connection.paused == null ? null : connection.paused.request();
-        if (request != null
-                && server.now - connection.heardAt < times.slackNanos()
-                && !hasMovedDuringPause(request.sessionId())) {
+        if (request != null && isNew(connection) && !hasMovedDuringPause(request.sessionId())) {
             attach(request, timeoutOf(request));
             log.submit(connection.id);
         } else {
