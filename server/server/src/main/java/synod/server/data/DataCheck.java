@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.JournalExtent;
+import synod.journal.JournalScan;
 import synod.replica.migration.files.ProtocolFiles;
 import synod.server.disk.UnchangedDisk;
 import synod.server.disk.WrongData;
@@ -101,7 +103,36 @@ public final class DataCheck {
                             + ShellWord.of(paths.lossMark())
                             + "\": a member then copies the data from the other servers");
         }
+        return misplacedPart();
+    }
+
+    /** A new server has no data at any place that a mix of the two keys can lead to. */
+    private @Nullable DataProblem misplacedPart() throws IOException {
+        for (Path place : List.of(paths.journalRoot(), paths.root(), paths.dataDirectory(), paths.journalDirectory())) {
+            boolean isRoot = Files.exists(place) && Files.exists(paths.root()) && Files.isSameFile(place, paths.root());
+            Path journal = place.resolve("journal");
+            Path part = has(journal, JournalScan::isSegment) ? journal : isRoot ? null : partOfRoot(place);
+            if (part != null) {
+                Stamp stamp = Stamp.in(part);
+                return new DataProblem(
+                        "there is data of an earlier run in " + part + ", where this server does not look for it",
+                        "Perhaps the values of dataDir and dataLogDir were exchanged. "
+                                + (stamp == null ? "Correct these keys" : whereItWas(stamp)));
+            }
+        }
         return null;
+    }
+
+    /** Returns the directory if it has a part of the data that belongs in {@code dataDir/synod}, or null. */
+    private static @Nullable Path partOfRoot(Path place) throws IOException {
+        return DataFolder.hasFormat(place) || has(place.resolve("snapshots"), name -> SnapshotFile.slotOf(name) >= 0)
+                ? place
+                : null;
+    }
+
+    /** A directory of another program can have the same name, and be closed. */
+    private static boolean has(Path directory, Predicate<String> name) throws IOException {
+        return Files.isReadable(directory) && Directories.names(directory).stream().anyMatch(name);
     }
 
     /** Returns the probable paths of the last run. A journal in {@code dataDir} has moved with it. */

@@ -191,6 +191,12 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
+    /** Returns true if a directory has the file {@code format} of a server. */
+    static boolean hasFormat(Path directory) throws IOException {
+        Path file = directory.resolve("format");
+        return Files.isRegularFile(file) && Files.isReadable(file) && formatLines(file).contains(TITLE);
+    }
+
     private static List<String> formatLines(Path file) throws IOException {
         return !Files.exists(file) || Files.size(file) > 1024
                 ? List.of()
