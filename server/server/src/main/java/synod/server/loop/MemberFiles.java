@@ -61,6 +61,11 @@ public final class MemberFiles {
         return Files.exists(file) ? Files.readString(file) : null;
     }
 
+    /** Records in the data folder of a stopped server that it is alone. Any server lines then count as an edit. */
+    public static void recordAlone(Path folder) throws IOException {
+        DurableFile.of(folder.resolve(NAME)).replace("");
+    }
+
     /** Returns the server lines for the next node. Any thread may call it. */
     MemberSettings lines() {
         return lines;
