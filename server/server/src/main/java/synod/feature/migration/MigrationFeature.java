@@ -24,6 +24,9 @@ public final class MigrationFeature implements Feature {
     @Override
     public @Nullable DataProblem checkData(ServerConfiguration configuration) throws IOException {
         ImportSource source = new ImportSource(DataPaths.of(configuration));
+        if (source.paths().isHalfRenumbered()) {
+            return null;
+        }
         try {
             if (FirstImport.isDue(configuration)) {
                 return source.beforeImport();
@@ -39,11 +42,12 @@ public final class MigrationFeature implements Feature {
 
     /**
      * Opens the data folder of a server. If the configuration asks for it, this first takes over the data of Apache ZooKeeper.
-     * It converts a folder of format 1.
+     * It converts a folder of format 1, and gives that of a standalone server the number in {@code myid}.
      *
      * @throws DataFolderException if the folder must not be used
      */
     public static DataFolder openFolder(ServerConfiguration configuration) {
+        Renumbering.run(configuration);
         FirstImport.run(configuration);
         Ensemble ensemble = configuration.ensemble();
         return ensemble != null && configuration.protocol() == ServerProtocol.ZAB

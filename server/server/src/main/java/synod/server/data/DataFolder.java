@@ -24,6 +24,7 @@ import synod.server.disk.FileDisk;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
+import synod.server.loop.MemberFiles;
 
 /**
  * Data folders of one server. They are locked while the server runs.
@@ -53,7 +54,7 @@ public final class DataFolder implements AutoCloseable {
     private static final long LOCK_START = 1 << 20;
 
     /** The number of a server that has never been in an ensemble. */
-    private static final NodeId ALONE = NodeId.of(1);
+    public static final NodeId ALONE = NodeId.of(1);
 
     private final Path snapshots;
     private final Path journal;
@@ -113,7 +114,7 @@ public final class DataFolder implements AutoCloseable {
         try {
             DataPaths paths = new DataPaths(dataDirectory, journalDirectory);
             DataProblem.refuse(DataCheck.of(paths));
-            DataProblem.refuse(expected == null ? null : checkNumber(paths, expected));
+            DataProblem.refuse(expected == null ? null : otherWriter(paths, expected));
             Path root = dataDirectory.resolve("synod");
             Files.createDirectories(root);
             locks.add(lock(root));
@@ -174,11 +175,15 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** Returns true if a conversion, a takeover or an export owns the files. Each has its own checks, and continues after a crash. */
+    /**
+     * Returns true if a conversion, a takeover, an export or a change of the number owns the files. Each has its own checks, and continues
+     * after a crash.
+     */
     static boolean isBeingReplaced(Path root) throws IOException {
         List<String> format = formatLines(root.resolve("format"));
         // An export of an earlier release leaves the other files behind.
         return Files.exists(root.resolve(EXCHANGE))
+                || new DataPaths(root.resolveSibling("."), root.resolveSibling(".")).isHalfRenumbered()
                 || (isUnused(root) && !isBlocked(root))
                 || (format.size() > 1 && needsConversion(format.get(1)));
     }
@@ -203,8 +208,23 @@ public final class DataFolder implements AutoCloseable {
                 : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns a problem if the data belongs to a server with another number. Nothing is changed. */
+    /** Returns a problem if the data belongs to a server with another number, and a start would not change that number. */
     public static @Nullable DataProblem checkNumber(DataPaths paths, NodeId expected) throws IOException {
+        return paths.isHalfRenumbered() || isRenumberedTo(paths, expected) ? null : otherWriter(paths, expected);
+    }
+
+    /** Returns true if the data has another number, and its server has never recorded server lines. */
+    public static boolean isRenumberedTo(DataPaths paths, NodeId expected) throws IOException {
+        return "".equals(MemberFiles.recordedIn(paths.root())) && otherWriter(paths, expected) != null;
+    }
+
+    /** Declares the new files of a server with a new number complete. */
+    public static void completeRenumbering(DataPaths paths, NodeId server) throws IOException {
+        writeFormat(paths.root(), "format " + FORMAT, server);
+    }
+
+    /** Returns a problem if the data belongs to a server with another number. Nothing is changed. */
+    public static @Nullable DataProblem otherWriter(DataPaths paths, NodeId expected) throws IOException {
         List<String> lines = formatLines(paths.root().resolve("format"));
         Stamp stamp = Stamp.in(paths.journal());
         String own = "server " + expected.value();
@@ -276,7 +296,7 @@ public final class DataFolder implements AutoCloseable {
 
     // The channel holds the lock, so it stays open until the folder is closed.
     @SuppressWarnings("resource")
-    private static FileChannel acquire(Path root) throws IOException {
+    static FileChannel acquire(Path root) throws IOException {
         Path file = root.resolve("lock");
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -418,7 +438,7 @@ public final class DataFolder implements AutoCloseable {
         closeAll(locks);
     }
 
-    private static void closeAll(List<FileChannel> channels) {
+    static void closeAll(List<FileChannel> channels) {
         for (FileChannel channel : channels) {
             try {
                 channel.close();

@@ -50,6 +50,16 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
         return dataDirectory.resolve("synod-lost");
     }
 
+    /** Returns the file that has the state of a standalone server while the server gets another number. */
+    public Path renumberedState() {
+        return dataDirectory.resolve("synod-renumber.backup");
+    }
+
+    /** Returns true if the old files of such a server have left, and the new ones are not complete. */
+    public boolean isHalfRenumbered() {
+        return Files.exists(renumberedState()) && !Files.exists(root().resolve("format"));
+    }
+
     /** Returns the name that the journal has while {@link JournalMove} puts its copy in place. No server starts on it. */
     Path leavingJournal() {
         return journalRoot().resolve("journal.leaving");

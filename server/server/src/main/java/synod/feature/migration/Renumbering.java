@@ -1,0 +1,150 @@
+package synod.feature.migration;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.journal.DiskFailureException;
+import synod.journal.Journal;
+import synod.kernel.MajorityQuorums;
+import synod.kernel.NodeId;
+import synod.multipaxos.NodeNumbers;
+import synod.multipaxos.Record;
+import synod.multipaxos.ReplicaIdentity;
+import synod.multipaxos.VoterList;
+import synod.replica.paxos.JournalEntries;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.Ensemble;
+import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
+import synod.server.data.SetAside;
+import synod.server.disk.FileDisk;
+import synod.server.files.DurableFile;
+import synod.server.files.TransferException;
+import synod.server.loop.MemberFiles;
+import synod.server.loop.settings.NodeConfiguration;
+
+/**
+ * Gives the data of a standalone server the number in {@code myid}, when the server gets its first server lines. Until then it has a number
+ * that no operator has chosen.
+ *
+ * <p>The log names its voters, and its results depend on them. So the state becomes the seed of a new log, and the old files are set aside.
+ * The state waits in {@link DataPaths#renumberedState} until the new files are complete, so the next start continues after a crash.
+ */
+final class Renumbering {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+
+    private Renumbering() {}
+
+    /** @throws DataFolderException if the number must change, and cannot */
+    static void run(ServerConfiguration configuration) {
+        DataPaths paths = DataPaths.of(configuration);
+        try {
+            if (Files.exists(paths.renumberedState()) || newNumber(configuration) != null) {
+                runAlone(configuration);
+            }
+        } catch (IOException | TransferException | SeedCommand.SeedException | DiskFailureException e) {
+            throw new DataFolderException("cannot give the data of this standalone server the number in myid: "
+                    + e.getMessage() + ". No data is lost, and the next start tries again");
+        }
+    }
+
+    private static @Nullable NodeId newNumber(ServerConfiguration configuration) throws IOException {
+        Ensemble ensemble = configuration.ensemble();
+        return ensemble != null && DataFolder.isRenumberedTo(DataPaths.of(configuration), ensemble.self())
+                ? ensemble.self()
+                : null;
+    }
+
+    @SuppressWarnings("try") // The lock only keeps a second process out.
+    private static void runAlone(ServerConfiguration configuration)
+            throws IOException, TransferException, SeedCommand.SeedException {
+        DataPaths paths = DataPaths.of(configuration);
+        try (Closeable lock = new SetAside(paths).lock()) {
+            if (paths.isHalfRenumbered()) {
+                refuseObstacle(paths);
+            } else {
+                // The files are complete, and may have changed since.
+                forget(paths);
+                NodeId number = newNumber(configuration);
+                if (number == null) {
+                    return;
+                }
+                save(configuration, number);
+            }
+            Ensemble ensemble = configuration.ensemble();
+            replace(configuration, ensemble == null ? DataFolder.ALONE : ensemble.self());
+            forget(paths);
+        }
+    }
+
+    private static void forget(DataPaths paths) throws IOException {
+        if (Files.deleteIfExists(paths.renumberedState())) {
+            DurableFile.sync(paths.dataDirectory());
+        }
+    }
+
+    private static void save(ServerConfiguration configuration, NodeId self) throws IOException, TransferException {
+        DataPaths paths = DataPaths.of(configuration);
+        DataFolder.refuseRunning(paths);
+        StoppedFolder stopped = StoppedFolder.read(paths.dataDirectory(), paths.journalDirectory());
+        VoterList voters = stopped.content().voters();
+        // The file members can be behind the journal.
+        boolean isAlone = voters != null && voters.voters().equals(List.of(NodeId.of(stopped.server())));
+        if (!isAlone || !stopped.content().isVoting() || configuration.protocol() == ServerProtocol.ZAB) {
+            DataProblem.refuse(DataFolder.otherWriter(paths, self));
+        }
+        refuseObstacle(paths);
+        SavedState.writeRecovered(stopped, stopped.content().undecidedWithoutGap(), paths.renumberedState());
+    }
+
+    private static void refuseObstacle(DataPaths paths) throws IOException {
+        String obstacle = new SetAside(paths).obstacle();
+        if (obstacle != null) {
+            throw new IOException(obstacle);
+        }
+    }
+
+    private static void replace(ServerConfiguration configuration, NodeId self)
+            throws IOException, SeedCommand.SeedException {
+        DataPaths paths = DataPaths.of(configuration);
+        new SetAside(paths).run();
+        SeedCommand.seed(paths.renumberedState(), paths.dataDirectory(), paths.journalDirectory());
+        formAlone(configuration, Files.createDirectories(paths.journal()), self);
+        DurableFile.sync(paths.journalRoot());
+        DurableFile.sync(paths.journalDirectory());
+        MemberFiles.recordAlone(paths.root());
+        DurableFile.sync(paths.dataDirectory());
+        DataFolder.completeRenumbering(paths, self);
+        log.warn(
+                "this server was standalone, and continues with its data as server {}. Its earlier files are in {}:"
+                        + " delete them when the ensemble works",
+                self.value(),
+                paths.dataDirectory().resolve(SetAside.NAME));
+    }
+
+    /** Without this record, the server would wait for all servers in its lines to form an ensemble with the same seed. */
+    private static void formAlone(ServerConfiguration configuration, Path folder, NodeId self) {
+        SecureRandom random = new SecureRandom();
+        long diskId = random.nextLong() | 1;
+        NodeNumbers disks = NodeNumbers.NONE.with(self, diskId);
+        try (FileDisk disk = FileDisk.open(folder);
+                Journal journal = Journal.open(
+                                disk,
+                                NodeConfiguration.journal(configuration).withIdentity(random.nextLong()),
+                                (position, entry) -> {})
+                        .journal()) {
+            journal.append(JournalEntries.of(new Record.Identified(
+                    new ReplicaIdentity(diskId, List.of(), disks, new MajorityQuorums(1), NodeNumbers.NONE, true))));
+            journal.fsync();
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package synod.server.data;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import synod.server.files.DurableFile;
+
+/**
+ * Moves the data of a stopped server to {@code synod-aside/N/synod}, in {@code dataDir} and in {@code dataLogDir}. Commands read such a
+ * copy as a data directory. Nothing is deleted, so the number of copies is limited.
+ *
+ * <p>Each directory moves with one rename, that of {@code dataDir} first. A crash between the two leaves a journal without the rest of
+ * its data, on which no server starts.
+ *
+ * @param freeBytes returns the free space at an existing path
+ */
+public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
+    /** The name of the directory with the copies. */
+    public static final String NAME = "synod-aside";
+
+    public static final int MAX_COPIES = 10;
+
+    public SetAside(DataPaths paths) {
+        this(paths, path -> path.toFile().getUsableSpace());
+    }
+
+    /** Returns the reason why the data cannot be moved, or why new data would not fit next to it; otherwise null. */
+    public @Nullable String obstacle() throws IOException {
+        for (Path part : List.of(paths.root(), paths.snapshots(), paths.journalRoot(), paths.journal())) {
+            if (Files.isSymbolicLink(part) || (Files.exists(part) && !isOneVolume(part, part.resolveSibling(".")))) {
+                return part + " is a link or a volume of its own, so the new data would be on another disk";
+            }
+        }
+        for (Path root : roots()) {
+            if (freePlace(root) == null) {
+                return root.resolveSibling(NAME) + " has " + MAX_COPIES + " copies already. Delete some of them";
+            }
+        }
+        boolean isShared = isOneVolume(paths.dataDirectory(), paths.journalDirectory());
+        String shortage = shortage(paths.dataDirectory(), isShared, true);
+        return shortage != null || isShared ? shortage : shortage(paths.journalDirectory(), true, false);
+    }
+
+    private static boolean isOneVolume(Path one, Path other) throws IOException {
+        return Volume.storeOf(one).equals(Volume.storeOf(other));
+    }
+
+    private @Nullable String shortage(Path directory, boolean hasJournal, boolean hasSnapshots) throws IOException {
+        FileStore store = Volume.storeOf(directory);
+        long free = Files.exists(directory) ? freeBytes.applyAsLong(directory) : store.getUsableSpace();
+        Volume volume = new Volume(store.getTotalSpace(), free, 0, hasJournal, hasSnapshots);
+        long needed = volume.neededBytes(DiskSpace.largestFile(paths.snapshots()));
+        return volume.isKnown() && free < needed
+                ? directory + " has " + (free >> 20) + " MiB free, and the new data needs " + ((needed >> 20) + 1)
+                        + " MiB. Free some space"
+                : null;
+    }
+
+    /** Returns the existing directories {@code synod}, in the order of their moves. */
+    private List<Path> roots() throws IOException {
+        List<Path> roots = new ArrayList<>();
+        for (Path root : List.of(paths.root(), paths.journalRoot())) {
+            if (Files.exists(root) && (roots.isEmpty() || !Files.isSameFile(roots.get(0), root))) {
+                roots.add(root);
+            }
+        }
+        return roots;
+    }
+
+    private static @Nullable Path freePlace(Path root) {
+        for (int number = 1; number <= MAX_COPIES; number++) {
+            Path place =
+                    root.resolveSibling(NAME).resolve(Integer.toString(number)).resolve("synod");
+            if (Files.notExists(place, LinkOption.NOFOLLOW_LINKS)) {
+                return place;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns a lock that stays in its place while the directories with the usual locks move.
+     *
+     * @throws DataFolderException if another process has it
+     */
+    public Closeable lock() throws IOException {
+        return DataFolder.acquire(Files.createDirectories(paths.dataDirectory().resolve(NAME)));
+    }
+
+    /**
+     * Moves the data durably, and returns its new places.
+     *
+     * @throws DataFolderException if a server runs on the data
+     */
+    public List<Path> run() throws IOException {
+        List<Path> roots = roots();
+        List<Path> places = new ArrayList<>();
+        List<FileChannel> locks = new ArrayList<>();
+        try {
+            // The steps that need space or rights come before the first rename.
+            for (Path root : roots) {
+                locks.add(DataFolder.acquire(root));
+                Path place = freePlace(root);
+                if (place == null) {
+                    throw new IOException("cannot add a copy to " + root.resolveSibling(NAME));
+                }
+                Files.createDirectories(place.getParent());
+                DurableFile.sync(root.resolveSibling(NAME));
+                DurableFile.sync(root.resolveSibling("."));
+                places.add(place);
+            }
+            for (int i = 0; i < roots.size(); i++) {
+                Files.move(roots.get(i), places.get(i), StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.sync(places.get(i).resolveSibling("."));
+                DurableFile.sync(roots.get(i).resolveSibling("."));
+            }
+            Files.deleteIfExists(paths.lossMark());
+            return places;
+        } finally {
+            DataFolder.closeAll(locks);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import synod.feature.DataChecks;
+import synod.feature.migration.SavedState;
+import synod.feature.migration.StoppedFolder;
+import synod.server.data.DataPaths;
+import synod.server.gateway.Wire;
+import synod.testkit.Await;
+
+/** A standalone server has a number that Synod has chosen. With its first server lines, it takes that of {@code myid}. */
+@Tag("full")
+@Timeout(300)
+final class RenumberingTest {
+    @TempDir
+    Path folder;
+
+    private final List<Machine> site = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        site.forEach(Machine::close);
+    }
+
+    private Machine standalone(int number, boolean hasJournalDisk) throws IOException {
+        for (int each = 1; each <= 3; each++) {
+            site.add(new Machine(folder.resolve("m" + each), each, hasJournalDisk));
+        }
+        return site.get(number - 1).start();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false, 30", "2, true, 3"})
+    void standaloneServerGrowsUnderItsMyId(int number, boolean hasJournalDisk, int writes) throws IOException {
+        Machine first = standalone(number, hasJournalDisk);
+        List<String> written = new ArrayList<>(first.write("/a", writes, 1));
+        stop();
+        Machine.giveAddresses(site);
+        assertThat(DataChecks.firstProblem(first.configuration(), Features.ALL.all()))
+                .isNull();
+
+        for (Machine machine : site) {
+            machine.start();
+        }
+        for (Machine machine : site) {
+            Await.until(machine::votes);
+        }
+        written.addAll(first.write("/b", 3, 1));
+        first.close();
+
+        assertThat(site.get(0).find(written)).isEqualTo(written);
+        assertThat(first.start().find(written)).isEqualTo(written);
+    }
+
+    @Test
+    void clientKeepsItsSession() throws IOException {
+        Machine first = standalone(3, false);
+        first.serves();
+        ByteBuffer granted;
+        try (Wire wire = new Wire(first.server().clientPort())) {
+            wire.frame(ServersTestCase.greeting());
+            granted = ByteBuffer.wrap(wire.frame());
+            ServersTestCase.write(wire, "/a", "");
+            stop();
+        }
+        Machine.giveAddresses(site);
+        first.start().serves();
+
+        try (Wire wire = new Wire(first.server().clientPort())) {
+            // The id and the password follow the timeout in both messages.
+            wire.frame(ByteBuffer.wrap(ServersTestCase.greeting())
+                    .put(16, granted.array(), 8, 28)
+                    .array());
+            assertThat(ByteBuffer.wrap(wire.frame()).getLong(8)).isEqualTo(granted.getLong(8));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, true", "2, true", "3, true", "0, false", "2, false"})
+    void interruptedChangeIsFinishedWithOrWithoutTheLines(int steps, boolean hasLines) throws Exception {
+        Machine first = standalone(3, true);
+        List<String> written = first.write("/a", 3, 1);
+        stop();
+        DataPaths paths = first.paths();
+        StoppedFolder stopped = StoppedFolder.read(paths.dataDirectory(), paths.journalDirectory());
+        Path state = paths.dataDirectory().resolve("synod-renumber.backup");
+        SavedState.writeRecovered(stopped, stopped.content().undecidedWithoutGap(), state);
+        List<Path> moved = List.of(paths.root(), paths.journalRoot());
+        for (Path root : moved.subList(0, Math.min(2, steps))) {
+            Files.move(root, Files.createDirectories(root.resolveSibling("synod-aside/1")).resolve("synod"));
+        }
+        if (steps == 3) {
+            Files.createDirectories(paths.snapshots());
+        }
+        if (hasLines) {
+            Machine.giveAddresses(site);
+        }
+
+        assertThat(first.start().find(written)).isEqualTo(written);
+        assertThat(state).doesNotExist();
+    }
+
+    @Test
+    void numberOfAMemberStays() throws IOException {
+        site.addAll(Machine.site(folder, 3, false));
+        for (Machine machine : site) {
+            machine.start();
+        }
+        site.get(0).write("/a", 1, 1);
+        stop();
+        Machine first = site.get(0);
+        Files.writeString(first.paths().dataDirectory().resolve("myid"), "3");
+        assertThatThrownBy(first::start).hasMessageContaining("was written by server 1");
+
+        // A server that has grown on a full disk could not record its lines.
+        Files.writeString(first.paths().root().resolve("members"), "");
+        List<String> before = first.files();
+        assertThatThrownBy(first::start).hasMessageContaining("was written by server 1");
+        assertThat(first.files()).containsAll(before);
+    }
+}
