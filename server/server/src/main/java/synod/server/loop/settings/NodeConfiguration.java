@@ -56,10 +56,11 @@ public final class NodeConfiguration {
             HostEnvironment environment)
             throws IOException {
         ReplicaSettings replica = replica(configuration, folder, choices);
+        Ensemble ensemble = configuration.ensemble();
         return new NodeSettings(
                 replica,
                 journal(configuration),
-                peers(configuration.ensemble(), security, configuration.memory(), environment),
+                ensemble == null ? null : peers(ensemble, security, configuration.memory(), environment),
                 folder.journal(),
                 folder.snapshots(),
                 folder.root(),
@@ -155,11 +156,9 @@ public final class NodeConfiguration {
                 defaults.unsavedBytes());
     }
 
-    private static @Nullable PeerSettings peers(
-            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory, HostEnvironment environment) {
-        if (ensemble == null) {
-            return null;
-        }
+    /** Returns the settings of the connections to the other servers. */
+    public static PeerSettings peers(
+            Ensemble ensemble, PeerSecurity security, MemoryBudget memory, HostEnvironment environment) {
         SortedMap<NodeId, HostPort> others = new TreeMap<>();
         for (ServerLine server : ensemble.list().servers()) {
             if (!server.id().equals(ensemble.self())) {
