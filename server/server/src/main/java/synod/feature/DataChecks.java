@@ -6,12 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
+import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataCheck;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
+import synod.server.peers.StartHistory;
 
 /** The checks of the data that the start of a server and {@code synod doctor} share. */
 public final class DataChecks {
@@ -25,6 +27,13 @@ public final class DataChecks {
             DataProblem problem = DataCheck.of(paths);
             if (problem == null && ensemble != null) {
                 problem = DataFolder.checkNumber(paths, ensemble.self());
+            }
+            if (problem == null
+                    && ensemble != null
+                    && configuration.protocol() != ServerProtocol.ZAB
+                    && StartHistory.isOldCopy(paths.starts())) {
+                problem = new DataProblem(
+                        StartHistory.cause(paths.starts(), "another server"), StartHistory.ADVICE, true);
             }
             for (Feature feature : features) {
                 problem = problem == null ? feature.checkData(configuration) : problem;

@@ -25,6 +25,7 @@ import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
 import synod.server.data.PrivateTmp;
 import synod.server.process.ExitCode;
+import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
 import synod.server.process.StopSignal;
 import synod.server.security.SaslConfigurationException;
@@ -67,20 +68,9 @@ public final class Main {
         Logger log = LoggerFactory.getLogger("synod");
         SystemdReports systemd = new SystemdReports(System.getenv());
         try {
-            ServerConfiguration configuration = read(arguments);
-            logStart(log, configuration);
-            DataProblem.refuse(PrivateTmp.ofProcess(DataPaths.of(configuration)));
-            Server server = start(arguments, configuration, environment, systemd);
-            StopSignal.onStop(() -> {
-                systemd.onStopping();
-                server.stopPolitely();
-                log.info("stopped");
-                Logs.flush();
-            });
-            systemd.follow(server::status);
-            logServing(log, configuration, server);
-            StopSignal.waitForever();
-            return ExitCode.CLEAN.code();
+            while (true) {
+                serve(arguments, environment, systemd, log);
+            }
         } catch (ConfigurationException
                 | OtherVotersException
                 | TlsConfigurationException
@@ -99,16 +89,48 @@ public final class Main {
         }
     }
 
+    /** Runs a server. Returns only if its data turns out to be an old copy. */
+    private static void serve(List<String> arguments, HostEnvironment environment, SystemdReports systemd, Logger log)
+            throws IOException {
+        ServerConfiguration configuration = read(arguments);
+        logStart(log, configuration);
+        DataPaths paths = DataPaths.of(configuration);
+        DataProblem.refuse(PrivateTmp.ofProcess(paths));
+        OldCopyExit exit = new OldCopyExit(paths, new ProcessEnd());
+        Server server = start(arguments, configuration, environment, systemd, exit);
+        Runnable forgetSignal = StopSignal.onStop(() -> {
+            systemd.onStopping();
+            server.stopPolitely();
+            log.info("stopped");
+            Logs.flush();
+        });
+        systemd.follow(server::status);
+        while (!server.isServing() && !exit.isRevealed()) {
+            pause(SERVING_POLL_MILLIS);
+        }
+        if (!exit.isRevealed()) {
+            logServing(log, configuration, server);
+        }
+        String line = exit.await();
+        forgetSignal.run();
+        server.abandon();
+        log.error("starting again: {}", line);
+    }
+
     /** Starts a server, when the outages that prevent this have ended. */
     static Server start(
             List<String> arguments,
             ServerConfiguration configuration,
             HostEnvironment environment,
-            SystemdReports systemd)
+            SystemdReports systemd,
+            FatalExit exit)
             throws IOException {
         systemd.status("loading the data");
-        Server server = new StartWait(new WaitReports(configuration, systemd), seconds -> pause(1_000 * seconds))
-                .run(() -> Server.start(configuration, Features.ALL, new ProcessEnd(), environment));
+        WaitReports reports = new WaitReports(configuration, systemd);
+        Server server = new StartWait(reports, seconds -> pause(1_000 * seconds)).run(() -> {
+            new MemberRepair(configuration, environment).run(Features.ALL, reports);
+            return Server.start(configuration, Features.ALL, exit, environment);
+        });
         server.readServerLinesFrom(() -> serverLines(arguments));
         if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
             server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);
@@ -178,11 +200,8 @@ public final class Main {
         }
     }
 
-    /** Logs a line when clients are served for the first time. */
+    /** Logs that clients are served for the first time. */
     private static void logServing(Logger log, ServerConfiguration configuration, Server server) {
-        while (!server.isServing()) {
-            pause(SERVING_POLL_MILLIS);
-        }
         Ensemble ensemble = configuration.ensemble();
         log.info(
                 "ready: serving clients at {}, {}",

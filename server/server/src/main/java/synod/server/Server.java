@@ -408,11 +408,21 @@ public final class Server implements AutoCloseable {
         close();
     }
 
+    /** Closes a server that must not lead or vote any longer, so it hands nothing over. */
+    void abandon() {
+        upkeep.close();
+        closeAll();
+    }
+
     /** Hands leadership over, writes the remaining records to disk and closes everything. */
     @Override
     public void close() {
         upkeep.close();
         lifecycle.handOver();
+        closeAll();
+    }
+
+    private void closeAll() {
         gateway.stopAccepting();
         // Disconnect clients only now: they stay connected until another server leads.
         lifecycle.stop();

@@ -34,7 +34,7 @@ final class StartChecks {
      * @throws IOException if an address is in use
      * @throws DataFolderException if that is because this server runs already
      */
-    private static void ports(ServerConfiguration configuration, Features features, HostEnvironment environment)
+    static void ports(ServerConfiguration configuration, Features features, HostEnvironment environment)
             throws IOException {
         try (PortProbe bound = new PortProbe()) {
             ClientPortTls tls = configuration.clientTls();

@@ -27,14 +27,16 @@ import synod.server.data.DataProblem;
 import synod.server.disk.UnchangedDisk;
 import synod.server.files.TransferException;
 import synod.server.loop.MemberFiles;
+import synod.server.peers.StartHistory;
 
 /**
  * Data folder of a stopped Synod server. Not a byte of it is changed.
  *
  * @param server the number of the server
  * @param content everything that its disk knows
+ * @param isOldCopy true if a peer has revealed it as an old copy, so that it cannot vote
  */
-public record StoppedFolder(int server, StoppedServer content) {
+public record StoppedFolder(int server, StoppedServer content, boolean isOldCopy) {
     private static final int MAX_BODY_BYTES = 256 << 20;
     private static final Pattern SERVER = Pattern.compile("server ([0-9]{1,5})");
 
@@ -79,7 +81,7 @@ public record StoppedFolder(int server, StoppedServer content) {
                     new UnchangedDisk(root.resolve("snapshots")),
                     settings,
                     Bytes.wrap(lines.getBytes(StandardCharsets.UTF_8)));
-            return new StoppedFolder(server, content);
+            return new StoppedFolder(server, content, StartHistory.isOldCopy(paths.starts()));
         } catch (IOException | UnusableFormatException | UnusableStateException | DiskFailureException e) {
             throw new TransferException(paths.dataDirectory() + " cannot be read: " + e.getMessage());
         }
@@ -123,6 +125,13 @@ public record StoppedFolder(int server, StoppedServer content) {
         if (facts == null) {
             throw new TransferException("server " + server + " was never a member of an ensemble");
         }
-        return facts;
+        return new RecoveryPlan.Disk(
+                server,
+                facts.ensemble(),
+                facts.members(),
+                facts.isVoting() && !isOldCopy,
+                facts.chosen(),
+                facts.lastMillis(),
+                facts.undecided());
     }
 }

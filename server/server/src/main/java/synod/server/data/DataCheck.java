@@ -62,7 +62,9 @@ public final class DataCheck {
         return new DataProblem(
                 cause,
                 advice + ". If that data is lost for good, run \"" + paths.setAsideCommand()
-                        + "\": a member then copies the data from the other servers, and a standalone server needs a backup (synod seed)");
+                        + "\": a member then copies the data from the other servers, and a standalone server needs a backup (synod seed)."
+                        + " But if most voters refuse their data, move nothing, and use \"synod recover\"",
+                true);
     }
 
     private @Nullable DataProblem withoutJournal() throws IOException {
@@ -101,7 +103,8 @@ public final class DataCheck {
                     "the data in " + paths.root() + " disappeared while the server ran",
                     "Put it back, or restore a backup with synod seed. To start without it, run \"rm "
                             + ShellWord.of(paths.lossMark())
-                            + "\": a member then copies the data from the other servers");
+                            + "\": a member then copies the data from the other servers",
+                    true);
         }
         return misplacedPart();
     }

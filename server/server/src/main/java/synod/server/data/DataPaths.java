@@ -45,6 +45,11 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
         return journalRoot().resolve("journal");
     }
 
+    /** Returns the file with the starts of a member. */
+    public Path starts() {
+        return journalRoot().resolve("starts");
+    }
+
     /** Returns the file that a server leaves when its data disappears while it runs. */
     Path lossMark() {
         return dataDirectory.resolve("synod-lost");

@@ -32,6 +32,11 @@ import synod.server.process.FatalExit;
  * call the methods.
  */
 public final class StartHistory {
+    /** The next steps for an old copy, without a last full stop. */
+    public static final String ADVICE = "The copy lacks promises and writes, and must not vote. Start the server with the newer"
+            + " directory. If most voters have only old copies, move nothing: stop all servers, and save their data with"
+            + " \"synod recover\". If the other voters have a quorum, a server with an empty directory copies their data";
+
     static final int MAX_STARTS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger("disk");
@@ -51,6 +56,7 @@ public final class StartHistory {
     private final List<Long> own;
 
     private final Map<NodeId, Start> peers = new LinkedHashMap<>();
+    private boolean isRevealed;
 
     /**
      * Records a start, and waits for the disk.
@@ -59,23 +65,45 @@ public final class StartHistory {
      * @throws UnusableStateException if the folder is known to be an old copy
      */
     public StartHistory(Path file, Executor background, FatalExit fatalExit) {
+        this(file, recordStart(file), background, fatalExit);
+    }
+
+    private StartHistory(Path file, List<Long> own, Executor background, FatalExit fatalExit) {
         this.ownFile = file;
         this.peersFile = file.resolveSibling(file.getFileName() + "-of-peers");
-        this.oldCopyFile = file.resolveSibling(file.getFileName() + "-of-old-copy");
+        this.oldCopyFile = oldCopyFile(file);
         this.background = background;
         this.fatalExit = fatalExit;
-        if (Files.exists(oldCopyFile)) {
-            throw new UnusableStateException(refusal("another server"));
-        }
-        List<Long> before = read(ownFile);
-        List<Long> after = withStart(before);
-        // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the previous
-        // one.
-        this.own = write(ownFile, after) ? after : before;
+        this.own = own;
         List<Long> known = read(peersFile);
         for (int i = 0; i + PEER_NUMBERS <= known.size(); i += PEER_NUMBERS) {
             peers.put(NodeId.of(known.get(i).intValue()), new Start(known.get(i + 1), known.get(i + 2)));
         }
+    }
+
+    /** Returns a history for connections that never vote. It names no start of its own and writes nothing, but still reveals old copies. */
+    public static StartHistory withoutStart(Path file) {
+        return new StartHistory(file, List.of(), write -> {}, (code, line, cause) -> {});
+    }
+
+    /** Returns true if a peer has revealed the folder of this list of starts as an old copy. */
+    public static boolean isOldCopy(Path file) {
+        return Files.exists(oldCopyFile(file));
+    }
+
+    private static Path oldCopyFile(Path file) {
+        return file.resolveSibling(file.getFileName() + "-of-old-copy");
+    }
+
+    private static List<Long> recordStart(Path file) {
+        if (isOldCopy(file)) {
+            throw new UnusableStateException(cause(file, "another server") + ". " + ADVICE);
+        }
+        List<Long> before = read(file);
+        List<Long> after = withStart(before);
+        // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the previous
+        // one.
+        return write(file, after) ? after : before;
     }
 
     private static List<Long> withStart(List<Long> before) {
@@ -100,7 +128,8 @@ public final class StartHistory {
 
     /** Stores the start of a peer that has accepted this server. */
     void remember(NodeId peer, Start start) {
-        if (start.equals(of(peer))) {
+        // A peer that only asks a question names no start, and may still have an old copy.
+        if (start.equals(of(peer)) || start.equals(Start.NONE)) {
             return;
         }
         peers.remove(peer);
@@ -122,11 +151,12 @@ public final class StartHistory {
                 || own.subList(1, own.size()).contains(known.number());
     }
 
-    /** Returns true if the folder {@link #contains} the start that a member knows. Otherwise it ends the process. */
+    /** Returns true if the folder {@link #contains} the start that a member knows. Otherwise it ends the server. */
     boolean check(NodeId peer, Start known) {
         if (contains(known)) {
-            return true;
+            return !isRevealed;
         }
+        isRevealed = true;
         try {
             if (!Files.exists(oldCopyFile)) {
                 Files.move(ownFile, oldCopyFile, StandardCopyOption.ATOMIC_MOVE);
@@ -135,15 +165,14 @@ public final class StartHistory {
         } catch (IOException e) {
             log.warn("cannot write {}", oldCopyFile, e);
         }
-        fatalExit.stop(ExitCode.DATA_FOLDER, refusal("server " + peer.value()), null);
+        fatalExit.stop(ExitCode.DATA_FOLDER, cause(ownFile, "server " + peer.value()) + ". " + ADVICE, null);
         return false;
     }
 
-    private String refusal(String witness) {
-        return "the directory " + ownFile.getParent() + " is an old copy: " + witness
-                + " knows a later start of this server."
-                + " The copy lacks promises and writes, and must not vote. Start the server with the newer directory. If that is"
-                + " lost, move this one away: a server with an empty directory copies the data from the others";
+    /** Returns the first sentence of a message about an old copy, without a full stop. */
+    public static String cause(Path file, String witness) {
+        return "the directory " + file.getParent() + " is an old copy: " + witness
+                + " knows a later start of this server";
     }
 
     /** Returns no numbers if the file is missing or damaged. Detection then begins again with this start. */
@@ -176,7 +205,7 @@ public final class StartHistory {
     }
 
     /** Returns true if the numbers are durable. */
-    private boolean write(Path file, List<Long> numbers) {
+    private static boolean write(Path file, List<Long> numbers) {
         ByteBuffer bytes = ByteBuffer.allocate((numbers.size() + 1) * Long.BYTES);
         numbers.forEach(bytes::putLong);
         bytes.putLong(checksum(bytes, bytes.position()));

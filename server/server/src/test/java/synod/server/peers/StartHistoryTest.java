@@ -75,6 +75,27 @@ final class StartHistoryTest {
     }
 
     @Test
+    void questionWithoutAStartLeavesBothMemoriesAlone() {
+        StartHistory history = start();
+        history.remember(PEER, new Start(5, 6));
+        history.remember(PEER, Start.NONE);
+        StartHistory visitor = StartHistory.withoutStart(file());
+        assertThat(visitor.own()).isEqualTo(Start.NONE);
+        assertThat(visitor.of(PEER)).isEqualTo(new Start(5, 6));
+
+        visitor.remember(PEER, new Start(7, 8));
+
+        assertThat(start().of(PEER)).isEqualTo(new Start(5, 6));
+    }
+
+    @Test
+    void revealedCopyGetsNoFurtherLink() {
+        StartHistory history = start();
+        history.check(PEER, new Start(history.own().folder(), Long.MAX_VALUE));
+        assertThat(history.check(NodeId.of(3), Start.NONE)).isFalse();
+    }
+
+    @Test
     void damagedListDoesNotStopServer() throws IOException {
         Start first = start().own();
         byte[] bytes = Files.readAllBytes(file());

@@ -1,0 +1,154 @@
+package synod.server;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.LevelRange;
+import synod.kernel.MajorityQuorums;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.kernel.Quorums;
+import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.Message;
+import synod.multipaxos.NodeNumbers;
+import synod.multipaxos.ReplicaIdentity;
+import synod.replica.wire.peer.PeerMessage;
+import synod.server.data.Remains;
+import synod.server.net.Sockets;
+import synod.server.peers.PeerEvents;
+import synod.server.peers.PeerLinks;
+import synod.server.peers.PeerSettings;
+import synod.server.peers.StartHistory;
+import synod.server.process.Background;
+
+/**
+ * Finds out if this member could recover from the other voters. It connects as the member itself does, so the others check its login and
+ * its address. It asks only the first question of a recovery, which changes nothing, and it never votes.
+ *
+ * <p>The answer is yes if a leader sends heartbeats to this member, if the voters that answer are enough for both a quorum and a recovery,
+ * and if they have everything that the remains of its data have.
+ */
+final class QuorumProbe implements PeerEvents {
+    private final PeerSettings settings;
+    private final Membership configured;
+    private final Remains remains;
+    private final CountDownLatch found = new CountDownLatch(1);
+    private volatile String objection = "the other voters have no leader that reaches this server";
+
+    // For the event loop only.
+    private final SortedMap<NodeId, Message.IdentityReply> answers = new TreeMap<>();
+    private @Nullable PeerLinks links;
+
+    QuorumProbe(PeerSettings settings, Membership configured, Remains remains) {
+        this.settings = settings;
+        this.configured = configured;
+        this.remains = remains;
+    }
+
+    /** Returns null as soon as the answer is yes, or the reason against it after a time. */
+    @Nullable
+    String run(Sockets.Kind transport, StartHistory starts, Duration patience) throws IOException {
+        Sockets sockets = Sockets.open(transport);
+        Background names = new Background();
+        PeerLinks peers = new PeerLinks(sockets, settings, configured, () -> 0, () -> 0, this, names, starts);
+        links = peers;
+        try {
+            peers.start();
+            return found.await(patience.toMillis(), TimeUnit.MILLISECONDS) ? null : objection;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return objection;
+        } finally {
+            peers.stop();
+            names.closeAndWait();
+            sockets.close();
+        }
+    }
+
+    @Override
+    public void onLinkUp(NodeId peer, LevelRange supported) {}
+
+    @Override
+    public void onLinkDown(NodeId peer) {
+        answers.remove(peer);
+    }
+
+    @Override
+    public void onPeerBytes(NodeId from) {}
+
+    @Override
+    public void onPeerMessage(NodeId from, PeerMessage message) {
+        Message content = message instanceof PeerMessage.Paxos paxos ? paxos.message() : null;
+        if (content instanceof Message.IdentityReply reply) {
+            answers.put(from, reply);
+        } else if (content instanceof Message.Heartbeat heartbeat) {
+            Message.IdentityReply leader = answers.get(from);
+            String against = leader == null ? objection : judge(leader, heartbeat.chosenUpTo());
+            if (against == null) {
+                found.countDown();
+            } else {
+                objection = against;
+                ask();
+            }
+        }
+    }
+
+    /** Only a voter with all its promises answers. */
+    private void ask() {
+        PeerLinks peers = links;
+        if (peers != null) {
+            peers.forEachLinked(
+                    (peer, supported) -> peers.send(peer, new PeerMessage.Paxos(new Message.IdentityRequest(0))));
+            peers.flush();
+        }
+    }
+
+    private @Nullable String judge(Message.IdentityReply leader, long chosenSlot) {
+        if (!remains.fitEnsemble(ensembleOf(leader.diskIds()))) {
+            return "the other servers belong to another ensemble than this data";
+        }
+        if (remains.chosenSlot() > chosenSlot) {
+            return "this data has writes that the other servers lack";
+        }
+        ChosenMembership chosen = leader.membership();
+        Membership members = chosen == null ? configured : chosen.membership();
+        if (chosen == null && !areVoters(leader.diskIds(), configured)) {
+            return "the ensemble has other voters than the server lines of this server";
+        }
+        long voting = 0;
+        for (var answer : answers.entrySet()) {
+            int index = members.indexOf(answer.getKey());
+            voting |= index >= 0 && answer.getValue().diskIds().equals(leader.diskIds()) ? 1L << index : 0;
+        }
+        Quorums quorums = members.quorums();
+        int self = members.indexOf(settings.self());
+        boolean isEnough = quorums.isPrepareQuorum(voting)
+                && quorums.isAcceptQuorum(voting)
+                && (self < 0 || quorums.isRecoveryQuorum(voting, self));
+        return isEnough
+                ? null
+                : "too few other servers vote and reach this one, only "
+                        + answers.keySet().stream()
+                                .map(id -> Integer.toString(id.value()))
+                                .collect(Collectors.joining(", "));
+    }
+
+    private static boolean areVoters(NodeNumbers disks, Membership members) {
+        return disks.size() == members.voters().size()
+                && members.voters().stream().map(Member::id).allMatch(id -> disks.of(id) != 0);
+    }
+
+    private static long ensembleOf(NodeNumbers disks) {
+        return disks.isEmpty()
+                ? 0
+                : new ReplicaIdentity(1, List.of(), disks, new MajorityQuorums(disks.size()), NodeNumbers.NONE, false)
+                        .ensembleId();
+    }
+}
