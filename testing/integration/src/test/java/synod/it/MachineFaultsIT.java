@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.audit.Load;
 import synod.it.cluster.Clients;
-import synod.server.process.ExitCode;
+import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Product;
@@ -76,9 +76,9 @@ class MachineFaultsIT {
         }
     }
 
-    /** The others know a later start of the server. It joins again with an empty folder. */
+    /** The others know a later start of the server. It sets the copy aside, and joins again in the same process. */
     @Test
-    void aServerWithAnOldBackupStops() throws Exception {
+    void aServerWithAnOldBackupRepairsItself() throws Exception {
         try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
                 Load load = Load.start(cluster, 36)) {
             load.awaitAcknowledged(BEFORE);
@@ -91,14 +91,9 @@ class MachineFaultsIT {
             victim.kill();
             victim.restoreData();
             load.awaitAcknowledged(AFTER);
-            for (String witness : List.of("server ", "another server")) {
-                victim.start();
-                victim.expectEnd();
-                assertThat(victim.awaitEnd()).isEqualTo(ExitCode.DATA_FOLDER.code());
-                assertThat(victim.logTail(20)).contains("is an old copy: " + witness);
-            }
-            victim.wipe();
             victim.start();
+            Await.text(() -> victim.logTail(200), "this server votes again");
+            assertThat(victim.logTail(200)).contains("is an old copy: server ", "set the data of this server aside");
             cluster.awaitServing();
             // The leader is down. If the restored server voted for entries that it does not have, writes could be lost.
             cluster.awaitLeader().kill();
