@@ -16,12 +16,13 @@ import synod.feature.doctor.Doctor;
 import synod.feature.doctor.DoctorCommand;
 import synod.feature.doctor.DoctorFinding;
 import synod.feature.doctor.DoctorReport;
-import synod.feature.doctor.EnsembleChecks;
 import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
+import synod.feature.doctor.EnsembleChecks;
 import synod.feature.doctor.Fix;
 import synod.feature.doctor.ProcessState;
 import synod.replica.members.list.ServerList;
 import synod.server.data.DataFolder;
+import synod.server.files.Directories;
 import synod.server.state.NearLimit;
 
 /** Three servers on fake machines, and an operator who follows the proposals of {@code doctor}. */
@@ -147,6 +148,8 @@ final class DoctorSite {
         if (command.startsWith("mkdir -p ")) {
             assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor())
                     .isZero();
+        } else if (command.equals("sudo rm -r '" + server.data.resolve("synod-aside") + "'")) {
+            Directories.delete(server.data.resolve("synod-aside"));
         } else if (command.equals("sudo chown -R synod " + folder)
                 || command.equals("sudo install -d -o synod " + folder)) {
             machine.folders.keySet().removeIf(path -> path.startsWith(server.data));

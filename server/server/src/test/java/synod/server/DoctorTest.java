@@ -132,6 +132,17 @@ final class DoctorTest {
         local(FindingKind.LOW_SPACE, "should have 10240 MiB", site -> disk(site, true, "synod", "xfs", 9 * GIBIBYTE));
         local(FindingKind.NO_SPACE, "100 MiB free", site -> disk(site, true, "synod", "xfs", 100 << 20));
         local(FindingKind.ZOOKEEPER_DATA, "version-2", DoctorTest::addZooKeeperData);
+        for (String leftover : List.of("version-2", "old-zookeeper-files")) {
+            local(FindingKind.NO_BACKUP, "no schedule of backups", site -> {
+                DataFolder.open(site.first.data, site.first.data, null).close();
+                Files.createFile(
+                        Files.createDirectory(site.first.data.resolve(leftover)).resolve("snapshot.0"));
+            });
+        }
+        local(
+                FindingKind.DATA_SET_ASIDE,
+                "1 of at most 10 copies",
+                site -> Files.createDirectories(site.first.data.resolve("synod-aside/1/synod")));
         local(FindingKind.ZOOKEEPER_DATA, "Apache", site -> {
             addZooKeeperData(site);
             site.first.lines.keySet().removeIf(key -> key.startsWith("server."));

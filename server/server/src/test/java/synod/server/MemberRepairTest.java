@@ -246,7 +246,7 @@ final class MemberRepairTest {
         site.get(follower - 1).keys.put("server.3", "127.0.0.1:" + Ports.free() + ":3");
         start(site.subList(follower - 1, follower));
 
-        assertRefuses(machine, "has not set this data aside");
+        assertRefuses(machine, "too few other servers vote");
     }
 
     @Test

@@ -46,6 +46,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                                     Fix.set("synod.protocol", "zab")));
         }
         checkBorrowed();
+        new LeftoverChecks(setup, findings).run();
         if (storage.problem() != null) {
             findings.add(finding(FindingKind.DATA_NOT_WHOLE, storage.problem()));
         }

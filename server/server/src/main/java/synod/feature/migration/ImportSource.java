@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.server.data.ApacheBlock;
+import synod.server.data.ApacheLeftovers;
 import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
 import synod.server.files.Directories;
@@ -100,16 +102,38 @@ record ImportSource(DataPaths paths) {
         log.warn("cannot record the files of ZooKeeper in {}: {}. Move them away", file(), cause.getMessage());
     }
 
+    /** Returns true if a server has begun to serve the imported data at least this long ago. */
+    boolean isOlderThan(long nanos) throws IOException {
+        FactFile known = FactFile.read(file());
+        return known != null
+                && known.flag("served")
+                && System.currentTimeMillis() - Files.getLastModifiedTime(file()).toMillis()
+                        >= TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+
+    /** Returns the problem of a standalone server that has only the retired files of ZooKeeper, or null. */
+    @Nullable
+    DataProblem lossAfterFinalMove() {
+        ApacheLeftovers leftovers = new ApacheLeftovers(paths);
+        return Files.exists(paths.root()) || !Files.exists(leftovers.retired())
+                ? null
+                : lostData("To start without data, delete " + leftovers.retired()
+                        + ". To import the old data again, rename it to version-2, also in dataLogDir");
+    }
+
+    private DataProblem lostData(String alternative) {
+        return new DataProblem(
+                "Synod has imported the data of ZooKeeper before, and " + paths.root()
+                        + " with all later writes is missing",
+                "Put it back, or restore a backup with synod seed. " + alternative);
+    }
+
     /** Returns the reason not to import the files, or null. */
     @Nullable
     DataProblem beforeImport() throws IOException, TransferException {
         FactFile known = FactFile.read(file());
         if (known != null && known.flag("served") && lastZxid() <= known.number("zxid")) {
-            return new DataProblem(
-                    "Synod has imported the data of ZooKeeper before, and " + paths.root()
-                            + " with all later writes is missing",
-                    "Put it back, or restore a backup with synod seed. To import the old data again, run \"rm "
-                            + ShellWord.of(file()) + "\"");
+            return lostData("To import the old data again, run \"rm " + ShellWord.of(file()) + "\"");
         }
         return RunningZooKeeper.problem(paths);
     }
@@ -132,7 +156,7 @@ record ImportSource(DataPaths paths) {
             return new DataProblem(
                     "Apache ZooKeeper has writes in " + paths.dataDirectory()
                             + " that the data of Synod lacks, up to zxid 0x" + Long.toHexString(lastZxid())
-                            + " (a new or ended session counts too)",
+                            + " (a new or ended session counts too), or its old files were put back",
                     "Stop ZooKeeper, and choose. To continue with the data of Synod, run \"" + away
                             + "\". To continue with that of ZooKeeper, without the writes that Synod has taken, run \""
                             + paths.setAsideCommand()

@@ -34,7 +34,8 @@ public final class MigrationFeature implements Feature {
             // A takeover has its own checks, and without one the server refuses these files.
             boolean isOfZooKeeper = configuration.protocol() == ServerProtocol.ZAB
                     || DataFolder.isOfZooKeeperAlone(configuration.dataDirectory());
-            return isOfZooKeeper ? null : source.beforeServing();
+            DataProblem problem = configuration.ensemble() == null ? source.lossAfterFinalMove() : null;
+            return isOfZooKeeper ? null : problem != null ? problem : source.beforeServing();
         } catch (TransferException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -78,6 +79,7 @@ public final class MigrationFeature implements Feature {
             @Override
             public void onStarted() {
                 new ImportSource(DataPaths.of(context.configuration())).onServed();
+                new FinalMove(context, commands::isFinished).start();
                 if (context.configuration().protocol() == ServerProtocol.ZAB) {
                     new MigrationFolder(context, commands).start();
                 }

@@ -76,7 +76,7 @@ final class EnsembleKeys {
             UpgradeSettings.DEFAULT_HOURS,
             0,
             MAX_UPGRADE_HOURS,
-            "time after which the leader finishes an upgrade without `synod upgrade finish`. 0: never");
+            "time after which the leader finishes an upgrade without `synod upgrade finish`, and after which an import is final. 0: never");
 
     static final List<Key<?>> KEYS = List.of(
             PROTOCOL,

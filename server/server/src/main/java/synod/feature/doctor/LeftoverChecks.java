@@ -1,0 +1,60 @@
+package synod.feature.doctor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+import synod.server.data.ApacheLeftovers;
+import synod.server.data.DataPaths;
+import synod.server.data.SetAside;
+import synod.server.files.Directories;
+import synod.server.files.ShellWord;
+
+/** Checks of the files that are still in the data folders, although the server no longer uses them. */
+record LeftoverChecks(ServerSetup setup, List<DoctorFinding> findings) {
+    void run() {
+        DataPaths paths = new DataPaths(setup.storage().data(), setup.storage().journal());
+        try {
+            checkBackup(paths);
+            for (Path directory : Stream.of(paths.dataDirectory(), paths.journalDirectory())
+                    .distinct()
+                    .toList()) {
+                checkCopies(directory.resolve(SetAside.NAME));
+            }
+        } catch (IOException e) {
+            LoggerFactory.getLogger("disk").debug("the check of the folders reports missing rights", e);
+        }
+    }
+
+    /** Only a server that has come from ZooKeeper can have a job for its files. With ZAB, Synod takes no backups. */
+    private void checkBackup(DataPaths paths) throws IOException {
+        ApacheLeftovers leftovers = new ApacheLeftovers(paths);
+        boolean isRetired = Files.exists(leftovers.retired());
+        if (setup.text("synod.backup.dir").isEmpty()
+                && Files.exists(paths.root().resolve("format"))
+                && (isRetired || (!setup.hasZooKeeperPeers() && leftovers.lookAlive()))) {
+            findings.add(FindingKind.NO_BACKUP.of(
+                    "This server has replaced ZooKeeper, and has no schedule of backups.",
+                    "Set one up, and remove the jobs that read version-2. If a job runs synod backup save, delete "
+                            + (isRetired ? leftovers.retired() : "the snapshots and logs in " + leftovers.usual())
+                            + " instead.",
+                    Fix.set("synod.backup.dir", "/BACKUP-DISK/synod")));
+        }
+    }
+
+    private void checkCopies(Path directory) throws IOException {
+        List<Path> copies = Directories.names(directory).stream()
+                .map(directory::resolve)
+                .filter(copy -> Files.isDirectory(copy.resolve("synod")))
+                .toList();
+        if (!copies.isEmpty()) {
+            findings.add(FindingKind.DATA_SET_ASIDE.of(
+                    directory + " has " + copies.size() + " of at most " + SetAside.MAX_COPIES
+                            + " copies of data that the server has set aside.",
+                    "The log names the cause. Correct it, and delete the copies when the ensemble works.",
+                    Fix.run("sudo rm -r " + ShellWord.of(directory))));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package synod.feature.migration;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.FeatureContext;
+import synod.server.data.ApacheBlock;
+import synod.server.data.ApacheLeftovers;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
+import synod.server.files.TransferException;
+
+/**
+ * Retires the {@link ApacheLeftovers} when the way back through them has ended. After a takeover, that is the finish of the migration. An
+ * import has no such step, so it gets the time of an upgrade.
+ */
+final class FinalMove {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final long POLL_MILLIS = 500;
+    private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final FeatureContext context;
+    private final BooleanSupplier isFinished;
+    private final ApacheLeftovers leftovers;
+    private volatile boolean isDone;
+
+    /** For the event loop. */
+    private long nextLookNanos = System.nanoTime();
+
+    /** @param isFinished true while the server serves clients, and its ensemble cannot go back to ZAB; for the event loop */
+    FinalMove(FeatureContext context, BooleanSupplier isFinished) {
+        this.context = context;
+        this.isFinished = isFinished;
+        this.leftovers = new ApacheLeftovers(DataPaths.of(context.configuration()));
+    }
+
+    // Ignore the future: the task ends with the event loop.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void start() {
+        try {
+            if (leftovers.lookAlive()) {
+                log.warn(
+                        "the files of ZooKeeper in {} get no more writes, so a backup of them restores old data. Replace"
+                                + " such a job by synod.backup.dir or synod backup save",
+                        leftovers.usual());
+                context.loop().scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        } catch (IOException e) {
+            giveUp(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void poll() {
+        if (!isDone && System.nanoTime() - nextLookNanos >= 0 && isFinished.getAsBoolean()) {
+            nextLookNanos = System.nanoTime() + LOOK_NANOS;
+            context.background().execute(this::look);
+        }
+    }
+
+    private void look() {
+        ImportSource source = new ImportSource(leftovers.paths());
+        try {
+            if (ApacheBlock.isIn(leftovers.paths().dataDirectory())) {
+                leftovers.retireFiles();
+            } else if (!source.isOlderThan(context.configuration().upgrade().autoFinishNanos())) {
+                return;
+            } else {
+                DataProblem problem = source.beforeServing();
+                if (problem != null) {
+                    giveUp(problem.cause());
+                    return;
+                }
+                leftovers.retireDirectories();
+                source.onServed();
+            }
+            isDone = true;
+            log.warn(
+                    "the move from ZooKeeper is final: moved its snapshots and logs from {} to {}. Delete them when Synod's"
+                            + " own backups work",
+                    leftovers.usual(),
+                    leftovers.retired());
+        } catch (IOException | TransferException e) {
+            giveUp(e.toString());
+        }
+    }
+
+    private void giveUp(String reason) {
+        isDone = true;
+        log.warn("left the old files of ZooKeeper in {}: {}. Take no backups of them", leftovers.usual(), reason);
+    }
+}

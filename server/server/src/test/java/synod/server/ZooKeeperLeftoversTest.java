@@ -1,0 +1,111 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.feature.migration.SavedState;
+import synod.feature.migration.StoppedFolder;
+import synod.feature.migration.VoterFolder;
+import synod.replica.StoppedServer;
+import synod.server.files.Directories;
+import synod.testkit.Await;
+
+/** When a move is final, the files of ZooKeeper leave the place where backup jobs read them. */
+@Tag("full")
+@Timeout(120)
+final class ZooKeeperLeftoversTest {
+    @TempDir
+    Path folder;
+
+    private Machine machine;
+    private Path version;
+    private Path logs;
+    private Path old;
+
+    @BeforeEach
+    void importData() throws Exception {
+        try (Machine source = new Machine(folder.resolve("source"), 1, false)) {
+            source.start().write("/a", 3, 1);
+        }
+        machine = new Machine(folder.resolve("m"), 1, true);
+        StoppedServer stopped =
+                StoppedFolder.read(folder.resolve("source/data"), null).content();
+        stopped.apply(new TreeMap<>());
+        new SavedState(stopped.zookeeper(), "test").writeZooKeeper(machine.paths().dataDirectory(), null);
+        version = machine.paths().dataDirectory().resolve("version-2");
+        logs = Files.createDirectories(machine.paths().journalDirectory().resolve("version-2"));
+        old = version.resolveSibling("old-zookeeper-files");
+        machine.keys.put("synod.import", "auto");
+        machine.start().write("/own", 1, 1);
+        machine.close();
+    }
+
+    @AfterEach
+    void stop() {
+        machine.close();
+    }
+
+    private void startDaysLater() throws IOException {
+        Files.setLastModifiedTime(version.resolveSibling("synod-import"), FileTime.fromMillis(1));
+        machine.start();
+    }
+
+    @Test
+    void importIsFinalAfterADay() throws IOException {
+        assertThat(version).as("the way back").isNotEmptyDirectory();
+        List<String> files = Directories.names(version);
+
+        startDaysLater();
+        Await.until(() -> Files.notExists(version));
+        machine.close();
+
+        assertThat(logs).doesNotExist();
+        assertThat(Directories.names(old)).isEqualTo(files);
+        assertThat(machine.start().find(List.of("/a0", "/own0"))).hasSize(2);
+    }
+
+    @Test
+    void lostDataAndReturnedFilesAreNoticedAfterwards() throws IOException {
+        startDaysLater();
+        Await.until(() -> Files.notExists(version));
+        machine.close();
+
+        Directories.copy(old, version);
+        assertThatThrownBy(machine::start).hasMessageContaining("Apache ZooKeeper has writes");
+        Directories.delete(version);
+        Directories.delete(machine.paths().root());
+        Directories.delete(machine.paths().journalRoot());
+        assertThatThrownBy(machine::start).hasMessageContaining("with all later writes is missing");
+
+        Files.move(old, version);
+        Files.move(logs.resolveSibling("old-zookeeper-files"), logs);
+        assertThat(machine.start().find(List.of("/a0", "/own0"))).containsExactly("/a0");
+    }
+
+    @Test
+    void finishedTakeoverKeepsOnlyTheBlock() throws Exception {
+        VoterFolder apache = new VoterFolder(
+                machine.paths().dataDirectory(), machine.paths().journalDirectory());
+        apache.block();
+        Files.writeString(logs.resolve("log.1"), "");
+
+        machine.start();
+        Await.until(() -> !apache.hasSnapshots());
+
+        assertThat(apache.isBlocked()).isTrue();
+        assertThat(old).isDirectoryContaining("glob:**/snapshot.*");
+        assertThat(logs.resolveSibling("old-zookeeper-files/log.1")).exists();
+    }
+}
