@@ -26,7 +26,10 @@ public final class DataChecks {
         try {
             DataProblem problem = DataCheck.of(paths);
             if (problem == null && ensemble != null) {
-                problem = DataFolder.checkNumber(paths, ensemble.self());
+                // Only a voter with Multi-Paxos can continue the data of a standalone server.
+                problem = ensemble.own().isObserver() || configuration.protocol() == ServerProtocol.ZAB
+                        ? DataFolder.otherWriter(paths, ensemble.self())
+                        : DataFolder.checkNumber(paths, ensemble.self());
             }
             if (problem == null
                     && ensemble != null

@@ -129,6 +129,7 @@ public final class Main {
         WaitReports reports = new WaitReports(configuration, systemd);
         Server server = new StartWait(reports, seconds -> pause(1_000 * seconds)).run(() -> {
             new MemberRepair(configuration, environment).run(Features.ALL, reports);
+            EmptyVoters.require(configuration, Features.ALL, environment);
             return Server.start(configuration, Features.ALL, exit, environment);
         });
         server.readServerLinesFrom(() -> serverLines(arguments));

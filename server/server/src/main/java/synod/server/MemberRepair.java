@@ -24,7 +24,6 @@ import synod.server.data.SetAside;
 import synod.server.files.Directories;
 import synod.server.files.TransferException;
 import synod.server.loop.settings.NodeConfiguration;
-import synod.server.peers.StartHistory;
 import synod.server.process.HostEnvironment;
 import synod.server.process.OutageException;
 
@@ -34,8 +33,7 @@ import synod.server.process.OutageException;
  *
  * @param patience the time for which the other voters can show a quorum
  */
-record MemberRepair(
-        ServerConfiguration configuration, HostEnvironment environment, SetAside aside, Duration patience) {
+record MemberRepair(ServerConfiguration configuration, HostEnvironment environment, SetAside aside, Duration patience) {
     private static final Logger log = LoggerFactory.getLogger("synod");
 
     /** Servers that start together need this time to load their data. The election follows. */
@@ -70,7 +68,7 @@ record MemberRepair(
         log.warn("{}. Asking the other voters if they can replace this data", problem.cause());
         display.show(new OutageException("a quorum of the other voters", problem.cause(), false, () -> null));
         try {
-            refuse(problem, askOthers(ensemble, remains));
+            refuse(problem, new QuorumProbe(ensemble, remains).run(configuration, environment, patience));
         } finally {
             display.clear();
         }
@@ -94,19 +92,6 @@ record MemberRepair(
                 | UnusableFormatException
                 | UnusableStateException e) {
             throw refusal(problem, "it cannot be read (" + e.getMessage() + ")");
-        }
-    }
-
-    private @Nullable String askOthers(Ensemble ensemble, Remains remains) throws IOException {
-        try (TlsContexts tls = TlsContexts.open(configuration)) {
-            return new QuorumProbe(
-                            NodeConfiguration.peers(ensemble, tls.peers(), configuration.memory(), environment),
-                            ensemble.list().membership(),
-                            remains)
-                    .run(
-                            configuration.transport(),
-                            StartHistory.withoutStart(aside.paths().starts()),
-                            patience);
         }
     }
 

@@ -5,11 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.LevelRange;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
@@ -20,68 +17,40 @@ import synod.multipaxos.Message;
 import synod.multipaxos.NodeNumbers;
 import synod.multipaxos.ReplicaIdentity;
 import synod.replica.wire.peer.PeerMessage;
+import synod.server.config.Ensemble;
+import synod.server.config.ServerConfiguration;
 import synod.server.data.Remains;
-import synod.server.net.Sockets;
-import synod.server.peers.PeerEvents;
-import synod.server.peers.PeerLinks;
-import synod.server.peers.PeerSettings;
-import synod.server.peers.StartHistory;
-import synod.server.process.Background;
+import synod.server.process.HostEnvironment;
 
 /**
- * Finds out if this member could recover from the other voters. It connects as the member itself does, so the others check its login and
- * its address. It asks only the first question of a recovery, which changes nothing, and it never votes.
+ * Finds out if this member could recover from the other voters. It asks only the first question of a recovery, which changes nothing.
  *
  * <p>The answer is yes if a leader sends heartbeats to this member, if the voters that answer are enough for both a quorum and a recovery,
  * and if they have everything that the remains of its data have.
  */
-final class QuorumProbe implements PeerEvents {
-    private final PeerSettings settings;
-    private final Membership configured;
+final class QuorumProbe extends PeerVisit {
+    private final Ensemble ensemble;
     private final Remains remains;
-    private final CountDownLatch found = new CountDownLatch(1);
     private volatile String objection = "the other voters have no leader that reaches this server";
 
-    // For the event loop only.
+    /** For the event loop only. */
     private final SortedMap<NodeId, Message.IdentityReply> answers = new TreeMap<>();
-    private @Nullable PeerLinks links;
 
-    QuorumProbe(PeerSettings settings, Membership configured, Remains remains) {
-        this.settings = settings;
-        this.configured = configured;
+    QuorumProbe(Ensemble ensemble, Remains remains) {
+        this.ensemble = ensemble;
         this.remains = remains;
     }
 
     /** Returns null as soon as the answer is yes, or the reason against it after a time. */
     @Nullable
-    String run(Sockets.Kind transport, StartHistory starts, Duration patience) throws IOException {
-        Sockets sockets = Sockets.open(transport);
-        Background names = new Background();
-        PeerLinks peers = new PeerLinks(sockets, settings, configured, () -> 0, () -> 0, this, names, starts);
-        links = peers;
-        try {
-            peers.start();
-            return found.await(patience.toMillis(), TimeUnit.MILLISECONDS) ? null : objection;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return objection;
-        } finally {
-            peers.stop();
-            names.closeAndWait();
-            sockets.close();
-        }
+    String run(ServerConfiguration configuration, HostEnvironment environment, Duration patience) throws IOException {
+        return visit(configuration, ensemble, environment, 0, patience) ? null : objection;
     }
-
-    @Override
-    public void onLinkUp(NodeId peer, LevelRange supported) {}
 
     @Override
     public void onLinkDown(NodeId peer) {
         answers.remove(peer);
     }
-
-    @Override
-    public void onPeerBytes(NodeId from) {}
 
     @Override
     public void onPeerMessage(NodeId from, PeerMessage message) {
@@ -92,21 +61,12 @@ final class QuorumProbe implements PeerEvents {
             Message.IdentityReply leader = answers.get(from);
             String against = leader == null ? objection : judge(leader, heartbeat.chosenUpTo());
             if (against == null) {
-                found.countDown();
+                succeed();
             } else {
                 objection = against;
-                ask();
+                // Only a voter with all its promises answers.
+                sendToAll(new PeerMessage.Paxos(new Message.IdentityRequest(0)));
             }
-        }
-    }
-
-    /** Only a voter with all its promises answers. */
-    private void ask() {
-        PeerLinks peers = links;
-        if (peers != null) {
-            peers.forEachLinked(
-                    (peer, supported) -> peers.send(peer, new PeerMessage.Paxos(new Message.IdentityRequest(0))));
-            peers.flush();
         }
     }
 
@@ -117,6 +77,7 @@ final class QuorumProbe implements PeerEvents {
         if (remains.chosenSlot() > chosenSlot) {
             return "this data has writes that the other servers lack";
         }
+        Membership configured = ensemble.list().membership();
         ChosenMembership chosen = leader.membership();
         Membership members = chosen == null ? configured : chosen.membership();
         if (chosen == null && !areVoters(leader.diskIds(), configured)) {
@@ -128,7 +89,7 @@ final class QuorumProbe implements PeerEvents {
             voting |= index >= 0 && answer.getValue().diskIds().equals(leader.diskIds()) ? 1L << index : 0;
         }
         Quorums quorums = members.quorums();
-        int self = members.indexOf(settings.self());
+        int self = members.indexOf(ensemble.self());
         boolean isEnough = quorums.isPrepareQuorum(voting)
                 && quorums.isAcceptQuorum(voting)
                 && (self < 0 || quorums.isRecoveryQuorum(voting, self));

@@ -103,7 +103,8 @@ public final class TrainingRun {
         List<String> arguments = List.of(file.toString());
         ServerConfiguration configuration = Main.read(arguments);
         Main.logStart(LoggerFactory.getLogger("synod"), configuration);
-        return Main.start(arguments, configuration, HostEnvironment.real(), new SystemdReports(Map.of()), new ProcessEnd());
+        return Main.start(
+                arguments, configuration, HostEnvironment.real(), new SystemdReports(Map.of()), new ProcessEnd());
     }
 
     private static String serverLines() throws IOException {

@@ -239,7 +239,8 @@ final class MemberRepairTest {
         List<Machine> site = running("site", 3, 3);
         Machine machine = site.get(2);
         loseJournal(machine);
-        Await.until(() -> site.get(0).server().isLeading() || site.get(1).server().isLeading());
+        Await.until(
+                () -> site.get(0).server().isLeading() || site.get(1).server().isLeading());
         int follower = site.get(0).server().isLeading() ? 2 : 1;
         // The follower votes, but takes this server for a stranger.
         site.get(follower - 1).close();

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.feature.DataChecks;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
+import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.gateway.Wire;
+import synod.server.process.HostEnvironment;
+import synod.server.process.OutageException;
 import synod.testkit.Await;
 
 /** A standalone server has a number that Synod has chosen. With its first server lines, it takes that of {@code myid}. */
@@ -55,8 +60,12 @@ final class RenumberingTest {
                 .isNull();
 
         for (Machine machine : site) {
-            machine.start();
+            if (!machine.equals(first)) {
+                machine.start();
+            }
         }
+        Await.until(() -> outage(first) == null);
+        first.start();
         for (Machine machine : site) {
             Await.until(machine::votes);
         }
@@ -65,6 +74,33 @@ final class RenumberingTest {
 
         assertThat(site.get(0).find(written)).isEqualTo(written);
         assertThat(first.start().find(written)).isEqualTo(written);
+    }
+
+    private static @Nullable Throwable outage(Machine machine) throws IOException {
+        try {
+            EmptyVoters.require(machine.configuration(), Features.ALL, HostEnvironment.real());
+            return null;
+        } catch (DataFolderException e) {
+            return Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    @Test
+    void secondServerWithDataWaits() throws IOException {
+        Machine third = standalone(3, false);
+        third.write("/a", 1, 1);
+        site.get(0).start().write("/b", 1, 1);
+        stop();
+        Machine.giveAddresses(site);
+        site.get(0).start();
+        site.get(1).start();
+        List<String> before = third.files();
+
+        assertThat(outage(third)).isInstanceOf(OutageException.class).hasMessageContaining("have data: 1");
+
+        assertThat(third.files()).isEqualTo(before);
+        third.keys.put("server.3", third.keys.get("server.3") + ":observer");
+        assertThatThrownBy(third::start).hasMessageContaining("was written by server 1");
     }
 
     @Test
@@ -102,7 +138,10 @@ final class RenumberingTest {
         SavedState.writeRecovered(stopped, stopped.content().undecidedWithoutGap(), state);
         List<Path> moved = List.of(paths.root(), paths.journalRoot());
         for (Path root : moved.subList(0, Math.min(2, steps))) {
-            Files.move(root, Files.createDirectories(root.resolveSibling("synod-aside/1")).resolve("synod"));
+            Files.move(
+                    root,
+                    Files.createDirectories(root.resolveSibling("synod-aside/1"))
+                            .resolve("synod"));
         }
         if (steps == 3) {
             Files.createDirectories(paths.snapshots());

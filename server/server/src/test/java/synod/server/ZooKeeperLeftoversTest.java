@@ -43,7 +43,8 @@ final class ZooKeeperLeftoversTest {
         StoppedServer stopped =
                 StoppedFolder.read(folder.resolve("source/data"), null).content();
         stopped.apply(new TreeMap<>());
-        new SavedState(stopped.zookeeper(), "test").writeZooKeeper(machine.paths().dataDirectory(), null);
+        new SavedState(stopped.zookeeper(), "test")
+                .writeZooKeeper(machine.paths().dataDirectory(), null);
         version = machine.paths().dataDirectory().resolve("version-2");
         logs = Files.createDirectories(machine.paths().journalDirectory().resolve("version-2"));
         old = version.resolveSibling("old-zookeeper-files");
@@ -96,8 +97,8 @@ final class ZooKeeperLeftoversTest {
 
     @Test
     void finishedTakeoverKeepsOnlyTheBlock() throws Exception {
-        VoterFolder apache = new VoterFolder(
-                machine.paths().dataDirectory(), machine.paths().journalDirectory());
+        VoterFolder apache =
+                new VoterFolder(machine.paths().dataDirectory(), machine.paths().journalDirectory());
         apache.block();
         Files.writeString(logs.resolve("log.1"), "");
 

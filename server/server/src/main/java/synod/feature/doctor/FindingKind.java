@@ -35,8 +35,12 @@ public enum FindingKind {
             true,
             "The server does not start, so that it cannot hide this data behind an empty tree."),
     DATA_NOT_WHOLE(CheckArea.FOLDERS, true, "The server does not start, because it could lack acknowledged writes."),
-    DATA_SET_ASIDE(CheckArea.FOLDERS, false, "The copies take space, and at the limit the server cannot repair itself."),
-    NO_BACKUP(CheckArea.FOLDERS, false, "A job that copies the files of ZooKeeper saves none of the writes since the move."),
+    DATA_SET_ASIDE(
+            CheckArea.FOLDERS, false, "The copies take space, and at the limit the server cannot repair itself."),
+    NO_BACKUP(
+            CheckArea.FOLDERS,
+            false,
+            "A job that copies the files of ZooKeeper saves none of the writes since the move."),
     BORROWED_FILES(CheckArea.FOLDERS, false, "A removal or a purge of that package deletes them, also the data."),
     PRIVATE_TMP(CheckArea.FOLDERS, true, "The server does not start in synod.service, which has a /tmp of its own."),
     SHARED_SLOW_DISK(

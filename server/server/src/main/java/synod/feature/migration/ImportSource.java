@@ -107,7 +107,8 @@ record ImportSource(DataPaths paths) {
         FactFile known = FactFile.read(file());
         return known != null
                 && known.flag("served")
-                && System.currentTimeMillis() - Files.getLastModifiedTime(file()).toMillis()
+                && System.currentTimeMillis()
+                                - Files.getLastModifiedTime(file()).toMillis()
                         >= TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 

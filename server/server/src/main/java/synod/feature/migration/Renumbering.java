@@ -18,7 +18,6 @@ import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
 import synod.multipaxos.VoterList;
 import synod.replica.paxos.JournalEntries;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
@@ -99,7 +98,7 @@ final class Renumbering {
         VoterList voters = stopped.content().voters();
         // The file members can be behind the journal.
         boolean isAlone = voters != null && voters.voters().equals(List.of(NodeId.of(stopped.server())));
-        if (!isAlone || !stopped.content().isVoting() || configuration.protocol() == ServerProtocol.ZAB) {
+        if (!isAlone || !stopped.content().isVoting()) {
             DataProblem.refuse(DataFolder.otherWriter(paths, self));
         }
         refuseObstacle(paths);

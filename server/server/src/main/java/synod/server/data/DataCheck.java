@@ -135,7 +135,8 @@ public final class DataCheck {
 
     /** A directory of another program can have the same name, and be closed. */
     private static boolean has(Path directory, Predicate<String> name) throws IOException {
-        return Files.isReadable(directory) && Directories.names(directory).stream().anyMatch(name);
+        return Files.isReadable(directory)
+                && Directories.names(directory).stream().anyMatch(name);
     }
 
     /** Returns the probable paths of the last run. A journal in {@code dataDir} has moved with it. */

@@ -199,7 +199,9 @@ public final class DataFolder implements AutoCloseable {
     /** Returns true if a directory has the file {@code format} of a server. */
     static boolean hasFormat(Path directory) throws IOException {
         Path file = directory.resolve("format");
-        return Files.isRegularFile(file) && Files.isReadable(file) && formatLines(file).contains(TITLE);
+        return Files.isRegularFile(file)
+                && Files.isReadable(file)
+                && formatLines(file).contains(TITLE);
     }
 
     private static List<String> formatLines(Path file) throws IOException {

@@ -8,4 +8,8 @@ public final class DataFolderException extends RuntimeException {
     public DataFolderException(String message) {
         super(message);
     }
+
+    public DataFolderException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

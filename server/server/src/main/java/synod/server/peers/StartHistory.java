@@ -33,9 +33,10 @@ import synod.server.process.FatalExit;
  */
 public final class StartHistory {
     /** The next steps for an old copy, without a last full stop. */
-    public static final String ADVICE = "The copy lacks promises and writes, and must not vote. Start the server with the newer"
-            + " directory. If most voters have only old copies, move nothing: stop all servers, and save their data with"
-            + " \"synod recover\". If the other voters have a quorum, a server with an empty directory copies their data";
+    public static final String ADVICE =
+            "The copy lacks promises and writes, and must not vote. Start the server with the newer"
+                    + " directory. If most voters have only old copies, move nothing: stop all servers, and save their data with"
+                    + " \"synod recover\". If the other voters have a quorum, a server with an empty directory copies their data";
 
     static final int MAX_STARTS = 1_000;
 
