@@ -20,9 +20,12 @@ final class MisplacedDataTest {
 
     @Test
     void noMixOfTheDirectoriesServesAnEmptyTree() throws IOException {
-        try (Machine machine = new Machine(folder, 1, true)) {
-            List<String> written = machine.start().write("/a", 3, 1);
-            machine.close();
+        Machine machine = new Machine(folder, 1, true);
+        List<String> written;
+        try (machine) {
+            written = machine.start().write("/a", 3, 1);
+        }
+        try (machine) {
             List<String> before = machine.files();
             List<String> places = List.of("data", "log", "new", "data/synod", "log/synod");
 
