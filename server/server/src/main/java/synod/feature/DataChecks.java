@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
-import synod.replica.wire.quorum.ServerProtocol;
+import synod.replica.Capability;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataCheck;
@@ -27,13 +27,13 @@ public final class DataChecks {
             DataProblem problem = DataCheck.of(paths);
             if (problem == null && ensemble != null) {
                 // Only a voter with Multi-Paxos can continue the data of a standalone server.
-                problem = ensemble.own().isObserver() || configuration.protocol() == ServerProtocol.ZAB
+                problem = ensemble.own().isObserver() || mayHaveZooKeeperPeers(configuration)
                         ? DataFolder.otherWriter(paths, ensemble.self())
                         : DataFolder.checkNumber(paths, ensemble.self());
             }
             if (problem == null
                     && ensemble != null
-                    && configuration.protocol() != ServerProtocol.ZAB
+                    && !mayHaveZooKeeperPeers(configuration)
                     && StartHistory.isOldCopy(paths.starts())) {
                 problem = new DataProblem(
                         StartHistory.cause(paths.starts(), "another server"), StartHistory.ADVICE, true);
@@ -48,5 +48,10 @@ public final class DataChecks {
             return new DataProblem(
                     "the data in " + paths.dataDirectory() + " cannot be read", String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns true during a move from Apache ZooKeeper. Such a server neither repairs nor renumbers its data. */
+    public static boolean mayHaveZooKeeperPeers(ServerConfiguration configuration) {
+        return Capability.of(configuration.protocol()).contains(Capability.ZOOKEEPER_PEERS);
     }
 }

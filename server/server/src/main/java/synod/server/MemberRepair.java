@@ -11,7 +11,6 @@ import synod.feature.DataChecks;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.replica.log.UnusableStateException;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.ApacheBlock;
@@ -57,7 +56,7 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
      */
     void run(Features features, StartWait.Display display) throws IOException {
         Ensemble ensemble = configuration.ensemble();
-        DataProblem problem = ensemble == null || configuration.protocol() == ServerProtocol.ZAB
+        DataProblem problem = ensemble == null || DataChecks.mayHaveZooKeeperPeers(configuration)
                 ? null
                 : DataChecks.firstProblem(configuration, features.all());
         if (ensemble == null || problem == null || !problem.isLoss()) {
