@@ -15,6 +15,7 @@ import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
+import synod.server.loop.visit.PeerVisit;
 import synod.server.process.HostEnvironment;
 import synod.server.process.OutageException;
 
@@ -67,8 +68,11 @@ final class EmptyVoters extends PeerVisit {
         EmptyVoters voters = new EmptyVoters(ensemble);
         // Only a server without an ensemble accepts one with an unknown id.
         long unknown = new SecureRandom().nextLong() | 1;
-        if (voters.missing.isEmpty() || voters.visit(configuration, ensemble, environment, unknown, ATTEMPT)) {
-            return null;
+        try (TlsContexts tls = TlsContexts.open(configuration)) {
+            if (voters.missing.isEmpty()
+                    || voters.visit(configuration, ensemble, tls.peers(), environment, unknown, ATTEMPT)) {
+                return null;
+            }
         }
         return new OutageException(
                 "the other voters",

@@ -18,11 +18,12 @@ import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
-import synod.server.data.Remains;
 import synod.server.data.SetAside;
 import synod.server.files.Directories;
 import synod.server.files.TransferException;
 import synod.server.loop.settings.NodeConfiguration;
+import synod.server.loop.visit.QuorumProbe;
+import synod.server.loop.visit.Remains;
 import synod.server.process.HostEnvironment;
 import synod.server.process.OutageException;
 
@@ -66,8 +67,8 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         StartChecks.ports(configuration, features, environment);
         log.warn("{}. Asking the other voters if they can replace this data", problem.cause());
         display.show(new OutageException("a quorum of the other voters", problem.cause(), false, () -> null));
-        try {
-            refuse(problem, new QuorumProbe(ensemble, remains).run(configuration, environment, patience));
+        try (TlsContexts tls = TlsContexts.open(configuration)) {
+            refuse(problem, new QuorumProbe(ensemble, remains).run(configuration, tls.peers(), environment, patience));
         } finally {
             display.clear();
         }
@@ -78,7 +79,7 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         DataPaths paths = aside.paths();
         try {
             DataFolder.refuseRunning(paths);
-            refuse(problem, Remains.doubtAboutOwner(paths, ensemble.self()));
+            refuse(problem, aside.doubtAboutOwner(ensemble.self()));
             Path apache = paths.dataDirectory().resolve("version-2");
             if (!Directories.names(apache).isEmpty() && !ApacheBlock.isIn(paths.dataDirectory())) {
                 refuse(problem, "an empty server does not start next to the files of ZooKeeper in " + apache);

@@ -90,7 +90,7 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
     }
 
     /** Returns true if the journal has a segment. */
-    boolean hasJournal() throws IOException {
+    public boolean hasJournal() throws IOException {
         return Directories.names(journal()).stream().anyMatch(JournalScan::isSegment);
     }
 

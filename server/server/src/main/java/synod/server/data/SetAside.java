@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
 import synod.server.files.DurableFile;
 
 /**
@@ -31,6 +32,28 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
 
     public SetAside(DataPaths paths) {
         this(paths, path -> path.toFile().getUsableSpace());
+    }
+
+    /**
+     * Returns the reason why the data may be in use elsewhere, or null. Each part must be from a run of this server with these paths:
+     * otherwise the mistake is an edit or a mix of volumes, which the operator can take back.
+     */
+    public @Nullable String doubtAboutOwner(NodeId self) throws IOException {
+        if (DataFolder.otherWriter(paths, self) != null) {
+            return "another server has written it";
+        }
+        for (Path part : List.of(paths.root(), paths.snapshots(), paths.journal())) {
+            Stamp stamp = Stamp.in(part);
+            if (stamp != null && (stamp.server() != self.value() || !areSame(stamp.paths(), paths))) {
+                return "the last run of " + part + " had another myid, dataDir or dataLogDir";
+            }
+        }
+        return null;
+    }
+
+    private static boolean areSame(DataPaths one, DataPaths other) {
+        return one.root().normalize().equals(other.root().normalize())
+                && one.journalRoot().normalize().equals(other.journalRoot().normalize());
     }
 
     /** Returns the reason why the data cannot be moved, or why new data would not fit next to it; otherwise null. */

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.loop.visit;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +15,7 @@ import synod.server.loop.settings.NodeConfiguration;
 import synod.server.net.Sockets;
 import synod.server.peers.PeerEvents;
 import synod.server.peers.PeerLinks;
+import synod.server.peers.PeerSecurity;
 import synod.server.peers.StartHistory;
 import synod.server.process.Background;
 import synod.server.process.HostEnvironment;
@@ -23,7 +24,7 @@ import synod.server.process.HostEnvironment;
  * Connections to the other servers for a question before the start. The others check the login and the address as for the member itself.
  * There is no node, so nothing votes and no file changes.
  */
-abstract class PeerVisit implements PeerEvents {
+public abstract class PeerVisit implements PeerEvents {
     private final CountDownLatch answered = new CountDownLatch(1);
     private volatile @Nullable PeerLinks links;
 
@@ -32,41 +33,40 @@ abstract class PeerVisit implements PeerEvents {
      *
      * @param ensembleId servers of other ensembles get no link; 0 for a link to any server
      */
-    final boolean visit(
+    protected final boolean visit(
             ServerConfiguration configuration,
             Ensemble ensemble,
+            PeerSecurity security,
             HostEnvironment environment,
             long ensembleId,
             Duration patience)
             throws IOException {
-        try (TlsContexts tls = TlsContexts.open(configuration)) {
-            Sockets sockets = Sockets.open(configuration.transport());
-            Background names = new Background();
-            PeerLinks peers = new PeerLinks(
-                    sockets,
-                    NodeConfiguration.peers(ensemble, tls.peers(), configuration.memory(), environment),
-                    ensemble.list().membership(),
-                    () -> ensembleId,
-                    () -> 0,
-                    this,
-                    names,
-                    StartHistory.withoutStart(DataPaths.of(configuration).starts()));
-            links = peers;
-            try {
-                peers.start();
-                return answered.await(patience.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            } finally {
-                peers.stop();
-                names.closeAndWait();
-                sockets.close();
-            }
+        Sockets sockets = Sockets.open(configuration.transport());
+        Background names = new Background();
+        PeerLinks peers = new PeerLinks(
+                sockets,
+                NodeConfiguration.peers(ensemble, security, configuration.memory(), environment),
+                ensemble.list().membership(),
+                () -> ensembleId,
+                () -> 0,
+                this,
+                names,
+                StartHistory.withoutStart(DataPaths.of(configuration).starts()));
+        links = peers;
+        try {
+            peers.start();
+            return answered.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            peers.stop();
+            names.closeAndWait();
+            sockets.close();
         }
     }
 
-    final void succeed() {
+    protected final void succeed() {
         answered.countDown();
     }
 

@@ -1,21 +1,19 @@
-package synod.server.data;
+package synod.server.loop.visit;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
 import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
-import synod.kernel.NodeId;
 import synod.multipaxos.Record;
 import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.RecordCodec;
+import synod.server.data.DataPaths;
 import synod.server.disk.UnchangedDisk;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
@@ -27,28 +25,6 @@ public final class Remains {
     private long chosenSlot;
 
     private Remains() {}
-
-    /**
-     * Returns the reason why the data may be in use elsewhere, or null. Each part must be from a run of this server with these paths:
-     * otherwise the mistake is an edit or a mix of volumes, which the operator can take back.
-     */
-    public static @Nullable String doubtAboutOwner(DataPaths paths, NodeId self) throws IOException {
-        if (DataFolder.otherWriter(paths, self) != null) {
-            return "another server has written it";
-        }
-        for (Path part : List.of(paths.root(), paths.snapshots(), paths.journal())) {
-            Stamp stamp = Stamp.in(part);
-            if (stamp != null && (stamp.server() != self.value() || !areSame(stamp.paths(), paths))) {
-                return "the last run of " + part + " had another myid, dataDir or dataLogDir";
-            }
-        }
-        return null;
-    }
-
-    private static boolean areSame(DataPaths one, DataPaths other) {
-        return one.root().normalize().equals(other.root().normalize())
-                && one.journalRoot().normalize().equals(other.journalRoot().normalize());
-    }
 
     /**
      * Reads the journal, and the headers of the snapshots.

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.loop.visit;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import synod.multipaxos.ReplicaIdentity;
 import synod.replica.wire.peer.PeerMessage;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
-import synod.server.data.Remains;
+import synod.server.peers.PeerSecurity;
 import synod.server.process.HostEnvironment;
 
 /**
@@ -28,7 +28,7 @@ import synod.server.process.HostEnvironment;
  * <p>The answer is yes if a leader sends heartbeats to this member, if the voters that answer are enough for both a quorum and a recovery,
  * and if they have everything that the remains of its data have.
  */
-final class QuorumProbe extends PeerVisit {
+public final class QuorumProbe extends PeerVisit {
     private final Ensemble ensemble;
     private final Remains remains;
     private volatile String objection = "the other voters have no leader that reaches this server";
@@ -36,15 +36,16 @@ final class QuorumProbe extends PeerVisit {
     /** For the event loop only. */
     private final SortedMap<NodeId, Message.IdentityReply> answers = new TreeMap<>();
 
-    QuorumProbe(Ensemble ensemble, Remains remains) {
+    public QuorumProbe(Ensemble ensemble, Remains remains) {
         this.ensemble = ensemble;
         this.remains = remains;
     }
 
     /** Returns null as soon as the answer is yes, or the reason against it after a time. */
-    @Nullable
-    String run(ServerConfiguration configuration, HostEnvironment environment, Duration patience) throws IOException {
-        return visit(configuration, ensemble, environment, 0, patience) ? null : objection;
+    public @Nullable String run(
+            ServerConfiguration configuration, PeerSecurity security, HostEnvironment environment, Duration patience)
+            throws IOException {
+        return visit(configuration, ensemble, security, environment, 0, patience) ? null : objection;
     }
 
     @Override
