@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,14 +28,9 @@ final class PeerNamesIT {
     @ParameterizedTest
     @EnumSource(names = {"SYNOD", "ZAB"})
     void serversFindEachOther(Product product) throws IOException {
-        try (Cluster cluster = Cluster.prepareMixed(List.of(product, product, product), List.of(), List.of(), false)) {
+        try (Cluster cluster = withNames(product)) {
             List<ServerProcess> servers = cluster.servers();
             for (ServerProcess server : servers) {
-                Path file = server.folder().resolve("zoo.cfg");
-                Files.writeString(
-                        file, Files.readString(file).replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1"));
-                server.javaOptions(
-                        "-Xmx256m", "-Djdk.net.hosts.file=" + server.folder().resolve("hosts"));
                 publish(server, "127.0.0.1", false);
                 server.start();
             }
@@ -58,9 +54,59 @@ final class PeerNamesIT {
         }
     }
 
+    /** Kubernetes names only ready pods by default. The file of a pod always has its own name. */
+    @Test
+    void serverReturnsAtANewAddressBeforeItsNameDoes() throws IOException {
+        try (Cluster cluster = withNames(Product.SYNOD)) {
+            List<ServerProcess> servers = cluster.servers();
+            for (ServerProcess server : servers) {
+                write(server, "127.0.0.2 db1\n127.0.0.1 db2 db3\n");
+                server.start();
+            }
+            cluster.awaitServing();
+
+            ServerProcess moved = servers.get(0);
+            moved.kill();
+            for (ServerProcess server : servers) {
+                write(server, "127.0.0.1 db2 db3" + (server.id() == 1 ? " db1\n" : "\n"));
+            }
+            moved.start();
+            cluster.awaitServing();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SYNOD", "ZAB"})
+    void serverJoinsWhenItsOwnNameIsCorrected(Product product) throws IOException {
+        try (Cluster cluster = withNames(product)) {
+            String right = "127.0.0.2 db3\n127.0.0.1 db1 db2\n";
+            for (ServerProcess server : cluster.servers()) {
+                write(server, server.id() == 3 ? "127.0.0.1 db1 db2 db3\n" : right);
+                server.start();
+            }
+            ServerProcess misled = cluster.servers().get(2);
+            await().until(() -> misled.ask("ruok").isPresent());
+
+            write(misled, right);
+            await().until(() -> misled.countInLog("has the address 127.0.0.2 now") > 0);
+            cluster.awaitServing();
+        }
+    }
+
+    private static Cluster withNames(Product product) throws IOException {
+        Cluster cluster = Cluster.prepareMixed(List.of(product, product, product), List.of(), List.of(), false);
+        for (ServerProcess server : cluster.servers()) {
+            Path file = server.folder().resolve("zoo.cfg");
+            Files.writeString(file, Files.readString(file).replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1"));
+            server.javaOptions(
+                    "-Xmx256m", "-Djdk.net.hosts.file=" + server.folder().resolve("hosts"));
+        }
+        return cluster;
+    }
+
     /** @param first the address of server 1 */
     private static void publish(ServerProcess server, String first, boolean hasOthers) throws IOException {
-        StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
+        StringBuilder hosts = new StringBuilder();
         for (int id = 1; id <= 3; id++) {
             String live = (id == 1 ? first : "127.0.0.1") + " db" + id + "\n";
             if (id == server.id()) {
@@ -69,7 +115,11 @@ final class PeerNamesIT {
                 hosts.append(DEAD + " db" + id + "\n").append(live);
             }
         }
-        Path next = Files.writeString(server.folder().resolve("hosts.new"), hosts);
+        write(server, hosts.toString());
+    }
+
+    private static void write(ServerProcess server, String hosts) throws IOException {
+        Path next = Files.writeString(server.folder().resolve("hosts.new"), "127.0.0.1 localhost\n" + hosts);
         Files.move(next, server.folder().resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

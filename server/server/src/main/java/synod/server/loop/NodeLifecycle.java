@@ -24,6 +24,7 @@ import synod.server.disk.SnapshotThread;
 import synod.server.loop.NodeState.Phase;
 import synod.server.loop.notes.OperatorLog;
 import synod.server.net.Sockets;
+import synod.server.peers.PeerNames;
 import synod.server.process.Background;
 import synod.server.process.EventFiles;
 import synod.server.process.ExitCode;
@@ -45,7 +46,8 @@ public final class NodeLifecycle {
 
     private final Sockets sockets;
     private final FatalExit fatalExit;
-    private final Background names = new Background();
+    private final Background background = new Background();
+    private final PeerNames names;
     private final SecureRandom random = new SecureRandom();
     private final StallHistory stalls = new StallHistory();
     private final OperatorLog operator;
@@ -64,6 +66,7 @@ public final class NodeLifecycle {
     public NodeLifecycle(Sockets sockets, NodeSettings settings, FatalExit fatalExit) {
         this.sockets = sockets;
         this.fatalExit = fatalExit;
+        this.names = new PeerNames(sockets.loop());
         boolean isAlone = settings.peers() == null;
         this.operator = new OperatorLog(settings.replica().self(), isAlone, () -> view().disconnectedVoters());
         this.events = new NodeEvents(operator, stalls, isAlone);
@@ -71,7 +74,7 @@ public final class NodeLifecycle {
         this.route = new ClientRoute(sockets.loop(), state.loop());
         this.view = new NodeView(sockets.loop(), () -> state, events, route);
         this.members =
-                new MemberFiles(settings, view, others -> state.protocol().setMembers(others), names);
+                new MemberFiles(settings, view, others -> state.protocol().setMembers(others), background);
         events.connect(view.backups());
         events.onMembers(members::onFormed, members::onMembers);
     }
@@ -92,7 +95,7 @@ public final class NodeLifecycle {
         ZabNodeSettings zab = settings.zab();
         if (last == null ? zab == null : last.to() == ServerProtocol.PAXOS) {
             NodeSettings after = last == null ? settings : settings.withReplica(replica.after(last));
-            return new PaxosProtocol(sockets, after, process, names, this::currentServerLines, last);
+            return new PaxosProtocol(sockets, after, process, background, names, this::currentServerLines, last);
         }
         if (zab == null) {
             throw UnusableStateException.ofZab();
@@ -341,6 +344,7 @@ public final class NodeLifecycle {
         state = state.in(Phase.STOPPED);
         closeDisks(false);
         state.protocol().stopLinks();
-        names.closeAndWait();
+        names.close();
+        background.closeAndWait();
     }
 }

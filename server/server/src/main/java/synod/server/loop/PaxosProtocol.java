@@ -23,6 +23,7 @@ import synod.server.disk.SnapshotThread;
 import synod.server.net.Sockets;
 import synod.server.peers.ElectionLinks;
 import synod.server.peers.PeerLinks;
+import synod.server.peers.PeerNames;
 import synod.server.peers.PeerSettings;
 import synod.server.peers.ServerLinks;
 import synod.server.peers.StartHistory;
@@ -52,7 +53,8 @@ final class PaxosProtocol implements NodeProtocol {
             Sockets sockets,
             NodeSettings settings,
             NodeLoop.Context process,
-            Background names,
+            Background background,
+            PeerNames names,
             Supplier<@Nullable String> serverLines,
             @Nullable ProtocolSwitch since) {
         this.settings = settings;
@@ -70,10 +72,11 @@ final class PaxosProtocol implements NodeProtocol {
                 loop::ensembleId,
                 loop::featureLevel,
                 loop,
+                background,
                 names,
                 new StartHistory(
                         settings.journalFolder().toAbsolutePath().resolveSibling("starts"),
-                        names,
+                        background,
                         process.fatalExit()));
         peers.readServerLinesFrom(serverLines);
         loop.connect(peers);

@@ -19,9 +19,9 @@ import synod.server.loop.notes.PeerProgress;
 import synod.server.net.Sockets;
 import synod.server.peers.ElectionLinks;
 import synod.server.peers.PeerGuard;
+import synod.server.peers.PeerNames;
 import synod.server.peers.QuorumLinks;
 import synod.server.peers.ServerLinks;
-import synod.server.process.Background;
 
 /** Node that uses ZAB, the protocol of Apache ZooKeeper. */
 final class ZabProtocol implements NodeProtocol, ServerLinks {
@@ -40,7 +40,7 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
             NodeSettings settings,
             ZabNodeSettings zab,
             NodeLoop.Context process,
-            Background names,
+            PeerNames names,
             @Nullable ProtocolSwitch since) {
         this.loop = new ZabLoop(process, zab.links().own());
         this.settings = settings;

@@ -23,22 +23,29 @@ public final class AllAddresses {
 
     private AllAddresses() {}
 
-    /**
-     * Looks up a name, which can block. Returns no address if the name is unknown. The preferred IP version comes first.
-     * Otherwise the order is random, because another server may accept connections at an old address.
-     */
+    /** Looks up a name, which can block. Returns no address if the name is unknown. */
     public static List<InetSocketAddress> of(HostPort named) {
-        List<InetAddress> addresses;
         try {
-            addresses = new ArrayList<>(List.of(InetAddress.getAllByName(named.host())));
+            return inOrder(List.of(InetAddress.getAllByName(named.host())), named.port());
         } catch (UnknownHostException e) {
             return List.of();
         }
+    }
+
+    /**
+     * Returns the addresses of a name in the order of the attempts. The preferred IP version comes first. Otherwise the order is random,
+     * because another server may accept connections at an old address.
+     */
+    static List<InetSocketAddress> inOrder(List<InetAddress> found, int port) {
+        if (found.isEmpty()) {
+            return List.of();
+        }
+        List<InetAddress> addresses = new ArrayList<>(found);
         int preferredLength = addresses.get(0).getAddress().length;
         Collections.shuffle(addresses);
         addresses.sort(Comparator.comparing(address -> address.getAddress().length != preferredLength));
         return addresses.stream()
-                .map(address -> new InetSocketAddress(address, named.port()))
+                .map(address -> new InetSocketAddress(address, port))
                 .toList();
     }
 

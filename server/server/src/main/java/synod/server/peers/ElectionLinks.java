@@ -26,7 +26,6 @@ import synod.replica.wire.quorum.ElectionHello;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.NotificationCodec;
 import synod.server.net.Sockets;
-import synod.server.process.Background;
 import synod.server.process.RateLimitedLog;
 
 /**
@@ -57,7 +56,7 @@ public final class ElectionLinks {
     private final Sockets sockets;
     private final QuorumLinkSettings settings;
     private final ElectionEvents events;
-    private final Background names;
+    private final PeerNames names;
     private final NodeId self;
     private final PeerGuard guard;
     private final RateLimitedLog warnings = new RateLimitedLog(WARNING_NANOS);
@@ -68,16 +67,18 @@ public final class ElectionLinks {
     private final Map<NodeId, ElectionConnection> open = new TreeMap<>();
     private final Map<NodeId, Bytes> lastVotes = new TreeMap<>();
     private final Map<NodeId, DialAttempts> attempts = new TreeMap<>();
-    private @Nullable Channel listener;
+    private final PeerListener listener;
     private boolean isStopped;
 
-    public ElectionLinks(Sockets sockets, QuorumLinkSettings settings, ElectionEvents events, Background names) {
+    public ElectionLinks(Sockets sockets, QuorumLinkSettings settings, ElectionEvents events, PeerNames names) {
         this.sockets = sockets;
         this.settings = settings;
         this.events = events;
         this.names = names;
         this.self = settings.own().id();
         this.guard = new PeerGuard(settings.security(), events::memberHosts);
+        HostPort address = settings.listen(settings.own().electionAddress());
+        this.listener = new PeerListener(sockets, names, address, initializer(null, address), events::memberHosts);
     }
 
     private @Nullable HostPort addressOf(NodeId server) {
@@ -87,13 +88,7 @@ public final class ElectionLinks {
 
     /** Begins to listen. Not for the event loop. */
     public void start() throws IOException {
-        HostPort address = settings.listen(settings.own().electionAddress());
-        ChannelFuture bound =
-                sockets.listen(address, -1, initializer(null, address)).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException("cannot listen for elections at " + address + ": " + Sockets.reason(bound));
-        }
-        listener = bound.channel();
+        listener.start("elections");
     }
 
     private ChannelInitializer<SocketChannel> initializer(@Nullable NodeId dialled, HostPort address) {
@@ -113,10 +108,7 @@ public final class ElectionLinks {
 
     /** Closes everything for good. Not for the event loop. */
     public void stop() {
-        Channel listening = listener;
-        if (listening != null) {
-            Sockets.closeAndWait(listening);
-        }
+        listener.stop();
         sockets.loop()
                 .submit(() -> {
                     isStopped = true;
@@ -191,15 +183,14 @@ public final class ElectionLinks {
         if (isStopped || address == null || open.containsKey(to)) {
             return false;
         }
-        // Looking up a name can block.
-        names.execute(() -> {
+        names.lookUp(address.host(), answer -> {
             Bootstrap bootstrap = new Bootstrap()
                     .group(sockets.loop())
                     .channel(sockets.stream())
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                     .handler(initializer(to, address));
-            AllAddresses.connect(bootstrap, AllAddresses.of(address), failure -> {
+            AllAddresses.connect(bootstrap, AllAddresses.inOrder(answer.addresses(), address.port()), failure -> {
                 if (failure != null) {
                     onDialFailed(to);
                 }

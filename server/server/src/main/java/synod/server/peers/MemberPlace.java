@@ -10,12 +10,14 @@ import synod.replica.wire.peer.PeerHello;
 
 /**
  * Decides whether a process is the member whose number it names. A copy of a disk has everything that the member has, except its address.
- * So the member is the process at the address that this server has for it. There are three proofs:
+ * So the member is the process at the address that this server has for it. There are four proofs:
  *
  * <ul>
  *   <li>The connection comes from that host, and the process listens at that address. This needs no path back to it.
  *   <li>The process has answered a connection to that address. This works through NAT and proxies, and with earlier releases.
  *   <li>This server has never resolved the name of the member, and the process has that name and port in its own line.
+ *   <li>The name server has withdrawn that name, and the member does not answer at its last address. The process has that name and port in its
+ *       own line, and its machine resolves the name to the source of the connection. Kubernetes names a pod only when it is ready.
  * </ul>
  *
  * <p>This guards against mistakes. Against attackers, servers need TLS or SASL. For the event loop only.
@@ -23,6 +25,12 @@ import synod.replica.wire.peer.PeerHello;
 final class MemberPlace {
     private List<InetSocketAddress> addresses = List.of();
     private int unresolvedName;
+    private int withdrawnName;
+
+    /** True if the last attempt to connect has not found the member at its address. */
+    private boolean isVacant;
+
+    private boolean hasAnswered;
     private long provedIncarnation;
     private long doubtedIncarnation;
     private int doubts;
@@ -51,7 +59,9 @@ final class MemberPlace {
         return wasIdle;
     }
 
-    void onLookedUp(@Nullable HostPort named, List<InetSocketAddress> found) {
+    /** @param outcome of the lookup of {@code named} */
+    void onLookedUp(@Nullable HostPort named, PeerNames.Outcome outcome, List<InetSocketAddress> found) {
+        withdrawnName = outcome == PeerNames.Outcome.MISSING ? nameOf(named) : 0;
         isLookingUp = false;
         addresses = found.isEmpty() ? addresses : found;
         unresolvedName = addresses.isEmpty() ? nameOf(named) : 0;
@@ -60,6 +70,19 @@ final class MemberPlace {
     /** Trusts a process from now on, also if the address of the member changes while it runs. */
     void onProved(long incarnation) {
         provedIncarnation = incarnation;
+        withdrawnName = 0;
+        isVacant = false;
+        hasAnswered = true;
+    }
+
+    /** An attempt to connect to the address of the member begins. */
+    void onDialBegun() {
+        hasAnswered = false;
+    }
+
+    /** An attempt to connect has ended without a link. */
+    void onDialFailed() {
+        isVacant = !hasAnswered;
     }
 
     /**
@@ -69,6 +92,24 @@ final class MemberPlace {
      * @param to the address of this server in that connection
      */
     boolean isMember(PeerHello said, InetAddress from, InetAddress to) {
+        return isKnown(said, from, to) || hasMoved(said, from);
+    }
+
+    /** Returns true if the sender of a hello has only the last proof. */
+    boolean isAheadOfItsName(PeerHello said, InetAddress from, InetAddress to) {
+        return !isKnown(said, from, to) && hasMoved(said, from);
+    }
+
+    private boolean hasMoved(PeerHello said, InetAddress from) {
+        return isVacant
+                && withdrawnName != 0
+                && withdrawnName == said.place().name()
+                && addresses.stream()
+                        .anyMatch(last ->
+                                said.place().listener() == checksum(new InetSocketAddress(from, last.getPort())));
+    }
+
+    private boolean isKnown(PeerHello said, InetAddress from, InetAddress to) {
         int listener = said.place().listener();
         boolean isLocal = from.isLoopbackAddress() || from.equals(to);
         return said.incarnation() == provedIncarnation

@@ -146,7 +146,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
 
     private void sayHello(NodeId to, boolean isDoubted) {
         ByteWriter out = new ByteWriter(PeerHello.LENGTH);
-        links.hello(to, isMuted, isDoubted).encode(out);
+        links.hello(to, this, isDoubted).encode(out);
         channel.writeAndFlush(Unpooled.wrappedBuffer(out.array(), 0, out.length()));
     }
 
@@ -224,7 +224,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
         boolean isDoubted = links.doubts(said, this) || said.place().doubtsReceiver();
         String objection = links.objection(said, this);
         if (objection == null && !isDoubted && !isMuted) {
-            objection = links.objectionToStart(said);
+            objection = links.objectionToStart(said, this);
         }
         if (!isDialled) {
             // Answer a refused peer too, so that it can log the reason.

@@ -1,7 +1,6 @@
 package synod.server.peers;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
@@ -82,6 +81,16 @@ public final class PeerLinks implements ServerLinks {
         @Nullable
         HostPort address;
 
+        /** The address in the file at the start, until the first connection. The members may have missed an edit. */
+        @Nullable
+        HostPort listed;
+
+        /** True if the last attempt to connect went to {@link #address}. */
+        boolean hasTriedAddress;
+
+        /** True if the next greeting names the address of its connection, see {@link #listenerIn}. */
+        boolean namesSource;
+
         @Nullable
         PeerConnection connection;
 
@@ -104,6 +113,16 @@ public final class PeerLinks implements ServerLinks {
         Link(@Nullable HostPort address) {
             this.address = address;
         }
+
+        /** Returns the address for the next attempt to connect. Two different ones take turns. */
+        @Nullable
+        HostPort nextTarget() {
+            hasTriedAddress = !hasTriedAddress || address == null || listed == null || listed.equals(address);
+            if (hasTriedAddress) {
+                place.onDialBegun();
+            }
+            return hasTriedAddress ? address : listed;
+        }
     }
 
     private final Sockets sockets;
@@ -113,6 +132,8 @@ public final class PeerLinks implements ServerLinks {
     private final IntSupplier featureLevel;
     private final PeerEvents events;
     private final Executor background;
+    private final PeerNames names;
+    private final PeerListener listener;
     private final StartHistory starts;
     private final PeerBuffers buffers;
     private final PeerGuard guard;
@@ -124,14 +145,13 @@ public final class PeerLinks implements ServerLinks {
     private List<PeerConnection> flushing = new ArrayList<>();
     private int unidentified;
     private boolean isStopped;
-    private volatile @Nullable Channel listener;
     private Supplier<@Nullable String> serverLines = () -> null;
 
     /**
      * @param configured the members of the configuration; until an ensemble is formed, a peer with other voters is refused
      * @param ensembleId supplies the id of this server's ensemble, or 0 if it is unknown
      * @param featureLevel supplies the feature level of this server's state, or 0 if it has none yet
-     * @param background runs work that may block, such as name lookups
+     * @param background runs work that may block, such as reading the configuration
      */
     public PeerLinks(
             Sockets sockets,
@@ -141,6 +161,7 @@ public final class PeerLinks implements ServerLinks {
             IntSupplier featureLevel,
             PeerEvents events,
             Executor background,
+            PeerNames names,
             StartHistory starts) {
         this.starts = starts;
         this.sockets = sockets;
@@ -152,7 +173,10 @@ public final class PeerLinks implements ServerLinks {
         this.featureLevel = featureLevel;
         this.events = events;
         this.background = background;
+        this.names = names;
+        this.listener = new PeerListener(sockets, names, settings.listen(), new Acceptor(), this::memberHosts);
         settings.peers().forEach((peer, address) -> links.put(peer, new Link(address)));
+        links.values().forEach(link -> link.listed = link.address);
     }
 
     /**
@@ -173,28 +197,20 @@ public final class PeerLinks implements ServerLinks {
      */
     public int start() throws IOException {
         sockets.loop().execute(() -> links.forEach((peer, link) -> lookUp(peer, link, () -> null, () -> {})));
-        var bound = sockets.listen(settings.listen(), -1, new Acceptor()).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(
-                    "cannot listen for peers at " + settings.listen() + ": " + Sockets.reason(bound), bound.cause());
-        }
-        listener = bound.channel();
+        listener.start("peers");
         sockets.loop().execute(() -> links.forEach((peer, link) -> dialAfter(firstPauseMillis(peer), peer, link)));
         return port();
     }
 
     /** Returns the port on which this server listens; -1 before {@link #start}. */
     public int port() {
-        Channel open = listener;
-        return open == null ? -1 : ((InetSocketAddress) open.localAddress()).getPort();
+        InetSocketAddress address = listener.address();
+        return address == null ? -1 : address.getPort();
     }
 
     /** Closes the listener and all connections. Not for the event loop. */
     public void stop() {
-        Channel open = listener;
-        if (open != null) {
-            Sockets.closeAndWait(open);
-        }
+        listener.stop();
         sockets.loop()
                 .submit(() -> {
                     isStopped = true;
@@ -236,6 +252,10 @@ public final class PeerLinks implements ServerLinks {
                 Link link = new Link(address);
                 links.put(peer, link);
                 begin(peer, link);
+            }
+            if (names.lastOf(address.host()).isEmpty()) {
+                // A member that always dials must have a last address too.
+                names.lookUp(address.host(), answer -> {});
             }
         });
     }
@@ -345,16 +365,14 @@ public final class PeerLinks implements ServerLinks {
     }
 
     private void dial(NodeId peer, Link link) {
-        HostPort named = link.address;
-        if (isStopped || link.connection != null || named == null) {
+        HostPort named = isStopped || link.connection != null ? null : link.nextTarget();
+        if (named == null) {
             link.isDialling = false;
             return;
         }
-        // A name lookup can take seconds and must not block the event loop.
-        background.execute(() -> {
-            List<InetSocketAddress> addresses = AllAddresses.of(named);
-            sockets.loop().execute(() -> dial(peer, link, named, addresses));
-        });
+        names.lookUp(
+                named.host(),
+                answer -> dial(peer, link, named, AllAddresses.inOrder(answer.addresses(), named.port())));
     }
 
     private void dial(NodeId peer, Link link, HostPort named, List<InetSocketAddress> addresses) {
@@ -388,6 +406,7 @@ public final class PeerLinks implements ServerLinks {
     }
 
     private void onDialFailed(NodeId peer, Link link) {
+        link.place.onDialFailed();
         link.isDialling = false;
         if (isDialledByUs(peer)) {
             dialLater(peer, link);
@@ -439,7 +458,13 @@ public final class PeerLinks implements ServerLinks {
                                     + ". If it belongs to another ensemble, correct its server lines. If it has moved, correct server."
                                     + peer.value() + " here");
         }
-        if (!connection.isDialled()) {
+        if (connection.isDialled()) {
+            link.namesSource = !link.namesSource;
+            HostPort own = ownLine();
+            if (own != null) {
+                names.lookUp(own.host(), answer -> {});
+            }
+        } else {
             InetAddress from = connection.remoteHost();
             InetAddress to = connection.localHost();
             lookUp(peer, link, serverLines, () -> {
@@ -463,15 +488,34 @@ public final class PeerLinks implements ServerLinks {
             ServerLine edited = ServerList.parse(Objects.requireNonNullElse(lines.get(), ""))
                     .find(peer);
             HostPort configured = edited == null ? settings.peers().get(peer) : edited.peerAddress();
-            List<InetSocketAddress> found = Stream.concat(Stream.ofNullable(ofMembers), Stream.ofNullable(configured))
-                    .distinct()
-                    .flatMap(named -> AllAddresses.of(named).stream())
-                    .toList();
-            sockets.loop().execute(() -> {
-                link.place.onLookedUp(ofMembers, found);
-                then.run();
-            });
+            sockets.loop()
+                    .execute(() -> lookUp(
+                            ofMembers,
+                            (outcome, first) -> lookUp(
+                                    Objects.equals(configured, ofMembers) ? null : configured, (other, second) -> {
+                                        link.place.onLookedUp(
+                                                ofMembers,
+                                                outcome,
+                                                Stream.concat(first.stream(), second.stream())
+                                                        .toList());
+                                        then.run();
+                                    })));
         });
+    }
+
+    private void lookUp(@Nullable HostPort named, BiConsumer<PeerNames.Outcome, List<InetSocketAddress>> then) {
+        if (named == null) {
+            then.accept(PeerNames.Outcome.UNKNOWN, List.of());
+            return;
+        }
+        names.lookUp(
+                named.host(),
+                answer -> then.accept(answer.outcome(), AllAddresses.inOrder(answer.addresses(), named.port())));
+    }
+
+    private static boolean isAheadOfItsName(Link link, PeerHello said, PeerConnection connection) {
+        return !connection.isDialled()
+                && link.place.isAheadOfItsName(said, connection.remoteHost(), connection.localHost());
     }
 
     /** Returns true if a certificate or principal is of another host, such as a client's. A joining server has no line yet. */
@@ -539,14 +583,15 @@ public final class PeerLinks implements ServerLinks {
 
     /**
      * Returns a reason if a peer has met another copy of this server's data. Only the word of a member stops this server: any other
-     * process may belong to a copy of the whole ensemble.
+     * process may belong to a copy of the whole ensemble. So may one that is only known by a withdrawn name.
      */
     @Nullable
-    String objectionToStart(PeerHello said) {
+    String objectionToStart(PeerHello said, PeerConnection connection) {
         Link link = links.get(said.from());
-        boolean agrees = (link != null && link.address != null)
-                ? starts.check(said.from(), said.known())
-                : starts.contains(said.known());
+        boolean agrees = starts.contains(said.known());
+        if (link != null && link.address != null && (agrees || !isAheadOfItsName(link, said, connection))) {
+            agrees = starts.check(said.from(), said.known());
+        }
         return agrees ? null : "knows a start that is missing in the data directory of this server";
     }
 
@@ -577,12 +622,34 @@ public final class PeerLinks implements ServerLinks {
         return nodes.stream().map(node -> Integer.toString(node.value())).collect(Collectors.joining(", "));
     }
 
-    /** Returns the greeting of this server to a peer. */
-    PeerHello hello(NodeId to, boolean isMuted, boolean isDoubted) {
-        Channel open = listener;
-        int address =
-                open != null && open.localAddress() instanceof InetSocketAddress own ? MemberPlace.checksum(own) : 0;
+    private @Nullable HostPort ownLine() {
         ServerLine line = ServerList.of(configured).find(settings.self());
+        return line == null ? null : line.peerAddress();
+    }
+
+    /**
+     * Returns the checksum of the address at which this server listens. If that is everywhere and the peer has doubts, every other greeting
+     * names the address of its connection instead, provided that this machine resolves the own name to it.
+     */
+    private int listenerIn(PeerConnection connection, @Nullable Link link) {
+        InetSocketAddress bound = listener.address();
+        HostPort own = ownLine();
+        if (bound == null) {
+            return 0;
+        }
+        boolean namesSource = link != null
+                && link.namesSource
+                && connection.isDialled()
+                && bound.getAddress().isAnyLocalAddress()
+                && own != null
+                && names.lastOf(own.host()).contains(connection.localHost());
+        return MemberPlace.checksum(
+                namesSource ? new InetSocketAddress(connection.localHost(), bound.getPort()) : bound);
+    }
+
+    /** Returns the greeting of this server to a peer. */
+    PeerHello hello(NodeId to, PeerConnection connection, boolean isDoubted) {
+        boolean isMuted = connection.isMuted();
         return new PeerHello(
                 FeatureLevel.SUPPORTED,
                 featureLevel.getAsInt(),
@@ -595,7 +662,7 @@ public final class PeerLinks implements ServerLinks {
                 linkedIncarnation(to),
                 isMuted ? PeerHello.Start.NONE : starts.own(),
                 isDoubted ? PeerHello.Start.NONE : starts.of(to),
-                new PeerHello.Place(address, MemberPlace.nameOf(line == null ? null : line.peerAddress()), isDoubted));
+                new PeerHello.Place(listenerIn(connection, links.get(to)), MemberPlace.nameOf(ownLine()), isDoubted));
     }
 
     void onRefused(PeerConnection connection, PeerHello said, String objection) {
@@ -618,6 +685,15 @@ public final class PeerLinks implements ServerLinks {
             older.drop();
             events.onLinkDown(peer);
         }
+        if (link.address != null && isAheadOfItsName(link, said, connection)) {
+            log.info(
+                    "accepted server {} from {}: the name {} does not exist, and the server has left its last address",
+                    peer.value(),
+                    connection.remoteHost().getHostAddress(),
+                    link.address.host());
+            names.onMoved(link.address.host(), connection.remoteHost());
+        }
+        link.listed = null;
         link.connection = connection;
         link.supported = said.supported();
         link.incarnation = said.incarnation();
@@ -647,6 +723,7 @@ public final class PeerLinks implements ServerLinks {
             return;
         }
         if (connection.isDialled() && !connection.wasOpen()) {
+            link.place.onDialFailed();
             link.isDialling = false;
         }
         if (link.connection == connection) {

@@ -27,7 +27,6 @@ import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
 import synod.server.net.Sockets;
-import synod.server.process.Background;
 
 /** Connections between learners and leaders of a ZooKeeper ensemble. Each has a number. For the event loop only. */
 // Ignore these futures: a failed write or close also closes the channel.
@@ -44,22 +43,25 @@ public final class QuorumLinks {
     private final Sockets sockets;
     private final QuorumLinkSettings settings;
     private final QuorumEvents events;
-    private final Background names;
+    private final PeerNames names;
     private final PeerGuard guard;
     private final Map<Long, Connection> connections = new TreeMap<>();
     private final List<Connection> written = new ArrayList<>();
-    private @Nullable Channel listener;
+    private final PeerListener listener;
 
     /** Number of the last accepted connection. The numbers of other connections begin with random bits. */
     private long lastAccepted;
 
     public QuorumLinks(
-            Sockets sockets, QuorumLinkSettings settings, QuorumEvents events, Background names, PeerGuard guard) {
+            Sockets sockets, QuorumLinkSettings settings, QuorumEvents events, PeerNames names, PeerGuard guard) {
         this.guard = guard;
         this.sockets = sockets;
         this.settings = settings;
         this.events = events;
         this.names = names;
+        // The election port has the same name, and reports a loopback address.
+        this.listener = new PeerListener(
+                sockets, names, settings.listen(settings.own().peerAddress()), new Acceptor(), List::of);
     }
 
     /** Bytes that are written together. A confirmation may be due when they have left. */
@@ -175,24 +177,20 @@ public final class QuorumLinks {
 
     /** Begins to listen for learners. Not for the event loop. */
     public void start() throws IOException {
-        HostPort address = settings.listen(settings.own().peerAddress());
-        ChannelFuture bound = sockets.listen(address, -1, new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        if (connections.size() >= MAX_CONNECTIONS) {
-                            channel.close();
-                            return;
-                        }
-                        channel.config().setKeepAlive(true);
-                        guard.accept(channel, PeerGuard.Port.QUORUM);
-                        channel.pipeline().addLast(accept());
-                    }
-                })
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException("cannot listen for servers at " + address + ": " + Sockets.reason(bound));
+        listener.start("servers");
+    }
+
+    private final class Acceptor extends ChannelInitializer<SocketChannel> {
+        @Override
+        protected void initChannel(SocketChannel channel) {
+            if (connections.size() >= MAX_CONNECTIONS) {
+                channel.close();
+                return;
+            }
+            channel.config().setKeepAlive(true);
+            guard.accept(channel, PeerGuard.Port.QUORUM);
+            channel.pipeline().addLast(accept());
         }
-        listener = bound.channel();
     }
 
     private Connection accept() {
@@ -205,10 +203,7 @@ public final class QuorumLinks {
 
     /** Closes everything for good. Not for the event loop. */
     public void stop() {
-        Channel listening = listener;
-        if (listening != null) {
-            Sockets.closeAndWait(listening);
-        }
+        listener.stop();
         sockets.loop().submit(this::closeAll).awaitUninterruptibly();
     }
 
@@ -233,12 +228,15 @@ public final class QuorumLinks {
                         channel.pipeline().addLast(connection);
                     }
                 });
-        // Looking up a name can block.
-        names.execute(() -> AllAddresses.connect(bootstrap, AllAddresses.of(addresses.peerAddress()), failure -> {
-            if (failure != null) {
-                onEnd(connection);
-            }
-        }));
+        HostPort named = addresses.peerAddress();
+        names.lookUp(
+                named.host(),
+                answer -> AllAddresses.connect(
+                        bootstrap, AllAddresses.inOrder(answer.addresses(), named.port()), failure -> {
+                            if (failure != null) {
+                                onEnd(connection);
+                            }
+                        }));
     }
 
     private void onEnd(Connection connection) {

@@ -104,7 +104,10 @@ class ElectionLinksTest {
 
     private ElectionLinks links(PeerSecurity security) {
         return new ElectionLinks(
-                sockets, new QuorumLinkSettings(own, false, 1 << 20, 30_000, security), new Events(), names);
+                sockets,
+                new QuorumLinkSettings(own, false, 1 << 20, 30_000, security),
+                new Events(),
+                new PeerNames(sockets.loop()));
     }
 
     private ElectionLinks linksWithTls(long handshakeMillis) throws Exception {

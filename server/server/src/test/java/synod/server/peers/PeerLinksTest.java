@@ -97,6 +97,7 @@ final class PeerLinksTest {
                     () -> LEVEL,
                     this,
                     background,
+                    new PeerNames(sockets.loop()),
                     new StartHistory(starts, Runnable::run, (code, line, cause) -> events.add(code)));
         }
 
@@ -107,6 +108,7 @@ final class PeerLinksTest {
                     .thenRunAsync(() -> {}, background)
                     .thenRunAsync(() -> {}, sockets.loop())
                     .join();
+            sockets.loop().submit(() -> {}).awaitUninterruptibly();
         }
 
         void send(NodeId to, PeerMessage message) {

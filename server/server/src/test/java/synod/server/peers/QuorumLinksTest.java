@@ -15,7 +15,6 @@ import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
 import synod.server.net.Sockets;
-import synod.server.process.Background;
 import synod.testkit.Ports;
 
 /** Tests the limits for connections between servers with ZAB. */
@@ -53,7 +52,7 @@ class QuorumLinksTest {
     void confirmsBytesWhenTheyHaveLeft() throws Exception {
         try (ServerSocket port = Ports.listen();
                 Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
-                Background names = new Background()) {
+                PeerNames names = new PeerNames(sockets.loop())) {
             ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port.getLocalPort() + ":1");
             OneLeader events = new OneLeader(line, connection -> {}, new CompletableFuture<>());
             QuorumLinks links = new QuorumLinks(
@@ -85,7 +84,7 @@ class QuorumLinksTest {
         ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port + ":1");
         CompletableFuture<Long> first = new CompletableFuture<>();
         try (Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
-                Background names = new Background()) {
+                PeerNames names = new PeerNames(sockets.loop())) {
             QuorumLinks[] links = new QuorumLinks[1];
             QuorumEvents answersFirst = new OneLeader(
                     line,

@@ -15,6 +15,7 @@ import synod.server.loop.settings.NodeConfiguration;
 import synod.server.net.Sockets;
 import synod.server.peers.PeerEvents;
 import synod.server.peers.PeerLinks;
+import synod.server.peers.PeerNames;
 import synod.server.peers.PeerSecurity;
 import synod.server.peers.StartHistory;
 import synod.server.process.Background;
@@ -42,7 +43,8 @@ public abstract class PeerVisit implements PeerEvents {
             Duration patience)
             throws IOException {
         Sockets sockets = Sockets.open(configuration.transport());
-        Background names = new Background();
+        Background background = new Background();
+        PeerNames names = new PeerNames(sockets.loop());
         PeerLinks peers = new PeerLinks(
                 sockets,
                 NodeConfiguration.peers(ensemble, security, configuration.memory(), environment),
@@ -50,6 +52,7 @@ public abstract class PeerVisit implements PeerEvents {
                 () -> ensembleId,
                 () -> 0,
                 this,
+                background,
                 names,
                 StartHistory.withoutStart(DataPaths.of(configuration).starts()));
         links = peers;
@@ -61,7 +64,8 @@ public abstract class PeerVisit implements PeerEvents {
             return false;
         } finally {
             peers.stop();
-            names.closeAndWait();
+            names.close();
+            background.closeAndWait();
             sockets.close();
         }
     }
