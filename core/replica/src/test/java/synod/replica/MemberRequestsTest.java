@@ -703,6 +703,35 @@ final class MemberRequestsTest {
         assertThat(ensemble.node(1).replica().members().hasEditedAddresses()).isFalse();
     }
 
+    /** Moves all servers, and makes a change before any server knows that the files of the others are edited. */
+    private void changeBeforeTheMove(String moved, String joining) {
+        ensemble.runUntilServing();
+        ensemble.lost = message -> message instanceof PeerMessage.Progress;
+        ensemble.all().forEach(node -> editWithReconfig(node, moved));
+        ensemble.runUntilServing();
+        assertThat(root(leader()).reconfig(joining, null, null, -1).error()).isZero();
+        ensemble.lost = message -> false;
+        ensemble.run(5_000);
+    }
+
+    @Test
+    void moveFollowsAChangeThatWasFaster() {
+        String moved = list(1, 2, 3).text().replace("host", "moved");
+        String observer = line(4).replace("participant", "observer");
+
+        changeBeforeTheMove(moved, observer);
+
+        assertThat(leader().replica().members().servers()).isEqualTo(ServerList.parse(moved + observer));
+        assertThat(leader().replica().members().hasEditedAddresses()).isFalse();
+    }
+
+    @Test
+    void moveDoesNotUndoAnAddressThatAChangeHasSet() {
+        changeBeforeTheMove(list(1, 2, 3).text().replace("host", "moved"), line(3).replace("host", "third"));
+
+        assertThat(leader().replica().members().servers().text()).contains("third3");
+    }
+
     @Test
     void changeBringsNoFormerAddressBackWhileTheFilesDiffer() {
         ensemble.runUntilServing();

@@ -94,6 +94,7 @@ public final class MemberChanges {
     private final QuestionTokens tokens = new QuestionTokens();
     private final FileNotes fileNotes;
     private final long versionAtStart;
+    private final ServerList serversAtStart;
     private @Nullable MemberRequest request;
     private long askAt;
     private long completeSlot;
@@ -125,6 +126,7 @@ public final class MemberChanges {
         this.pauseNanos = pauseNanos;
         this.fileNotes = new FileNotes(notes, now);
         this.versionAtStart = newestVersion();
+        this.serversAtStart = ServerList.of(log.membership());
         this.reviewAt = now;
         this.changedAt = now;
         this.refusedFileUntil = now;
@@ -200,7 +202,23 @@ public final class MemberChanges {
     }
 
     private boolean isFileNew() {
-        return settings.isNew() && newestVersion() == versionAtStart;
+        return settings.isNew() && (newestVersion() == versionAtStart || isMoveOpen());
+    }
+
+    /**
+     * Returns true if the members lack addresses of the file, and no change since the start has set a third one. A change
+     * that was faster than the reports of the files must not end their move.
+     */
+    private boolean isMoveOpen() {
+        ServerList file = listed.of(self);
+        if (settings.followsFiles() || file == null) {
+            return false;
+        }
+        ServerList before = listed.named(serversAtStart);
+        List<ServerLine> unmoved = listed.named(ServerList.of(log.membership())).servers().stream()
+                .filter(line -> file.find(line.id()) != null && !line.hasAddressesIn(file))
+                .toList();
+        return !unmoved.isEmpty() && unmoved.stream().allMatch(line -> line.hasAddressesIn(before));
     }
 
     /** Returns true if this server was asked for a change that has not ended. */
