@@ -345,8 +345,10 @@ public final class Server implements AutoCloseable {
     private String reliableMembers() {
         Node replica = node.replica();
         if (replica != null && replica.supports(Capability.MEMBER_REQUESTS)) {
-            // With edited addresses, the members are about to follow the file.
+            // With edited addresses, the members are about to follow the file. Outdated members may have former
+            // addresses.
             return replica.members().hasEditedAddresses()
+                            || replica.members().version() != replica.members().newestVersion()
                     ? ""
                     : ownAddress.keptIn(node.membershipText(), replica.members().servers());
         }

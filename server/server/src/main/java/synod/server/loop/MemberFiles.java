@@ -105,7 +105,10 @@ public final class MemberFiles {
         if (replica != null && replica.supports(Capability.MEMBER_REQUESTS)) {
             MemberChanges changes = replica.members();
             if (version >= 0 && version != changes.newestVersion()) {
-                record(currentLines);
+                // New addresses that this change has missed still count as an edit.
+                if (!changes.hasEditedAddresses()) {
+                    record(currentLines);
+                }
             } else if (version < 0 && changes.newestVersion() > 0 && areLinesInForce()) {
                 // The operator has adapted the file to the members. A later return to the recorded lines is an edit.
                 record(() -> null);

@@ -1,0 +1,75 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.feature.members.DynamicConfigFiles;
+import synod.server.config.Ensemble;
+import synod.server.process.HostEnvironment;
+import synod.testkit.Await;
+import synod.testkit.Ports;
+
+/** All servers get new addresses while they are stopped, and a script changes the members as soon as they serve. */
+@Tag("full")
+final class MovedMembersTest extends ServersTestCase {
+    private static String line(int number) {
+        return "server." + number + "=127.0.0.1:" + Ports.free() + ":" + number + ":participant\n";
+    }
+
+    private Path file(int number) {
+        return folder.resolve(number + "/zoo.cfg");
+    }
+
+    private String linesOf(int number) {
+        Ensemble ensemble = Main.read(List.of(file(number).toString())).ensemble();
+        return ensemble == null ? "" : ensemble.list().text();
+    }
+
+    private void configure(String lines) throws IOException {
+        for (int number = 1; number <= 3; number++) {
+            Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
+            Files.writeString(home.resolve("myid"), Integer.toString(number));
+            Files.writeString(
+                    file(number),
+                    "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\nreconfigEnabled=true\nskipACL=yes\n"
+                            + "dataDir=" + home + "\n" + lines);
+        }
+    }
+
+    private void startAll() throws IOException {
+        for (int number : List.of(1, 2, 3)) {
+            Server server = startExactly(Files.readString(file(number)), HostEnvironment.real());
+            server.readServerLinesFrom(() -> linesOf(number));
+            server.writeMembersTo(new DynamicConfigFiles(file(number)), 10);
+        }
+        await(() -> servers.stream().allMatch(Server::isServing));
+    }
+
+    private void stopAll() {
+        List.copyOf(servers).forEach(this::close);
+    }
+
+    @Test
+    void filesKeepTheNewAddresses() throws IOException {
+        configure(line(1) + line(2) + line(3));
+        startAll();
+        stopAll();
+        String moved = line(1) + line(2) + line(3);
+        configure(moved);
+        startAll();
+
+        String observer = line(4).replace("participant", "observer;127.0.0.1:" + Ports.free());
+        Reconfig.add(servers.get(0), observer);
+
+        for (int number : List.of(1, 2, 3)) {
+            assertThat(Await.text(() -> linesOf(number), observer)).isEqualTo(moved + observer);
+        }
+        stopAll();
+        startAll();
+    }
+}
