@@ -331,7 +331,9 @@ public final class MigrateVerb {
                 all.forEach(SwitchOptions.Report::requireRoom);
                 JsonPart answer = leaderOf(all).run("migration_switch", request);
                 String obstacle = answer.textOrNull("obstacle");
-                if (obstacle != null) {
+                if (answer.flag("is_obstacle_brief")) {
+                    out().println("Waiting: " + obstacle + ".");
+                } else if (obstacle != null) {
                     throw new AdminException(AdminException.FAILED, "no switch: " + obstacle);
                 }
                 if (randomPasswords(answer) != null) {

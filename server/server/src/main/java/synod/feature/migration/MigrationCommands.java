@@ -18,6 +18,7 @@ import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
+import synod.replica.members.list.ServerList;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
@@ -82,7 +83,30 @@ final class MigrationCommands {
                 "random_passwords",
                 replica == null || isFinished() ? 0 : replica.sessions().hashCount());
         node.migrate(switcher -> fields.put("obstacle", switcher.obstacle(dropped)));
+        List<NodeId> learners = learners();
+        Status status = node.status();
+        boolean isLeading = status != null && status.role() == Status.Role.LEADER;
+        if (isLeading && !learners.isEmpty() && !isFinished()) {
+            NodeId running =
+                    learners.stream().filter(node::isLinked).findFirst().orElse(null);
+            fields.put(
+                    "obstacle",
+                    running == null
+                            ? "server " + learners.get(0).value()
+                                    + " was removed, and the leader forgets it in a few seconds"
+                            : "server " + running.value()
+                                    + " is no member, but still copies the log. If it was removed, stop it");
+            fields.put("is_obstacle_brief", running == null);
+        }
         return fields;
+    }
+
+    /** Returns the servers that get the log without a server line. A removed server does so until a few seconds after it has stopped. */
+    private List<NodeId> learners() {
+        ServerList members = node.servers();
+        return node.membership().observers().stream()
+                .filter(server -> !members.servers().isEmpty() && members.find(server) == null)
+                .toList();
     }
 
     private Map<String, @Nullable Object> state() {
@@ -93,8 +117,13 @@ final class MigrationCommands {
         fields.put("protocol", protocol());
         fields.put("is_serving", node.isServing());
         fields.put("leader", leader == null ? null : leader.value());
+        List<NodeId> learners = learners();
         fields.put(
-                "members", node.membership().all().stream().map(NodeId::value).toList());
+                "members",
+                node.membership().all().stream()
+                        .filter(server -> !learners.contains(server))
+                        .map(NodeId::value)
+                        .toList());
         fields.put("is_finished", isFinished());
         return fields;
     }

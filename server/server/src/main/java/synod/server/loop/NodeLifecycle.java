@@ -68,7 +68,11 @@ public final class NodeLifecycle {
         this.fatalExit = fatalExit;
         this.names = new PeerNames(sockets.loop());
         boolean isAlone = settings.peers() == null;
-        this.operator = new OperatorLog(settings.replica().self(), isAlone, () -> view().disconnectedVoters());
+        this.operator = new OperatorLog(
+                settings.replica().self(),
+                isAlone,
+                () -> view().disconnectedVoters(),
+                () -> view().servers().find(view().self()) != null);
         this.events = new NodeEvents(operator, stalls, isAlone);
         this.state = new NodeState(Phase.NEW, protocolAfter(settings, ReplicaFiles.lastSwitch(settings)), null);
         this.route = new ClientRoute(sockets.loop(), state.loop());

@@ -1,6 +1,7 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -138,6 +141,23 @@ class MigrationIT {
             assertThat(Clients.reconnected(client).setData("/owned", null, 0).getEphemeralOwner())
                     .isEqualTo(client.getSessionId());
         }
+    }
+
+    @Test
+    void wayBackNeedsOnlyTheServersThatRemain() throws Exception {
+        startSynod("reconfigEnabled=true", "skipACL=yes");
+        steps.switchTo("paxos");
+        try (ZooKeeperAdmin client = new ZooKeeperAdmin(first.address(), 60_000, event -> {})) {
+            await().ignoreExceptionsInstanceOf(KeeperException.class)
+                    .until(() -> client.reconfigure(null, "3", null, -1, null), Objects::nonNull);
+        }
+        String remaining = steps.adminAddresses().replaceFirst(",[^,]*$", "");
+        await().until(() -> adminAt(remaining, "switch", "--to=zab").err().contains("If it was removed, stop it"));
+        cluster.servers().get(2).kill();
+
+        Commands.Outcome back = adminAt(remaining, "switch", "--to=zab");
+
+        assertThat(back.code()).as(back.err()).isZero();
     }
 
     @Test
@@ -285,9 +305,12 @@ class MigrationIT {
     }
 
     private Commands.Outcome admin(String... words) throws Exception {
+        return adminAt(steps.adminAddresses(), words);
+    }
+
+    private Commands.Outcome adminAt(String addresses, String... words) throws Exception {
         Path login = Files.writeString(first.folder().resolve("auth"), "digest:super:test");
-        List<String> all =
-                new ArrayList<>(List.of("migrate", "--admin=" + steps.adminAddresses(), "--auth-file=" + login));
+        List<String> all = new ArrayList<>(List.of("migrate", "--admin=" + addresses, "--auth-file=" + login));
         all.addAll(1, List.of(words));
         return commands.run("", all.toArray(String[]::new));
     }

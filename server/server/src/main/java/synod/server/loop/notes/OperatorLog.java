@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,6 +13,7 @@ import org.slf4j.event.Level;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.replica.ReplicaNote;
 import synod.replica.Status;
 import synod.server.process.RateLimitedLog;
 
@@ -20,6 +22,10 @@ public final class OperatorLog {
     private static final Logger log = LoggerFactory.getLogger("synod");
 
     private final LeadershipLog leadership;
+    private final BooleanSupplier isMember;
+
+    /** The note that this server is removed, while newer members than the applied ones have it. */
+    private @Nullable Note removal;
 
     /** One for each class of notes, so that the subjects of clients cannot displace other lines. */
     private final Map<Class<?>, RateLimitedLog> limits = new HashMap<>();
@@ -27,13 +33,31 @@ public final class OperatorLog {
     /**
      * @param isAlone true if this server is the whole ensemble
      * @param disconnectedVoters the other voters to which this server has no connection
+     * @param isMember tests whether the newest members have a line for this server
      */
-    public OperatorLog(NodeId self, boolean isAlone, Supplier<List<NodeId>> disconnectedVoters) {
+    public OperatorLog(
+            NodeId self, boolean isAlone, Supplier<List<NodeId>> disconnectedVoters, BooleanSupplier isMember) {
+        this.isMember = isMember;
         this.leadership = new LeadershipLog(self, isAlone, disconnectedVoters);
     }
 
     /** Logs a note, unless it is routine. */
     public void onNote(Note note, long now) {
+        if (note instanceof ReplicaNote.Removed) {
+            // A server that catches up passes the members from the time before it was added.
+            removal = note;
+        } else {
+            removal = note instanceof ReplicaNote.Serving ? null : removal;
+            write(note, now);
+        }
+        Note held = removal;
+        if (held != null && !isMember.getAsBoolean()) {
+            removal = null;
+            write(held, now);
+        }
+    }
+
+    private void write(Note note, long now) {
         leadership.onNote(note, now);
         LogLine line = note.logLine();
         Level level = levelOf(line);

@@ -38,7 +38,7 @@ final class OperatorLogTest {
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("synod");
     private List<NodeId> disconnected = List.of();
-    private final OperatorLog log = new OperatorLog(THREE, false, () -> disconnected);
+    private final OperatorLog log = new OperatorLog(THREE, false, () -> disconnected, () -> false);
 
     @BeforeEach
     void listen() {
