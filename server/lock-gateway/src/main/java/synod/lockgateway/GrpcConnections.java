@@ -15,6 +15,8 @@ import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
 import synod.server.net.PortQuota;
 import synod.server.net.PortQuota.Limit;
+import synod.server.net.ProxyHeader;
+import synod.server.process.RateLimitedLog;
 
 /**
  * The connections of the lock port, and the limits for their number and their memory. As a handler of the listener, it sees each
@@ -52,6 +54,7 @@ final class GrpcConnections extends ChannelInboundHandlerAdapter {
     // machine.
     private final Map<Ends, GrpcConnection> byEnds = new HashMap<>();
     private final Map<String, Integer> counts = new HashMap<>();
+    private final RateLimitedLog proxyLines = ProxyHeader.newLineLimit();
 
     private record Ends(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
@@ -97,7 +100,7 @@ final class GrpcConnections extends ChannelInboundHandlerAdapter {
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         counts.merge(address, 1, Integer::sum);
         byEnds.put(ends, connection);
-        channel.pipeline().addLast(connection);
+        channel.pipeline().addLast(new ProxyHeader(proxyLines), connection);
         channel.closeFuture().addListener(closed -> {
             byEnds.remove(ends, connection);
             counts.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);

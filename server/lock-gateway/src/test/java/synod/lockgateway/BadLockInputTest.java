@@ -3,6 +3,9 @@ package synod.lockgateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -11,11 +14,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.logging.Handler;
 import java.util.logging.Logger;
@@ -30,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import synod.client.Auth;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockServiceException;
@@ -52,6 +59,7 @@ import synod.locks.v1.ReleaseRequest;
 import synod.locks.v1.Session;
 import synod.locks.v1.SetContentRequest;
 import synod.locks.v1.Usage;
+import synod.testkit.Await;
 
 /** Each kind of bad input gets its own status from a real server, and changes nothing. */
 @Timeout(120)
@@ -285,6 +293,23 @@ final class BadLockInputTest {
         }
         assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("exceeds maximum size");
         assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void headerOfAProxyIsNamedInTheLog() throws IOException {
+        var logger = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("synod");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try (Socket proxy = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            proxy.getOutputStream().write("PROXY UNKNOWN\r\n".getBytes(StandardCharsets.US_ASCII));
+            Await.text(lines.list::toString, "send-proxy");
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+        }
     }
 
     /** {@link RepeatedFailuresTest} checks the lengths of the delays. A stalled machine can hide one, so the test has several attempts. */

@@ -119,7 +119,8 @@ final class BrowserHandler extends ChannelDuplexHandler {
             send(context, json(HttpResponseStatus.METHOD_NOT_ALLOWED, path + " needs the method POST"));
         } else if ((isLogin || (secrets != null && !isRead))
                 && (!headers.contains(HttpHeaderNames.ORIGIN) || CrossSite.isForeign(headers))) {
-            send(context, json(HttpResponseStatus.FORBIDDEN, "only the console of this server may send this request"));
+            String reason = CrossSite.reason(headers, "only the console of this server may send this request");
+            send(context, json(HttpResponseStatus.FORBIDDEN, reason));
         } else if (path.equals(LOGIN)) {
             logIn(context, headers, secrets);
         } else if (path.equals(LOGOUT)) {

@@ -16,6 +16,7 @@ import synod.server.gateway.stats.ConnectionStats;
 import synod.server.gateway.stats.RequestClass;
 import synod.server.net.FrameCutter;
 import synod.server.net.MalformedFrameException;
+import synod.server.net.ProxyHeader;
 import synod.tree.Identity;
 import synod.wire.zookeeper.KeeperFlag;
 import synod.wire.zookeeper.Xid;
@@ -237,6 +238,9 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
             return false;
         }
         int first = start.getInt(0);
+        if (ProxyHeader.beginsWith(first)) {
+            throw new MalformedFrameException(ProxyHeader.REASON, false);
+        }
         if (phase == Phase.ARGUMENT || gateway.answerCommand(this, first)) {
             if (phase == Phase.ARGUMENT && fill(start, in, FIRST_BYTES + Long.BYTES)) {
                 gateway.answerArgument(this, first, start.getLong(FIRST_BYTES));

@@ -162,7 +162,10 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
                     Routes.Page.of(
                             HttpResponseStatus.FORBIDDEN,
                             "text/plain; charset=utf-8",
-                            "a page of another site made this request: enter the address in the browser instead\n"));
+                            CrossSite.reason(
+                                            request.headers(),
+                                            "a page of another site made this request: enter the address in the browser instead")
+                                    + "\n"));
         } else if (routes.bodyBytes(request.uri()) > 0) {
             incomplete = request;
         } else if (HttpUtil.getContentLength(request, 0L) > maxBodyBytes && !routes.isUpload(request.uri())) {

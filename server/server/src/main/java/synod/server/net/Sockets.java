@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
@@ -24,6 +25,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
+import synod.server.process.RateLimitedLog;
 
 /** Event loop and the type of the sockets that run on it. */
 public final class Sockets implements AutoCloseable {
@@ -116,7 +118,7 @@ public final class Sockets implements AutoCloseable {
                 .option(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(accepted);
+                .childHandler(afterProxyCheck(accepted));
         if (accepting != null) {
             bootstrap.handler(accepting);
             bootstrap.option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptPace(System::nanoTime));
@@ -125,6 +127,16 @@ public final class Sockets implements AutoCloseable {
             bootstrap.option(ChannelOption.SO_BACKLOG, backlog);
         }
         return bootstrap.bind(resolve(address));
+    }
+
+    private static ChannelHandler afterProxyCheck(ChannelHandler accepted) {
+        RateLimitedLog lineLimit = ProxyHeader.newLineLimit();
+        return new ChannelInitializer<SocketChannel>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                channel.pipeline().addLast(new ProxyHeader(lineLimit), accepted);
+            }
+        };
     }
 
     /** Looks up the name and returns the socket address. The address is unresolved if the name is unknown. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.HostPort;
+import synod.server.LoggedLines;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.server.security.ClientCertificate;
@@ -175,6 +176,19 @@ final class TlsGatewayTest {
         try (Wire word = secure(ports.plain(), MADE)) {
             word.send("ruok".getBytes(StandardCharsets.US_ASCII));
             assertThat(word.rest()).isEqualTo("imok");
+        }
+    }
+
+    @Test
+    void securePortNamesTheProxyProtocol() throws Exception {
+        start(Sockets.Kind.AUTO, LOCAL, false, ClientCertificate.NEED, 20_000);
+        try (LoggedLines log = new LoggedLines();
+                Wire proxy = new Wire(ports.secure())) {
+            proxy.send("PROXY UNKNOWN\r\n".getBytes(StandardCharsets.US_ASCII));
+
+            log.await("send-proxy");
+            proxy.rest();
+            assertThat(log.text()).doesNotContain("TLS handshake");
         }
     }
 
