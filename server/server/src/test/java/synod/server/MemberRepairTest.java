@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -339,5 +341,59 @@ final class MemberRepairTest {
         assertRefuses(machine, "has 10 copies already");
         Directories.delete(copies.resolve("4"));
         assertRecovers(machine);
+    }
+
+    @Test
+    void journalOfAStagingCopyStopsNoMember() throws IOException {
+        List<Machine> site = running("site", 3, 3);
+        stop();
+        List<Path> production = List.of(copy(site.get(0)), copy(site.get(1)), copy(site.get(2)));
+        // Staging has the same paths, so it runs in the same place.
+        start(site);
+        site.get(0).close();
+        restart(site.get(0), site);
+        stop();
+        Path staging = copy(site.get(2));
+        for (int i = 0; i < 3; i++) {
+            putBack(production.get(i), site.get(i).home);
+        }
+        start(site);
+        Machine machine = site.get(2);
+        machine.close();
+        putBack(staging.resolve("log/synod"), machine.paths().journalRoot());
+
+        try {
+            repair(machine, new SetAside(machine.paths()), SHORT);
+        } catch (DataFolderException refused) {
+            // The answer depends on the random numbers of the starts.
+            assertThat(refused).hasMessageContaining("has not set this data aside");
+        }
+
+        assertThat(site.subList(0, 2))
+                .allSatisfy(member -> assertThat(member.refusal).isNull());
+        site.get(0).write("/after", 1, 1);
+    }
+
+    @Test
+    void voterWithAnEarlierStartThanKnownReplacesNoData() throws IOException {
+        List<Machine> site = running("site", 3, 30);
+        Machine machine = site.get(2);
+        site.get(0).close();
+        restart(site.get(0), site);
+        machine.close();
+        Path file = machine.paths().journalRoot().resolve("starts-of-peers");
+        ByteBuffer known = ByteBuffer.wrap(Files.readAllBytes(file));
+        int length = known.capacity() - Long.BYTES;
+        // Each peer has its id, its folder and its start. A real copy has a lower start only by chance.
+        for (int at = 2 * Long.BYTES; at < length; at += 3 * Long.BYTES) {
+            known.putLong(at, Long.MAX_VALUE);
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(known.array(), 0, length);
+        Files.write(file, known.putLong(length, checksum.getValue()).array());
+        Directories.delete(machine.paths().snapshots());
+
+        assertRefuses(machine, "seems to run on an old copy", "synod recover");
+        assertThat(site.get(0).find(written)).isEqualTo(written);
     }
 }

@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -57,6 +59,8 @@ public final class StartHistory {
     private final List<Long> own;
 
     private final Map<NodeId, Start> peers = new LinkedHashMap<>();
+    private final boolean isVisit;
+    private final Set<NodeId> behind = new HashSet<>();
     private boolean isRevealed;
 
     /**
@@ -66,25 +70,29 @@ public final class StartHistory {
      * @throws UnusableStateException if the folder is known to be an old copy
      */
     public StartHistory(Path file, Executor background, FatalExit fatalExit) {
-        this(file, recordStart(file), background, fatalExit);
+        this(file, recordStart(file), false, background, fatalExit);
     }
 
-    private StartHistory(Path file, List<Long> own, Executor background, FatalExit fatalExit) {
+    private StartHistory(Path file, List<Long> own, boolean isVisit, Executor background, FatalExit fatalExit) {
         this.ownFile = file;
         this.peersFile = file.resolveSibling(file.getFileName() + "-of-peers");
         this.oldCopyFile = oldCopyFile(file);
         this.background = background;
         this.fatalExit = fatalExit;
         this.own = own;
+        this.isVisit = isVisit;
         List<Long> known = read(peersFile);
         for (int i = 0; i + PEER_NUMBERS <= known.size(); i += PEER_NUMBERS) {
             peers.put(NodeId.of(known.get(i).intValue()), new Start(known.get(i + 1), known.get(i + 2)));
         }
     }
 
-    /** Returns a history for connections that never vote. It names no start of its own and writes nothing, but still reveals old copies. */
+    /**
+     * Returns a history for connections that never vote. It writes nothing, and names no start at all: the file may belong to a copy of
+     * the ensemble, and its starts would stop healthy members.
+     */
     public static StartHistory withoutStart(Path file) {
-        return new StartHistory(file, List.of(), write -> {}, (code, line, cause) -> {});
+        return new StartHistory(file, List.of(), true, write -> {}, (code, line, cause) -> {});
     }
 
     /** Returns true if a peer has revealed the folder of this list of starts as an old copy. */
@@ -122,13 +130,25 @@ public final class StartHistory {
         return own.isEmpty() ? Start.NONE : new Start(own.get(0), own.get(own.size() - 1));
     }
 
-    /** Returns the last known start of a peer. */
+    /** Returns the last known start of a peer, for the greeting. */
     Start of(NodeId peer) {
-        return peers.getOrDefault(peer, Start.NONE);
+        return isVisit ? Start.NONE : peers.getOrDefault(peer, Start.NONE);
     }
 
-    /** Stores the start of a peer that has accepted this server. */
+    /** Returns true if a peer has greeted a visit with an earlier start of its folder than the known one. */
+    public boolean isBehind(NodeId peer) {
+        return behind.contains(peer);
+    }
+
+    /** Stores the start of a peer that has accepted this server. A visit only compares it. */
     void remember(NodeId peer, Start start) {
+        if (isVisit) {
+            Start known = peers.get(peer);
+            if (known != null && known.folder() == start.folder() && start.number() < known.number()) {
+                behind.add(peer);
+            }
+            return;
+        }
         // A peer that only asks a question names no start, and may still have an old copy.
         if (start.equals(of(peer)) || start.equals(Start.NONE)) {
             return;

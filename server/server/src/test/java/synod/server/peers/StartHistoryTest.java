@@ -81,7 +81,7 @@ final class StartHistoryTest {
         history.remember(PEER, Start.NONE);
         StartHistory visitor = StartHistory.withoutStart(file());
         assertThat(visitor.own()).isEqualTo(Start.NONE);
-        assertThat(visitor.of(PEER)).isEqualTo(new Start(5, 6));
+        assertThat(visitor.of(PEER)).isEqualTo(Start.NONE);
 
         visitor.remember(PEER, new Start(7, 8));
 
@@ -109,5 +109,17 @@ final class StartHistoryTest {
         Start first = start().own();
         Files.createDirectory(folder.resolve("starts.new"));
         assertThat(start().own()).isEqualTo(first);
+    }
+
+    @Test
+    void visitorNoticesOnlyALowerStartOfTheSameFolder() {
+        start().remember(PEER, new Start(5, 6));
+        StartHistory visitor = StartHistory.withoutStart(file());
+        for (Start fine : List.of(Start.NONE, new Start(4, 1), new Start(5, 7), new Start(5, 6))) {
+            visitor.remember(PEER, fine);
+            assertThat(visitor.isBehind(PEER)).isFalse();
+        }
+        visitor.remember(PEER, new Start(5, 5));
+        assertThat(visitor.isBehind(PEER)).isTrue();
     }
 }

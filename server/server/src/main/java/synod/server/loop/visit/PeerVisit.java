@@ -28,6 +28,7 @@ import synod.server.process.HostEnvironment;
 public abstract class PeerVisit implements PeerEvents {
     private final CountDownLatch answered = new CountDownLatch(1);
     private volatile @Nullable PeerLinks links;
+    private volatile @Nullable StartHistory starts;
 
     /**
      * Returns true as soon as a subclass has called {@link #succeed}, or false after a time.
@@ -42,6 +43,9 @@ public abstract class PeerVisit implements PeerEvents {
             long ensembleId,
             Duration patience)
             throws IOException {
+        StartHistory history =
+                StartHistory.withoutStart(DataPaths.of(configuration).starts());
+        starts = history;
         Sockets sockets = Sockets.open(configuration.transport());
         Background background = new Background();
         PeerNames names = new PeerNames(sockets.loop());
@@ -54,7 +58,7 @@ public abstract class PeerVisit implements PeerEvents {
                 this,
                 background,
                 names,
-                StartHistory.withoutStart(DataPaths.of(configuration).starts()));
+                history);
         links = peers;
         try {
             peers.start();
@@ -72,6 +76,12 @@ public abstract class PeerVisit implements PeerEvents {
 
     protected final void succeed() {
         answered.countDown();
+    }
+
+    /** Returns true if the data of this server knows a later start of a peer than its present one. For the event loop only. */
+    final boolean isBehind(NodeId peer) {
+        StartHistory history = starts;
+        return history != null && history.isBehind(peer);
     }
 
     /** Sends a message to each connected server. For the event loop only. */

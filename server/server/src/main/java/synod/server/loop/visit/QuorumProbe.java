@@ -78,6 +78,12 @@ public final class QuorumProbe extends PeerVisit {
         if (remains.chosenSlot() > chosenSlot) {
             return "this data has writes that the other servers lack";
         }
+        for (NodeId voter : answers.keySet()) {
+            if (isBehind(voter)) {
+                return "server " + voter.value()
+                        + " seems to run on an old copy, because this data knows a later start of it";
+            }
+        }
         Membership configured = ensemble.list().membership();
         ChosenMembership chosen = leader.membership();
         Membership members = chosen == null ? configured : chosen.membership();
