@@ -63,16 +63,24 @@ final class ZooKeeperLeftoversTest {
         machine.start();
     }
 
+    /** Waits until ZooKeeper cannot start on either directory, and stops the server. */
+    private void awaitFinal() throws IOException {
+        Await.until(() -> Files.isRegularFile(version) && Files.isRegularFile(logs));
+        machine.close();
+        for (Path block : List.of(version, logs)) {
+            assertThat(Files.getPosixFilePermissions(block)).isEmpty();
+            assertThat(Files.size(block)).isPositive();
+        }
+    }
+
     @Test
     void importIsFinalAfterADay() throws IOException {
         assertThat(version).as("the way back").isNotEmptyDirectory();
         List<String> files = Directories.names(version);
 
         startDaysLater();
-        Await.until(() -> Files.notExists(version));
-        machine.close();
+        awaitFinal();
 
-        assertThat(logs).doesNotExist();
         assertThat(Directories.names(old)).isEqualTo(files);
         assertThat(machine.start().find(List.of("/a0", "/own0"))).hasSize(2);
     }
@@ -80,9 +88,9 @@ final class ZooKeeperLeftoversTest {
     @Test
     void lostDataAndReturnedFilesAreNoticedAfterwards() throws IOException {
         startDaysLater();
-        Await.until(() -> Files.notExists(version));
-        machine.close();
+        awaitFinal();
 
+        Files.delete(version);
         Directories.copy(old, version);
         assertThatThrownBy(machine::start).hasMessageContaining("Apache ZooKeeper has writes");
         Directories.delete(version);
@@ -91,6 +99,7 @@ final class ZooKeeperLeftoversTest {
         assertThatThrownBy(machine::start).hasMessageContaining("with all later writes is missing");
 
         Files.move(old, version);
+        Files.delete(logs);
         Files.move(logs.resolveSibling("old-zookeeper-files"), logs);
         assertThat(machine.start().find(List.of("/a0", "/own0"))).containsExactly("/a0");
     }
@@ -108,5 +117,29 @@ final class ZooKeeperLeftoversTest {
         assertThat(apache.isBlocked()).isTrue();
         assertThat(old).isDirectoryContaining("glob:**/snapshot.*");
         assertThat(logs.resolveSibling("old-zookeeper-files/log.1")).exists();
+    }
+
+    @Test
+    void nextStartAddsTheFilesThatACrashHasPrevented() throws IOException {
+        Files.move(version, old);
+        Files.move(logs, logs.resolveSibling("old-zookeeper-files"));
+        machine.start();
+        awaitFinal();
+    }
+
+    @Test
+    void exportsKnowTheFileInPlaceOfTheDirectory() throws Exception {
+        SavedState state = SavedState.read(machine.paths().dataDirectory(), null);
+        startDaysLater();
+        awaitFinal();
+        assertThatThrownBy(() -> state.writeZooKeeper(machine.paths().dataDirectory(), null))
+                .hasMessageContaining("also in dataLogDir");
+
+        // A server with ZAB needs the directories for its way back.
+        VoterFolder apache =
+                new VoterFolder(machine.paths().dataDirectory(), machine.paths().journalDirectory());
+        apache.block();
+        assertThat(apache.isBlocked()).isTrue();
+        assertThat(logs).doesNotExist();
     }
 }

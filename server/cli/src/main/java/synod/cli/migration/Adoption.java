@@ -185,7 +185,7 @@ final class Adoption {
                 journal.equals(data) ? move : AdoptedData.ofJournal(journal, move),
                 Files.exists(myId) ? Files.readString(myId) : "",
                 start,
-                isOfApache && Files.exists(data.resolve("version-2")),
+                isOfApache && Files.isDirectory(data.resolve("version-2")),
                 false);
     }
 

@@ -236,7 +236,7 @@ public final class DoctorCommand {
             return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !ApacheBlock.isIn(data);
         } catch (IOException | TransferException e) {
             // The server also refuses files that it cannot read.
-            return Files.exists(data.resolve("version-2"));
+            return Files.isDirectory(data.resolve("version-2"));
         }
     }
 

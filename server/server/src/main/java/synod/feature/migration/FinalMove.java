@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.DataChecks;
 import synod.feature.FeatureContext;
 import synod.server.data.ApacheBlock;
 import synod.server.data.ApacheLeftovers;
@@ -40,7 +41,9 @@ final class FinalMove {
     @SuppressWarnings("FutureReturnValueIgnored")
     void start() {
         try {
-            if (leftovers.lookAlive()) {
+            if (leftovers.areRetired() && !DataChecks.mayHaveZooKeeperPeers(context.configuration())) {
+                leftovers.retireDirectories();
+            } else if (leftovers.lookAlive()) {
                 log.warn(
                         "the files of ZooKeeper in {} get no more writes, so a backup of them restores old data. Replace"
                                 + " such a job by synod.backup.dir or synod backup save",

@@ -118,8 +118,9 @@ record ImportSource(DataPaths paths) {
         ApacheLeftovers leftovers = new ApacheLeftovers(paths);
         return Files.exists(paths.root()) || !Files.exists(leftovers.retired())
                 ? null
-                : lostData("To start without data, delete " + leftovers.retired()
-                        + ". To import the old data again, rename it to version-2, also in dataLogDir");
+                : lostData(
+                        "To start without data, delete " + leftovers.retired()
+                                + ". To import the old data again, delete the file version-2 and give this directory its name, also in dataLogDir");
     }
 
     private DataProblem lostData(String alternative) {

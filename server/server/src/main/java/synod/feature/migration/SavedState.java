@@ -151,6 +151,11 @@ public record SavedState(ZooKeeperState state, String source) {
      */
     public void writeZooKeeper(Path folder, @Nullable Integer myid) throws TransferException {
         Path version = folder.resolve("version-2");
+        if (Files.isRegularFile(version)) {
+            throw new TransferException(
+                    version + " is a file that keeps ZooKeeper from starting: choose another directory, or"
+                            + " delete this file, also in dataLogDir");
+        }
         refuseExisting(version);
         if (Files.exists(folder.resolve("synod"))) {
             throw new TransferException(

@@ -13,6 +13,8 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.replica.zab.ZabData;
 import synod.server.data.ApacheBlock;
+import synod.server.data.ApacheLeftovers;
+import synod.server.data.DataPaths;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
 import synod.wire.zookeeper.TransactionCodec;
@@ -97,6 +99,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
 
     /** Keeps Apache ZooKeeper from starting on this folder. Its other files stay. */
     public void block() throws IOException {
+        new ApacheLeftovers(new DataPaths(dataDirectory, logDirectory)).freeUsualPlaces();
         Files.createDirectories(dataDirectory.resolve(VERSION));
         replace(CURRENT, ApacheBlock.TEXT);
         SavedState.force(dataDirectory);

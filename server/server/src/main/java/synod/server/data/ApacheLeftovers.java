@@ -2,6 +2,7 @@ package synod.server.data;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
@@ -12,10 +13,14 @@ import synod.server.files.DurableFile;
 /**
  * The snapshots and logs that Apache ZooKeeper has left in the directories of a server. In {@code version-2} they look like present data
  * to a backup job, so they leave that place when a move is final. Nothing is deleted.
+ *
+ * <p>A file takes the place of a renamed directory. Without it, ZooKeeper would create a new one, and serve an empty tree.
  */
 public record ApacheLeftovers(DataPaths paths) {
     private static final String USUAL = "version-2";
     private static final String RETIRED = "old-zookeeper-files";
+    private static final String NOTE = "Synod has replaced Apache ZooKeeper, whose files were moved to " + RETIRED
+            + ". This file keeps ZooKeeper from starting without data.\n";
 
     /** Returns the place of the snapshots before the move is final. */
     public Path usual() {
@@ -50,12 +55,30 @@ public record ApacheLeftovers(DataPaths paths) {
                 .toList();
     }
 
-    /** Renames the directories, so that every job that names them fails. A second call continues an interrupted one. */
+    /** Returns true if the directory in {@code dataDir} was renamed. The other steps may be missing. */
+    public boolean areRetired() {
+        return Files.isDirectory(retired()) && !Files.isDirectory(usual());
+    }
+
+    /** Renames the directories, and puts a file in the place of each. A second call continues an interrupted one. */
     public void retireDirectories() throws IOException {
         for (Path directory : directories()) {
-            if (Files.isDirectory(directory.resolve(USUAL))) {
-                rename(directory.resolve(USUAL), directory.resolve(RETIRED));
-                DurableFile.sync(directory);
+            Path usual = directory.resolve(USUAL);
+            if (Files.isDirectory(usual)) {
+                rename(usual, directory.resolve(RETIRED));
+            }
+            if (Files.exists(directory.resolve(RETIRED)) && Files.notExists(usual, LinkOption.NOFOLLOW_LINKS)) {
+                // Without any rights, so that a job that copies it fails unless it runs as root.
+                DurableFile.of(usual).orNewWith("---------").replace(NOTE);
+            }
+        }
+    }
+
+    /** Deletes the files that stand in the place of the directories. */
+    public void freeUsualPlaces() throws IOException {
+        for (Path directory : directories()) {
+            if (Files.isRegularFile(directory.resolve(USUAL), LinkOption.NOFOLLOW_LINKS)) {
+                Files.delete(directory.resolve(USUAL));
             }
         }
     }
