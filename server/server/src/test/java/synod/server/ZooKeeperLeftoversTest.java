@@ -19,6 +19,7 @@ import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.feature.migration.VoterFolder;
 import synod.replica.StoppedServer;
+import synod.server.data.ApacheLeftovers;
 import synod.server.files.Directories;
 import synod.testkit.Await;
 
@@ -112,7 +113,7 @@ final class ZooKeeperLeftoversTest {
         Files.writeString(logs.resolve("log.1"), "");
 
         machine.start();
-        Await.until(() -> !apache.hasSnapshots());
+        Await.until(() -> !apache.hasSnapshots() && Files.notExists(logs.resolve("log.1")));
 
         assertThat(apache.isBlocked()).isTrue();
         assertThat(old).isDirectoryContaining("glob:**/snapshot.*");
@@ -141,5 +142,24 @@ final class ZooKeeperLeftoversTest {
         apache.block();
         assertThat(apache.isBlocked()).isTrue();
         assertThat(logs).doesNotExist();
+    }
+
+    @Test
+    void takenNameInEitherDirectoryMovesNothing() throws IOException {
+        for (Path taken : List.of(old, logs.resolveSibling("old-zookeeper-files"))) {
+            Files.createDirectory(taken);
+            assertThatThrownBy(new ApacheLeftovers(machine.paths())::retireDirectories)
+                    .hasMessageContaining("exists already");
+            assertThat(version).isDirectory();
+            assertThat(logs).isDirectory();
+            Files.delete(taken);
+        }
+    }
+
+    @Test
+    void nextStartRetiresTheLogsAfterTheSnapshots() throws IOException {
+        Files.move(version, old);
+        machine.start();
+        awaitFinal();
     }
 }

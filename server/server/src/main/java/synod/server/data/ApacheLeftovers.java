@@ -42,9 +42,9 @@ public record ApacheLeftovers(DataPaths paths) {
         return false;
     }
 
-    /** The directory {@code dataDir} comes last, because its {@code version-2} shows an import that is not final. */
+    /** The directory {@code dataDir} comes first: ZooKeeper would start on snapshots without their logs, and lack writes. */
     private List<Path> directories() {
-        return Stream.of(paths.journalDirectory(), paths.dataDirectory())
+        return Stream.of(paths.dataDirectory(), paths.journalDirectory())
                 .distinct()
                 .toList();
     }
@@ -62,6 +62,11 @@ public record ApacheLeftovers(DataPaths paths) {
 
     /** Renames the directories, and puts a file in the place of each. A second call continues an interrupted one. */
     public void retireDirectories() throws IOException {
+        for (Path directory : directories()) {
+            if (Files.isDirectory(directory.resolve(USUAL))) {
+                refuseExisting(directory.resolve(RETIRED));
+            }
+        }
         for (Path directory : directories()) {
             Path usual = directory.resolve(USUAL);
             if (Files.isDirectory(usual)) {
@@ -93,10 +98,14 @@ public record ApacheLeftovers(DataPaths paths) {
         }
     }
 
-    private static void rename(Path from, Path to) throws IOException {
-        if (Files.exists(to)) {
-            throw new IOException(to + " exists already");
+    private static void refuseExisting(Path place) throws IOException {
+        if (Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(place + " exists already");
         }
+    }
+
+    private static void rename(Path from, Path to) throws IOException {
+        refuseExisting(to);
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     }
 }
