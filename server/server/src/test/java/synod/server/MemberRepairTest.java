@@ -29,6 +29,7 @@ import synod.server.data.SetAside;
 import synod.server.files.Directories;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
+import synod.testkit.FourLetters;
 import synod.testkit.Ports;
 
 /** A member with incomplete or old data sets it aside only if the other voters can replace it. */
@@ -395,5 +396,23 @@ final class MemberRepairTest {
 
         assertRefuses(machine, "seems to run on an old copy", "synod recover");
         assertThat(site.get(0).find(written)).isEqualTo(written);
+    }
+
+    @Test
+    void repairedVoterIsNotOkUntilItVotes() throws IOException {
+        List<Machine> site = running("site", 3, 3);
+        Machine machine = site.get(2);
+        loseJournal(machine);
+        repair(machine, new SetAside(machine.paths()), Duration.ofMinutes(1));
+        site.get(1).close();
+        machine.keys.put("4lw.commands.whitelist", "ruok");
+        int port = machine.start().server().clientPort();
+        assertThat(FourLetters.ask(port, "ruok")).doesNotContain("imok");
+        Await.until(() -> machine.server().status() != null);
+        assertThat(FourLetters.ask(port, "ruok")).doesNotContain("imok");
+
+        site.get(1).start();
+        Await.until(() -> "imok".equals(FourLetters.ask(port, "ruok")));
+        Await.until(machine::votes);
     }
 }

@@ -28,6 +28,8 @@ import synod.replica.members.list.ServerLine;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
+import synod.server.data.DataPaths;
+import synod.server.data.SetAside;
 import synod.server.disk.JournalThread;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.OpenPorts;
@@ -72,6 +74,7 @@ public final class ServerFourLetterData implements FourLetterData {
     private final NodeView node;
     private final Background background;
     private final Overview overview;
+    private final boolean isVoterWithCopies;
     private final Release release = Release.current();
     private final long startedNanos = System.nanoTime();
     private volatile OtherPorts otherPorts = OtherPorts.NONE;
@@ -87,6 +90,10 @@ public final class ServerFourLetterData implements FourLetterData {
         this.node = node;
         this.background = background;
         this.overview = overview;
+        Ensemble ensemble = configuration.ensemble();
+        this.isVoterWithCopies = ensemble != null
+                && !ensemble.own().isObserver()
+                && new SetAside(DataPaths.of(configuration)).hasCopies();
     }
 
     @Override
@@ -102,6 +109,15 @@ public final class ServerFourLetterData implements FourLetterData {
     @Override
     public long startedNanos() {
         return startedNanos;
+    }
+
+    @Override
+    public boolean isRepairing() {
+        if (!isVoterWithCopies) {
+            return false;
+        }
+        Status status = node.status();
+        return status == null || (!status.voting() && status.role() != Status.Role.OBSERVER);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.server.files.DurableFile;
@@ -108,6 +109,17 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
             }
         }
         return null;
+    }
+
+    /** Returns true if one of the two directories has a copy. */
+    public boolean hasCopies() {
+        return IntStream.rangeClosed(1, MAX_COPIES)
+                .anyMatch(number ->
+                        Files.exists(place(paths.root(), number)) || Files.exists(place(paths.journalRoot(), number)));
+    }
+
+    private static Path place(Path root, int number) {
+        return root.resolveSibling(NAME).resolve(Integer.toString(number)).resolve("synod");
     }
 
     /**

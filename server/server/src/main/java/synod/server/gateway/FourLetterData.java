@@ -64,6 +64,11 @@ public interface FourLetterData {
     /** Returns the current state of the node. */
     Node node();
 
+    /** Returns true if this voter has set data aside, and does not vote yet. A rolling update must wait for it. */
+    default boolean isRepairing() {
+        return false;
+    }
+
     /** Returns true if the data has reached its limit. */
     boolean isDataFull();
 

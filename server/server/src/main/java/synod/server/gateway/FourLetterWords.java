@@ -89,7 +89,7 @@ final class FourLetterWords {
         }
         connection.stopReading();
         switch (word) {
-            case "ruok" -> send(connection, "imok");
+            case "ruok" -> send(connection, data.isRepairing() ? "This server does not vote yet\n" : "imok");
             case PORTS -> send(connection, ports(connection.socket().localAddress()));
             case MIGRATION -> send(connection, data.migration());
             case "isro" -> send(connection, service());
