@@ -18,6 +18,7 @@ import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.DataProblem;
+import synod.server.data.RepairObjection;
 import synod.server.data.SetAside;
 import synod.server.files.Directories;
 import synod.server.files.TransferException;
@@ -57,10 +58,16 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
      */
     void run(Features features, StartWait.Display display) throws IOException {
         Ensemble ensemble = configuration.ensemble();
-        DataProblem problem = ensemble == null || DataChecks.mayHaveZooKeeperPeers(configuration)
-                ? null
-                : DataChecks.firstProblem(configuration, features.all());
-        if (ensemble == null || problem == null || !problem.isLoss()) {
+        if (ensemble == null || DataChecks.mayHaveZooKeeperPeers(configuration)) {
+            return;
+        }
+        RepairObjection objection = new RepairObjection(aside.paths());
+        DataProblem problem = DataChecks.firstProblem(configuration, features.all());
+        if (problem == null) {
+            objection.forget();
+            return;
+        }
+        if (!problem.isLoss()) {
             return;
         }
         Remains remains = examine(problem, ensemble);
@@ -68,7 +75,9 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         log.warn("{}. Asking the other voters if they can replace this data", problem.cause());
         display.show(new OutageException("a quorum of the other voters", problem.cause(), false, () -> null));
         try (TlsContexts tls = TlsContexts.open(configuration)) {
-            refuse(problem, new QuorumProbe(ensemble, remains).run(configuration, tls.peers(), environment, patience));
+            QuorumProbe probe = new QuorumProbe(ensemble, remains);
+            String reason = probe.run(configuration, tls.peers(), environment, patience);
+            refuse(problem, reason != null && probe.isLasting() ? objection.keep(reason) : reason);
         } finally {
             display.clear();
         }
@@ -80,6 +89,7 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         try {
             DataFolder.refuseRunning(paths);
             refuse(problem, aside.doubtAboutOwner(ensemble.self()));
+            refuse(problem, new RepairObjection(paths).read());
             Path apache = paths.dataDirectory().resolve("version-2");
             if (!Directories.names(apache).isEmpty() && !ApacheBlock.isIn(paths.dataDirectory())) {
                 refuse(problem, "an empty server does not start next to the files of ZooKeeper in " + apache);

@@ -89,7 +89,9 @@ final class MemberRepairTest {
         assertThatThrownBy(() -> repair(machine, aside, SHORT))
                 .isInstanceOf(DataFolderException.class)
                 .hasMessageContainingAll(parts);
-        assertThat(machine.files()).isEqualTo(before);
+        assertThat(machine.files())
+                .containsAll(before)
+                .allMatch(line -> before.contains(line) || line.contains("/no-repair "));
     }
 
     private static void loseJournal(Machine machine) throws IOException {
@@ -280,7 +282,16 @@ final class MemberRepairTest {
         }
         start(site.subList(0, 2));
 
-        assertRefuses(site.get(2), "writes that the other servers lack");
+        Machine machine = site.get(2);
+        assertRefuses(machine, "writes that the other servers lack");
+
+        // The others now have more slots, but still not these writes.
+        site.get(0).write("/other", 300, 1);
+        Path mark = machine.paths().root().resolve("no-repair");
+        assertRefuses(machine, "writes that the other servers lack", mark.toString());
+
+        Files.delete(mark);
+        assertRecovers(machine);
     }
 
     @Test
@@ -414,5 +425,14 @@ final class MemberRepairTest {
         site.get(1).start();
         Await.until(() -> "imok".equals(FourLetters.ask(port, "ruok")));
         Await.until(machine::votes);
+    }
+
+    @Test
+    void wholeDataEndsAnEarlierObjection() throws IOException {
+        Machine machine = running("site", 3, 3).get(2);
+        machine.close();
+        Path mark = Files.writeString(machine.paths().root().resolve("no-repair"), "a reason");
+        repair(machine, new SetAside(machine.paths()), SHORT);
+        assertThat(mark).doesNotExist();
     }
 }

@@ -33,6 +33,8 @@ public final class QuorumProbe extends PeerVisit {
     private final Remains remains;
     private volatile String objection = "the other voters have no leader that reaches this server";
 
+    private volatile @Nullable String lastingObjection;
+
     /** For the event loop only. */
     private final SortedMap<NodeId, Message.IdentityReply> answers = new TreeMap<>();
 
@@ -41,11 +43,25 @@ public final class QuorumProbe extends PeerVisit {
         this.remains = remains;
     }
 
-    /** Returns null as soon as the answer is yes, or the reason against it after a time. */
+    /** Returns null as soon as the answer is yes, a lasting reason against it at once, or another one after a time. */
     public @Nullable String run(
             ServerConfiguration configuration, PeerSecurity security, HostEnvironment environment, Duration patience)
             throws IOException {
-        return visit(configuration, ensemble, security, environment, 0, patience) ? null : objection;
+        boolean isAnswered = visit(configuration, ensemble, security, environment, 0, patience);
+        return isLasting() ? lastingObjection : isAnswered ? null : objection;
+    }
+
+    /**
+     * Returns true if the other voters have lost data that this member knows. A later probe could miss that, because their slots and
+     * starts grow.
+     */
+    public boolean isLasting() {
+        return lastingObjection != null;
+    }
+
+    private String lasting(String reason) {
+        lastingObjection = reason;
+        return reason;
     }
 
     @Override
@@ -61,7 +77,7 @@ public final class QuorumProbe extends PeerVisit {
         } else if (content instanceof Message.Heartbeat heartbeat) {
             Message.IdentityReply leader = answers.get(from);
             String against = leader == null ? objection : judge(leader, heartbeat.chosenUpTo());
-            if (against == null) {
+            if (against == null || isLasting()) {
                 succeed();
             } else {
                 objection = against;
@@ -76,12 +92,12 @@ public final class QuorumProbe extends PeerVisit {
             return "the other servers belong to another ensemble than this data";
         }
         if (remains.chosenSlot() > chosenSlot) {
-            return "this data has writes that the other servers lack";
+            return lasting("this data has writes that the other servers lack");
         }
         for (NodeId voter : answers.keySet()) {
             if (isBehind(voter)) {
-                return "server " + voter.value()
-                        + " seems to run on an old copy, because this data knows a later start of it";
+                return lasting("server " + voter.value()
+                        + " seems to run on an old copy, because this data knows a later start of it");
             }
         }
         Membership configured = ensemble.list().membership();

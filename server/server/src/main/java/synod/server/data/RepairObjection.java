@@ -1,0 +1,67 @@
+package synod.server.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.server.files.DurableFile;
+import synod.server.files.ShellWord;
+
+/**
+ * A reason against {@link SetAside} that outlasts a restart. Its file is in each remaining directory {@code synod}, because only one of
+ * them may be on a volume.
+ */
+public record RepairObjection(DataPaths paths) {
+    private static final Logger log = LoggerFactory.getLogger("disk");
+
+    private List<Path> files() {
+        return Stream.of(paths.root(), paths.journalRoot())
+                .distinct()
+                .filter(Files::isDirectory)
+                .map(root -> root.resolve("no-repair"))
+                .toList();
+    }
+
+    /** Stores a reason, and returns it with the way to overrule it. */
+    public String keep(String reason) {
+        for (Path file : files()) {
+            try {
+                DurableFile.of(file).replace(reason + "\n");
+            } catch (IOException e) {
+                log.warn("cannot write {}: {}. A later start may set this data aside", file, e.toString());
+            }
+        }
+        return withAdvice(reason);
+    }
+
+    /** Returns the stored reason with the way to overrule it, or null. */
+    public @Nullable String read() throws IOException {
+        for (Path file : files()) {
+            if (Files.exists(file)) {
+                return withAdvice(Files.readString(file).strip());
+            }
+        }
+        return null;
+    }
+
+    private String withAdvice(String reason) {
+        String names = files().stream().filter(Files::exists).map(ShellWord::of).collect(Collectors.joining(" "));
+        return names.isEmpty() ? reason : reason + ". If you do not need this data, run \"rm " + names + "\"";
+    }
+
+    /** Deletes the reason, when the data is whole again. */
+    public void forget() {
+        for (Path file : files()) {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException e) {
+                log.warn("cannot delete {}: {}", file, e.toString());
+            }
+        }
+    }
+}
