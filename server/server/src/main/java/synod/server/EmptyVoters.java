@@ -35,7 +35,7 @@ final class EmptyVoters extends PeerVisit {
     }
 
     /**
-     * Does nothing unless the start would change the number of the data.
+     * Does nothing unless the start would change the number of the data, or finish such a change.
      *
      * @throws DataFolderException with an {@link OutageException} as its cause, if the server must wait
      */
@@ -56,7 +56,8 @@ final class EmptyVoters extends PeerVisit {
 
     private static boolean isRenumbered(ServerConfiguration configuration, Ensemble ensemble) {
         try {
-            return DataFolder.isRenumberedTo(DataPaths.of(configuration), ensemble.self());
+            DataPaths paths = DataPaths.of(configuration);
+            return paths.isHalfRenumbered() || DataFolder.isRenumberedTo(paths, ensemble.self());
         } catch (IOException unreadable) {
             // The start refuses these files, and names the cause.
             return false;

@@ -148,6 +148,12 @@ final class RenumberingTest {
         }
         if (hasLines) {
             Machine.giveAddresses(site);
+            if (steps == 1) {
+                assertThat(outage(first)).hasMessageContaining("are down or have data: 1, 2");
+                site.get(0).start();
+                site.get(1).start();
+                Await.until(() -> outage(first) == null);
+            }
         }
 
         assertThat(first.start().find(written)).isEqualTo(written);
