@@ -99,6 +99,7 @@ final class ZooKeeperLeftoversTest {
         Directories.delete(machine.paths().journalRoot());
         assertThatThrownBy(machine::start).hasMessageContaining("with all later writes is missing");
 
+        Files.delete(version.resolveSibling("synod-import"));
         Files.move(old, version);
         Files.delete(logs);
         Files.move(logs.resolveSibling("old-zookeeper-files"), logs);
@@ -161,5 +162,20 @@ final class ZooKeeperLeftoversTest {
         Files.move(version, old);
         machine.start();
         awaitFinal();
+    }
+
+    @Test
+    void restoredFilesAreNotImportedAfterALoss() throws IOException {
+        startDaysLater();
+        awaitFinal();
+        machine.start().close();
+        for (Path block : List.of(version, logs)) {
+            Files.delete(block);
+            Files.move(block.resolveSibling("old-zookeeper-files"), block);
+        }
+        Directories.delete(machine.paths().root());
+        Directories.delete(machine.paths().journalRoot());
+
+        assertThatThrownBy(machine::start).hasMessageContainingAll("with all later writes is missing", "synod-import");
     }
 }

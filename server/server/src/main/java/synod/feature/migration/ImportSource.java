@@ -22,7 +22,7 @@ import synod.server.files.TransferException;
 /**
  * The files of Apache ZooKeeper that stay next to imported data. The file {@code dataDir/synod-import} records their last zxid. If they
  * grow beyond it, ZooKeeper has run again and has writes that Synod lacks. The record is outside the directory {@code synod}, so that
- * the loss of that directory does not lead to a second import of old data.
+ * the loss of that directory does not lead to a second import of old data. For the same reason, it stays when the files are gone.
  */
 record ImportSource(DataPaths paths) {
     private static final Logger log = LoggerFactory.getLogger("synod");
@@ -65,8 +65,8 @@ record ImportSource(DataPaths paths) {
     /** Records that the data of Synod begins here, and contains the writes of ZooKeeper up to a zxid at most. */
     void onSeeded(long zxid) {
         try {
-            Files.deleteIfExists(file());
             if (exists()) {
+                Files.deleteIfExists(file());
                 new FactFile().with("zxid", Math.min(zxid, lastZxid())).write(file());
             }
         } catch (IOException | TransferException e) {
@@ -78,8 +78,18 @@ record ImportSource(DataPaths paths) {
     void onServed() {
         try {
             FactFile known = FactFile.read(file());
-            if (!exists()) {
+            if (ApacheBlock.isIn(paths.dataDirectory())) {
                 Files.deleteIfExists(file());
+                return;
+            }
+            if (known != null && known.flag("gone")) {
+                return;
+            }
+            if (!exists()) {
+                // A backup job can put the files back.
+                if (known != null) {
+                    known.with("served", true).with("gone", true).write(file());
+                }
                 return;
             }
             long files = fingerprint();
@@ -118,9 +128,9 @@ record ImportSource(DataPaths paths) {
         ApacheLeftovers leftovers = new ApacheLeftovers(paths);
         return Files.exists(paths.root()) || !Files.exists(leftovers.retired())
                 ? null
-                : lostData(
-                        "To start without data, delete " + leftovers.retired()
-                                + ". To import the old data again, delete the file version-2 and give this directory its name, also in dataLogDir");
+                : lostData("To start without data, delete " + leftovers.retired()
+                        + ". To import the old data again, delete " + file()
+                        + " and the file version-2, and give this directory its name, also in dataLogDir");
     }
 
     private DataProblem lostData(String alternative) {
@@ -172,6 +182,10 @@ record ImportSource(DataPaths paths) {
             FactFile known = FactFile.read(file());
             if (known == null) {
                 return paths.isBound() && lastZxid() > 0;
+            }
+            if (known.flag("gone")) {
+                // ZooKeeper can have started again without data, so its zxids may be lower.
+                return lastZxid() > 0;
             }
             return known.number("files") != fingerprint() && lastZxid() > known.number("zxid");
         } catch (IOException | TransferException e) {
