@@ -32,6 +32,8 @@ final class Machine implements AutoCloseable {
     final Path home;
     final Map<String, Object> keys = new TreeMap<>();
 
+    Features features = Features.ALL;
+
     /** The reason why the server has ended by itself since its last start, or null. */
     volatile @Nullable String refusal;
 
@@ -93,10 +95,7 @@ final class Machine implements AutoCloseable {
     Machine start() throws IOException {
         refusal = null;
         server = Server.start(
-                configuration(),
-                Features.ALL,
-                (code, line, cause) -> refusal = code + ": " + line,
-                HostEnvironment.real());
+                configuration(), features, (code, line, cause) -> refusal = code + ": " + line, HostEnvironment.real());
         return this;
     }
 

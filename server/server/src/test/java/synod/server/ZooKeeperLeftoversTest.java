@@ -9,12 +9,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.feature.migration.MigrationFeature;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.feature.migration.VoterFolder;
@@ -60,7 +64,15 @@ final class ZooKeeperLeftoversTest {
     }
 
     private void startDaysLater() throws IOException {
+        AtomicLong nanos = new AtomicLong();
+        startDaysLater(() -> nanos.addAndGet(TimeUnit.HOURS.toNanos(1)));
+    }
+
+    private void startDaysLater(LongSupplier nanos) throws IOException {
         Files.setLastModifiedTime(version.resolveSibling("synod-import"), FileTime.fromMillis(1));
+        machine.features = new Features(Features.ALL.all().stream()
+                .map(feature -> feature instanceof MigrationFeature ? new MigrationFeature(nanos) : feature)
+                .toList());
         machine.start();
     }
 
@@ -177,5 +189,24 @@ final class ZooKeeperLeftoversTest {
         Directories.delete(machine.paths().journalRoot());
 
         assertThatThrownBy(machine::start).hasMessageContainingAll("with all later writes is missing", "synod-import");
+    }
+
+    @Test
+    void oldImportIsFinalOnlyAfterAnHourOfService() throws IOException {
+        AtomicLong minutes = new AtomicLong();
+        AtomicLong readings = new AtomicLong();
+        startDaysLater(() -> {
+            readings.incrementAndGet();
+            return TimeUnit.MINUTES.toNanos(minutes.get());
+        });
+        machine.serves();
+        for (long minute : new long[] {0, 59}) {
+            minutes.set(minute);
+            long before = readings.get();
+            Await.until(() -> readings.get() >= before + 3 || !Files.isDirectory(version));
+            assertThat(version).isDirectory();
+        }
+        minutes.set(61);
+        awaitFinal();
     }
 }

@@ -3,6 +3,7 @@ package synod.feature.migration;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.feature.DataChecks;
@@ -22,18 +23,26 @@ final class FinalMove {
     private static final long POLL_MILLIS = 500;
     private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The wall clock can jump, and an import can be old at the first start of this release. */
+    private static final long SERVICE_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private final FeatureContext context;
     private final BooleanSupplier isFinished;
+    private final LongSupplier monotonicNanos;
     private final ApacheLeftovers leftovers;
     private volatile boolean isDone;
 
     /** For the event loop. */
-    private long nextLookNanos = System.nanoTime();
+    private boolean hasServed;
+
+    private long firstServedNanos;
+    private long nextLookNanos;
 
     /** @param isFinished true while the server serves clients, and its ensemble cannot go back to ZAB; for the event loop */
-    FinalMove(FeatureContext context, BooleanSupplier isFinished) {
+    FinalMove(FeatureContext context, BooleanSupplier isFinished, LongSupplier monotonicNanos) {
         this.context = context;
         this.isFinished = isFinished;
+        this.monotonicNanos = monotonicNanos;
         this.leftovers = new ApacheLeftovers(DataPaths.of(context.configuration()));
     }
 
@@ -56,18 +65,29 @@ final class FinalMove {
     }
 
     private void poll() {
-        if (!isDone && System.nanoTime() - nextLookNanos >= 0 && isFinished.getAsBoolean()) {
-            nextLookNanos = System.nanoTime() + LOOK_NANOS;
-            context.background().execute(this::look);
+        if (isDone || !isFinished.getAsBoolean()) {
+            return;
+        }
+        long now = monotonicNanos.getAsLong();
+        if (!hasServed) {
+            hasServed = true;
+            firstServedNanos = now;
+            nextLookNanos = now;
+        }
+        if (now - nextLookNanos >= 0) {
+            nextLookNanos = now + LOOK_NANOS;
+            long servedNanos = now - firstServedNanos;
+            context.background().execute(() -> look(servedNanos));
         }
     }
 
-    private void look() {
+    private void look(long servedNanos) {
+        long periodNanos = context.configuration().upgrade().autoFinishNanos();
         ImportSource source = new ImportSource(leftovers.paths());
         try {
             if (ApacheBlock.isIn(leftovers.paths().dataDirectory())) {
                 leftovers.retireFiles();
-            } else if (!source.isOlderThan(context.configuration().upgrade().autoFinishNanos())) {
+            } else if (servedNanos < Math.min(SERVICE_NANOS, periodNanos) || !source.isOlderThan(periodNanos)) {
                 return;
             } else {
                 DataProblem problem = source.beforeServing();

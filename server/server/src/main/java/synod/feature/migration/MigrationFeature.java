@@ -2,6 +2,7 @@ package synod.feature.migration;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.feature.AdminPort;
 import synod.feature.Feature;
@@ -21,6 +22,17 @@ import synod.server.loop.settings.NodeConfiguration;
 
 /** The move from Apache ZooKeeper and back: its data folders, and the switch of the protocol. */
 public final class MigrationFeature implements Feature {
+    private final LongSupplier monotonicNanos;
+
+    public MigrationFeature() {
+        this(System::nanoTime);
+    }
+
+    /** Creates the feature with another clock for the time until a move is final. */
+    public MigrationFeature(LongSupplier monotonicNanos) {
+        this.monotonicNanos = monotonicNanos;
+    }
+
     @Override
     public @Nullable DataProblem checkData(ServerConfiguration configuration) throws IOException {
         ImportSource source = new ImportSource(DataPaths.of(configuration));
@@ -79,7 +91,7 @@ public final class MigrationFeature implements Feature {
             @Override
             public void onStarted() {
                 new ImportSource(DataPaths.of(context.configuration())).onServed();
-                new FinalMove(context, commands::isFinished).start();
+                new FinalMove(context, commands::isFinished, monotonicNanos).start();
                 if (context.configuration().protocol() == ServerProtocol.ZAB) {
                     new MigrationFolder(context, commands).start();
                 }
