@@ -147,6 +147,7 @@ final class MemberRepairTest {
         Path first = copy(machine);
 
         // A crash between the two renames leaves this.
+        Files.createDirectories(machine.home.resolve("log/synod-aside/1"));
         Files.move(
                 paths.root(),
                 Files.createDirectories(machine.home.resolve("data/synod-aside/1"))

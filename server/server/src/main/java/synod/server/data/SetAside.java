@@ -64,10 +64,9 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
                 return part + " is a link or a volume of its own, so the new data would be on another disk";
             }
         }
-        for (Path root : roots()) {
-            if (freePlace(root) == null) {
-                return root.resolveSibling(NAME) + " has " + MAX_COPIES + " copies already. Delete some of them";
-            }
+        if (!roots().isEmpty() && nextNumber() == 0) {
+            return paths.dataDirectory().resolve(NAME) + " has " + MAX_COPIES
+                    + " copies already, with those in dataLogDir. Delete some of them";
         }
         boolean isShared = isOneVolume(paths.dataDirectory(), paths.journalDirectory());
         String shortage = shortage(paths.dataDirectory(), isShared, true);
@@ -100,15 +99,22 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
         return roots;
     }
 
-    private static @Nullable Path freePlace(Path root) {
-        for (int number = 1; number <= MAX_COPIES; number++) {
-            Path place =
-                    root.resolveSibling(NAME).resolve(Integer.toString(number)).resolve("synod");
-            if (Files.notExists(place, LinkOption.NOFOLLOW_LINKS)) {
-                return place;
+    /** Returns the number of the next copy, which is the same in both directories; 0 if none is free. */
+    private int nextNumber() {
+        int free = 0;
+        for (int number = MAX_COPIES; number >= 1; number--) {
+            Path journal = place(paths.journalRoot(), number);
+            if (Files.exists(journal, LinkOption.NOFOLLOW_LINKS)) {
+                continue;
+            }
+            if (!Files.exists(place(paths.root(), number), LinkOption.NOFOLLOW_LINKS)) {
+                free = number;
+            } else if (Files.notExists(paths.root()) && Files.isDirectory(journal.resolveSibling("."))) {
+                // A crash between the two renames has left this place prepared.
+                return number;
             }
         }
-        return null;
+        return free;
     }
 
     /** Returns true if one of the two directories has a copy. */
@@ -138,14 +144,15 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
      */
     public List<Path> run() throws IOException {
         List<Path> roots = roots();
+        int number = nextNumber();
         List<Path> places = new ArrayList<>();
         List<FileChannel> locks = new ArrayList<>();
         try {
             // The steps that need space or rights come before the first rename.
             for (Path root : roots) {
                 locks.add(DataFolder.acquire(root));
-                Path place = freePlace(root);
-                if (place == null) {
+                Path place = place(root, number);
+                if (number == 0) {
                     throw new IOException("cannot add a copy to " + root.resolveSibling(NAME));
                 }
                 Files.createDirectories(place.getParent());
