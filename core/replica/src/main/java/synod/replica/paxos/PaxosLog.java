@@ -334,8 +334,8 @@ public final class PaxosLog implements OrderedLog {
             core.step(now, event, effects);
         } catch (DiskReplacedException e) {
             throw new UnusableStateException("this data directory is out of date: " + e.getMessage()
-                    + ". Start the server with the newer directory. If that is lost, move this one away: a server with an"
-                    + " empty directory copies the data from the others");
+                    + ". Start the server with the newer directory. If that is lost, move the directory synod away in dataDir"
+                    + " and dataLogDir: the server then copies the data from the others");
         }
     }
 
