@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ final class LeaderChangeTest {
 
     private static SimServer leaderOf(World world) {
         return world.nodes().stream()
-                .filter(node -> node.status().role() == Status.Role.LEADER)
+                .filter(node -> Objects.requireNonNull(node.status()).role() == Status.Role.LEADER)
                 .findFirst()
                 .orElseThrow();
     }
@@ -76,7 +77,8 @@ final class LeaderChangeTest {
             client.startTimers();
             leader.pause(40 * SECOND);
             while (client.isConnected()) {
-                assertThat(world.nodes()).allMatch(node -> node.status().sessions() == 1, "knows the session");
+                assertThat(world.nodes())
+                        .allMatch(node -> Objects.requireNonNull(node.status()).sessions() == 1, "knows the session");
                 world.runUntil(world.now() + SECOND / 10);
             }
         }
