@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import synod.multipaxos.ConsensusNote;
+import synod.service.zookeeper.ZooKeeperSettings;
 
 /** Tests that large values, slow links and paused servers cause no repeated work, no elections and no lost connections. */
 final class SlowServersTest {
@@ -145,7 +146,8 @@ final class SlowServersTest {
 
     @Test
     void aPauseDoesNotCountAsTimeWithoutALeader() {
-        ensemble.runUntilServing();
+        // With only short sessions, the lag alone would end the service.
+        RealSizes.restart(ensemble, 64 << 20, settings -> settings.withZooKeeper(ZooKeeperSettings.defaults(2_000)));
         Ensemble.Node follower = ensemble.follower();
         follower.cut = true;
         ensemble.runUntil("it misses the leader", () -> follower.status().leader() == null);

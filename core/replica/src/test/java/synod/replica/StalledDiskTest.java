@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.replica.catchup.CatchUpNote;
+import synod.service.zookeeper.ZooKeeperSettings;
 import synod.wire.zookeeper.OpCode;
 
 /** A follower whose disk takes nothing can answer no write once its memory is full. The other servers can. */
@@ -18,7 +19,8 @@ final class StalledDiskTest {
 
     @BeforeEach
     void start() {
-        RealSizes.restart(ensemble, 64 << 20, settings -> settings);
+        // With only short sessions, the lag alone would end the service before the disk's own limit does.
+        RealSizes.restart(ensemble, 64 << 20, settings -> settings.withZooKeeper(ZooKeeperSettings.defaults(2_000)));
         writer = TestClient.connect(ensemble, ensemble.leader(), 8_000);
         writer.create("/n", "", 0);
         follower = ensemble.follower();
