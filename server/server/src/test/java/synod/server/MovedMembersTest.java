@@ -3,13 +3,16 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.feature.members.DynamicConfigFiles;
 import synod.server.config.Ensemble;
+import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
@@ -25,9 +28,21 @@ final class MovedMembersTest extends ServersTestCase {
         return folder.resolve(number + "/zoo.cfg");
     }
 
+    /** Leaves out the system properties, which belong to the tests. */
     private String linesOf(int number) {
-        Ensemble ensemble = Main.read(List.of(file(number).toString())).ensemble();
-        return ensemble == null ? "" : ensemble.list().text();
+        try {
+            Ensemble ensemble = Features.ALL
+                    .parser()
+                    .parse(
+                            Files.readString(file(number)),
+                            file(number).toString(),
+                            new TreeMap<>(),
+                            DataFolder::readMyId)
+                    .ensemble();
+            return ensemble == null ? "" : ensemble.list().text();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void configure(String lines) throws IOException {
