@@ -116,7 +116,8 @@ final class LockListingRound {
     private Pending<Done> expect(LockOperation operation, Bytes fields, Expectation expectation) {
         return client.ask(operation, fields).then(reply -> {
             // A switch of the sites can lose the last changes.
-            if (reply.epoch() != epoch && world.nodes().get(0).hasMirrorPort()) {
+            if (reply.epoch() != epoch
+                    && world.countOf("planned promotion") + world.countOf("promotion with loss") > 0) {
                 return Pending.done();
             }
             world.judge(Check.LOCK_LISTINGS);

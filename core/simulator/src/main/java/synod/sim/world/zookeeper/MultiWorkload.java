@@ -85,6 +85,8 @@ public final class MultiWorkload implements Workload {
         client.send(new ClientRequest.Exists(SimRequests.bytes(GROUP.get(0)), false), reply -> {
             if (reply.error() == 0) {
                 readAll(world, client, writtenZxid);
+            } else if (reply.error() == ErrorCode.NO_NODE.code() && writtenZxid != 0) {
+                throw new ViolationException(client + " misses the group after its write with zxid " + writtenZxid);
             }
         });
     }
