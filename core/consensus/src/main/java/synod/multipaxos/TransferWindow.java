@@ -33,6 +33,9 @@ public final class TransferWindow {
 
     private static final int MAX_DOUBLINGS = 3;
 
+    /** The timeout is at most this multiple of the shortest one. A measured round trip can include an outage or a pause of the receiver. */
+    private static final int MAX_STRETCH = 50;
+
     private final long minBytes;
     private final long maxBytes;
     private final long maxPieceBytes;
@@ -122,6 +125,7 @@ public final class TransferWindow {
     /** Returns the time without progress after which a piece of this size counts as lost. */
     public long timeoutNanos(long pieceBytes) {
         long transferNanos = Math.min(pieceBytes / SLOW_BYTES, 50) * retransmitNanos;
-        return (Math.max(retransmitNanos, 2 * longestNanos) + transferNanos) << doublings;
+        long measuredNanos = (Math.max(retransmitNanos, 2 * longestNanos) + transferNanos) << doublings;
+        return Math.min(measuredNanos, MAX_STRETCH * (retransmitNanos + transferNanos));
     }
 }

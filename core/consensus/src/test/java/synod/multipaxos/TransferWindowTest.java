@@ -34,6 +34,19 @@ final class TransferWindowTest {
     }
 
     @Test
+    void anOutageDoesNotCountAsTheSpeedOfTheLink() {
+        long retransmit = 100_000_000L;
+        TransferWindow window = TransferWindow.forCatchUp(1 << 20, 1 << 20, retransmit);
+        window.onArrived(1_000, 100 * retransmit);
+        window.onLost();
+        window.onLost();
+        assertThat(window.timeoutNanos(1_000)).isEqualTo(50 * retransmit);
+        assertThat(window.timeoutNanos(1 << 20))
+                .as("a large value can really take that long")
+                .isGreaterThan(200 * retransmit);
+    }
+
+    @Test
     void aCatchUpFillsALongLinkInThreeRoundTrips() {
         TransferWindow opening = TransferWindow.forCatchUp(MAX_BYTES, PIECE_BYTES, 50 * MILLISECOND);
 
