@@ -210,9 +210,12 @@ public final class Main {
         log.info(
                 "ready: serving clients at {}, {}",
                 server.listensAt(),
-                ensemble == null
-                        ? "standalone"
-                        : "as server " + ensemble.self().value() + " of "
-                                + ensemble.list().servers().size());
+                ensemble == null ? "standalone" : place(ensemble));
+    }
+
+    private static String place(Ensemble ensemble) {
+        int number = ensemble.self().value();
+        int servers = ensemble.list().servers().size();
+        return "as server " + number + (number <= servers ? " of " + servers : "");
     }
 }
