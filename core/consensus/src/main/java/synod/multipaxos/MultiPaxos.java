@@ -762,6 +762,10 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onLearnRequest(
             long now, NodeId from, Message.LearnRequest message, Effects<Message, Record, Value> out) {
+        if (!members.isMember(from)) {
+            votingStatus.reportMembers(from, out);
+            return;
+        }
         // The answers would pile up before a disk that takes nothing.
         if (!disk.isStalled() || !pages.waitsForDisk()) {
             pages.onRequest(now, peers.of(from), message, out);

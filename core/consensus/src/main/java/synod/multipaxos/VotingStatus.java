@@ -146,6 +146,11 @@ final class VotingStatus {
         }
     }
 
+    /** Sends the newest membership to a server that is not in it. It gets no values, and may have missed its removal. */
+    void reportMembers(NodeId to, Effects<Message, Record, Value> out) {
+        sendIdentity(to, 0, out);
+    }
+
     long deadline() {
         long due = bootstrap == null ? Long.MAX_VALUE : bootstrap.deadline();
         return recovery == null ? due : Math.min(due, recovery.deadline());

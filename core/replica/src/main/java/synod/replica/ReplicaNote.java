@@ -3,6 +3,7 @@ package synod.replica;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.replica.members.MemberPolicy;
 
 /** Facts about a server's start and about the clients that it serves. */
 public sealed interface ReplicaNote extends Note {
@@ -109,7 +110,8 @@ public sealed interface ReplicaNote extends Note {
         public LogLine logLine() {
             return LogLine.warn(
                     "this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
-                            + " bin/synod member wait has ended. bin/synod member add makes it a member");
+                            + " bin/synod member wait has ended. bin/synod member add makes it a member. With "
+                            + MemberPolicy.ZOOKEEPER_LINE + " on all servers, it serves before that");
         }
     }
 

@@ -632,13 +632,21 @@ public final class MemberChanges {
 
     /** Returns true if the members have addresses, and this server is neither among them nor their guest. */
     public boolean isRemoved() {
-        return isRemoved && !(settings.isLenient() && log.membership().contains(self));
+        return hasLeft()
+                || (isRemoved && !(settings.isLenient() && log.membership().contains(self)));
+    }
+
+    /** Returns true if newer members lack this server. It gets no more of the log, so it will not deliver them. */
+    private boolean hasLeft() {
+        return log.newestMembershipSlot() > log.membershipSlot()
+                && !log.membership().contains(self);
     }
 
     /** Returns false for a guest, and for a server that joins or was removed. A server that has always been alone has no line. */
     public boolean isMember() {
         Membership current = log.deliveredMembership();
-        return current.indexOf(self) >= 0 || ServerList.of(current).find(self) != null;
+        return !hasLeft()
+                && (current.indexOf(self) >= 0 || ServerList.of(current).find(self) != null);
     }
 
     /** Returns true if the file of this server was edited, and the voters that it keeps are no quorum. */

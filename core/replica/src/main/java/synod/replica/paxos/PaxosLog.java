@@ -462,6 +462,11 @@ public final class PaxosLog implements OrderedLog {
         return chosen == null ? 0 : chosen.slot();
     }
 
+    /** Returns the number of chosen slots that this server lacks; 0 for one that is no member, because nobody sends them to it. */
+    long awaitedSlots() {
+        return core.membership().contains(self) ? core.missingSlots() : 0;
+    }
+
     @Override
     public long newestMembershipSlot() {
         ChosenMembership recorded = core.identity().membership();

@@ -124,9 +124,9 @@ public final class PaxosReplica implements Node {
         return log.isVoting();
     }
 
-    /** Returns true if this server knows of chosen slots that it lacks. */
+    /** Returns true if this server knows of chosen slots that it lacks, and will get them. */
     public boolean isBehind() {
-        return log.core().missingSlots() > 0;
+        return log.awaitedSlots() > 0;
     }
 
     /** While it is held, this server has no clients, and begins no change of the members by itself. */

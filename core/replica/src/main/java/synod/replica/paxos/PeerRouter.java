@@ -93,18 +93,22 @@ final class PeerRouter {
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
             case DIGEST_REQUEST -> divergence.onRequest(from);
             case DIGEST_REPLY -> divergence.onReply(from, (PeerMessage.DigestReply) message);
-            case SNAPSHOT_REQUEST -> {
-                PeerMessage.SnapshotRequest request = (PeerMessage.SnapshotRequest) message;
-                if (request.slot() != 0 && request.offset() == 0) {
-                    // The peer has dropped its pieces, as it does after a damaged one.
-                    snapshots.onSuspected(request.slot());
-                }
-                if (divergence.isTrusted()) {
-                    log.source().onSnapshotRead(now, from);
-                    ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
-                }
-            }
+            case SNAPSHOT_REQUEST -> onSnapshotRequest(now, from, (PeerMessage.SnapshotRequest) message);
             case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message, now);
+        }
+    }
+
+    private void onSnapshotRequest(long now, NodeId from, PeerMessage.SnapshotRequest request) {
+        if (!log.membership().contains(from)) {
+            return;
+        }
+        if (request.slot() != 0 && request.offset() == 0) {
+            // The peer has dropped its pieces, as it does after a damaged one.
+            snapshots.onSuspected(request.slot());
+        }
+        if (divergence.isTrusted()) {
+            log.source().onSnapshotRead(now, from);
+            ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
         }
     }
 
@@ -149,7 +153,7 @@ final class PeerRouter {
         catchUp.check(
                 now,
                 new CatchUpWatch.Progress(
-                        log.chosenUpTo(), log.core().missingSlots(), fetch.arrivedBytes(), fetch.missingBytes()),
+                        log.chosenUpTo(), log.awaitedSlots(), fetch.arrivedBytes(), fetch.missingBytes()),
                 log.isDiskSlow() || fetch.waitsForDisk());
         for (NodeId peer : silentLinks.onTick(now, log.core().isInTouch(now) && !log.isLeading())) {
             // A server that is no member has no reason to send anything.

@@ -1,0 +1,159 @@
+package synod.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.journal.MemoryDisk;
+import synod.kernel.NodeId;
+import synod.multipaxos.Message;
+import synod.replica.members.list.ServerList;
+import synod.replica.wire.peer.PeerMessage;
+import synod.tree.Identity;
+
+/** A server that is no member gets no data, and learns that it is none. */
+final class StrangersTest {
+    private static final int TIMEOUT = 2_000;
+
+    private final Ensemble ensemble = new Ensemble(list(1, 2, 3, 4).membership(), settings -> settings);
+
+    private static ServerList list(int... ids) {
+        return ServerList.parse(IntStream.of(ids).mapToObj(StrangersTest::line).collect(Collectors.joining("\n")));
+    }
+
+    private static String line(int id) {
+        return "server." + id + "=host" + id + ":2888:3888:participant;2181";
+    }
+
+    private TestClient root() {
+        ensemble.runUntil("server 1 serves", () -> ensemble.node(1).status().serving());
+        return TestClient.connectAs(ensemble, ensemble.node(1), TIMEOUT, List.of(Identity.of("super", "")));
+    }
+
+    private void write(String prefix, int count) {
+        TestClient client = root();
+        for (int i = 0; i < count; i++) {
+            assertThat(client.create(prefix + i, "secret", 0).error()).isZero();
+        }
+    }
+
+    private void removeTheFourth() {
+        assertThat(root().reconfig(null, "4", null, -1).error()).isZero();
+        // While it runs, it keeps learning for the sake of its clients.
+        if (ensemble.node(4).isUp()) {
+            ensemble.node(4).crash();
+        }
+        ensemble.runUntil(
+                "it has no place",
+                () -> !ensemble.node(1).replica().membership().contains(NodeId.of(4)));
+    }
+
+    private void awaitRemoval(Ensemble.Node node) {
+        ensemble.runUntil("the news", () -> node.replica().members().isRemoved());
+        ensemble.run(2 * TIMEOUT);
+        assertThat(node.status().serving()).isFalse();
+        assertThat(node.notes).contains(new ReplicaNote.Removed());
+        assertThat(node.replica().isBehind()).isFalse();
+    }
+
+    private void assertStaysEmpty(Ensemble.Node node) {
+        awaitRemoval(node);
+        assertThat(node.status().appliedSlot()).isZero();
+    }
+
+    @BeforeEach
+    void start() {
+        ensemble.runUntilServing();
+    }
+
+    /** Few writes are in the memory of the others, and many in their snapshots. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void anEmptyServerGetsNothingUntilItIsAdded(int writes) {
+        removeTheFourth();
+        write("/a", writes);
+        Ensemble.Node stranger = ensemble.join(5, list(1, 2, 3, 5).membership());
+        assertStaysEmpty(stranger);
+
+        assertThat(root().reconfig(line(5), null, null, -1).error()).isZero();
+        ensemble.runUntil("it serves", () -> stranger.status().serving());
+        assertThat(TestClient.connect(ensemble, stranger, TIMEOUT)
+                        .get("/a0", false)
+                        .error())
+                .isZero();
+    }
+
+    @Test
+    void theNumberOfAFormerMemberGivesNoRights() {
+        write("/a", 1);
+        removeTheFourth();
+        Ensemble.Node former = ensemble.node(4);
+        former.disk = new MemoryDisk();
+        former.start();
+        assertStaysEmpty(former);
+    }
+
+    @Test
+    void aRemovedServerThatReturnsGetsNothingUntilItIsAdded() {
+        removeTheFourth();
+        long removal = ensemble.node(1).status().appliedSlot();
+        write("/a", 5);
+        Ensemble.Node removed = ensemble.node(4);
+        removed.start();
+        awaitRemoval(removed);
+        assertThat(removed.status().appliedSlot()).isLessThan(removal);
+
+        assertThat(root().reconfig(line(4), null, null, -1).error()).isZero();
+        ensemble.runUntil("it serves again", () -> removed.status().serving());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void aServerThatMissedItsRemovalLearnsOnlyThat(int writes) {
+        Ensemble.Node removed = ensemble.node(4);
+        long applied = removed.status().appliedSlot();
+        removed.crash();
+        ensemble.run(TIMEOUT);
+        removeTheFourth();
+        write("/a", writes);
+        removed.start();
+        awaitRemoval(removed);
+        assertThat(removed.status().appliedSlot()).isLessThanOrEqualTo(applied + 1);
+    }
+
+    /** An earlier release asks although it is no member. */
+    @Test
+    void onlyAMemberGetsWhatItAsksFor() {
+        write("/a", 300);
+        assertThat(answersWithData()).isEqualTo(2);
+        removeTheFourth();
+        write("/b", 1);
+        assertThat(answersWithData()).isZero();
+    }
+
+    private int answersWithData() {
+        ensemble.run(TIMEOUT);
+        List<PeerMessage> answers = new ArrayList<>();
+        ensemble.lost = message -> hasData(message) && answers.add(message);
+        Ensemble.Node source = ensemble.node(1);
+        long slot = source.status().appliedSlot();
+        source.receive(NodeId.of(4), new PeerMessage.SnapshotRequest(0, 0, 100));
+        source.receive(NodeId.of(4), new PeerMessage.Paxos(new Message.LearnRequest(slot, slot)));
+        ensemble.run(50);
+        ensemble.lost = message -> false;
+        return answers.size();
+    }
+
+    private static boolean hasData(PeerMessage message) {
+        return message instanceof PeerMessage.SnapshotChunk
+                || (message instanceof PeerMessage.Paxos paxos
+                        && paxos.message() instanceof Message.Learned learned
+                        && !learned.entries().isEmpty());
+    }
+}
