@@ -187,10 +187,11 @@
   });
 
   // An address that ends in #step=5 opens the fifth step.
-  const linked = () => Number((/^#step=(\d+)$/.exec(location.hash) || [])[1]) || 0;
-  window.addEventListener("hashchange", () => jump(linked() - 1));
-  show(linked() - 1);
-  if (linked() > 0) {
+  const linked = (address) => Number((/#step=(\d+)$/.exec(address) || [])[1]) || 0;
+  // The delayed change in remember() can replace the address before this event arrives.
+  window.addEventListener("hashchange", (event) => jump(linked(event.newURL) - 1));
+  show(linked(location.hash) - 1);
+  if (linked(location.hash) > 0) {
     rows[at()].scrollIntoView({ block: "center" });
     followProcess(rows[at()]);
   }
