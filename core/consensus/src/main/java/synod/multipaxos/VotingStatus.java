@@ -146,9 +146,15 @@ final class VotingStatus {
         }
     }
 
-    /** Sends the newest membership to a server that is not in it. It gets no values, and may have missed its removal. */
+    /**
+     * Sends the newest membership to a server that is not in it. It gets no values, and may have missed its removal. The report ends its
+     * vote, so it waits until a quorum has learnt the membership. Before that, the earlier voters may have to choose it again.
+     */
     void reportMembers(NodeId to, Effects<Message, Record, Value> out) {
-        sendIdentity(to, 0, out);
+        long slot = members.slot();
+        if (learner.chosenUpTo() >= slot && learner.peers().isQuorumWithSelf(voter -> voter.learnt() >= slot)) {
+            sendIdentity(to, 0, out);
+        }
     }
 
     long deadline() {

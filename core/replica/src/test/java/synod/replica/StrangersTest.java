@@ -127,6 +127,32 @@ final class StrangersTest {
         assertThat(removed.status().appliedSlot()).isLessThanOrEqualTo(applied + 1);
     }
 
+    /** The other voters have only accepted the removal. To choose it again, they need the vote of the removed server. */
+    @Test
+    void aRemovedVoterVotesWhileOnlyTheLeaderKnowsOfItsRemoval() {
+        Ensemble.Node removed = ensemble.node(4);
+        removed.crash();
+        ensemble.run(TIMEOUT);
+        Ensemble.Node leader = ensemble.leader();
+        List<Ensemble.Node> others = ensemble.all().stream()
+                .filter(node -> node != leader && node != removed)
+                .toList();
+        leader.replica().changeMembership(list(1, 2, 3).membership());
+        ensemble.runUntil("the choice", () -> !leader.replica().membership().contains(removed.id));
+        others.forEach(node -> node.cut = true);
+        removed.start();
+        ensemble.run(TIMEOUT);
+
+        leader.crash();
+        others.forEach(node -> node.cut = false);
+        others.forEach(node -> removed.relink(node.id));
+
+        ensemble.runUntil(
+                "a new leader",
+                () -> others.stream().anyMatch(node -> node.status().role() == Status.Role.LEADER));
+        awaitRemoval(removed);
+    }
+
     /** An earlier release asks although it is no member. */
     @Test
     void onlyAMemberGetsWhatItAsksFor() {
