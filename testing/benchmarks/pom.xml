@@ -11,6 +11,7 @@
   <name>Synod: benchmarks</name>
 
   <properties>
+    <apache.server.version>3.10.0</apache.server.version>
     <!-- The versions that Apache ZooKeeper 3.9.5 declares for its own dependencies. -->
     <apache.netty.version>4.1.130.Final</apache.netty.version>
     <apache.slf4j.version>2.0.13</apache.slf4j.version>
@@ -97,9 +98,89 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <!-- The libraries of Apache ZooKeeper, in separate folders and never on the class path of Synod. -->
+          <artifactItems>
+            <artifactItem>
+              <groupId>org.apache.yetus</groupId>
+              <artifactId>audience-annotations</artifactId>
+              <version>0.12.0</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>commons-io</groupId>
+              <artifactId>commons-io</artifactId>
+              <version>2.17.0</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.dropwizard.metrics</groupId>
+              <artifactId>metrics-core</artifactId>
+              <version>4.1.12.1</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>org.xerial.snappy</groupId>
+              <artifactId>snappy-java</artifactId>
+              <version>1.1.10.5</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>org.slf4j</groupId>
+              <artifactId>slf4j-api</artifactId>
+              <version>${apache.slf4j.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>ch.qos.logback</groupId>
+              <artifactId>logback-core</artifactId>
+              <version>${apache.logback.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>ch.qos.logback</groupId>
+              <artifactId>logback-classic</artifactId>
+              <version>${apache.logback.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-common</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-buffer</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-resolver</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-transport</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-transport-native-unix-common</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-transport-classes-epoll</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-codec</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+            <artifactItem>
+              <groupId>io.netty</groupId>
+              <artifactId>netty-handler</artifactId>
+              <version>${apache.netty.version}</version>
+            </artifactItem>
+          </artifactItems>
+        </configuration>
         <executions>
           <execution>
-            <!-- Apache ZooKeeper, in a separate folder and never on the class path of Synod. -->
+            <!-- The command line client, for the script zkcli. -->
             <id>apache</id>
             <phase>package</phase>
             <goals>
@@ -107,7 +188,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.basedir}/target/apache-lib</outputDirectory>
-              <artifactItems>
+              <artifactItems combine.children="append">
                 <artifactItem>
                   <groupId>org.apache.zookeeper</groupId>
                   <artifactId>zookeeper</artifactId>
@@ -119,85 +200,37 @@
                   <version>${zookeeper.version}</version>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>org.apache.yetus</groupId>
-                  <artifactId>audience-annotations</artifactId>
-                  <version>0.12.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <!-- For the command line client of Apache ZooKeeper, which the README uses. -->
                   <groupId>commons-cli</groupId>
                   <artifactId>commons-cli</artifactId>
                   <version>1.5.0</version>
                 </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The server of the benchmarks: the newest release. Contender names the folder. -->
+            <id>apache-server</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.basedir}/target/apache-${apache.server.version}</outputDirectory>
+              <artifactItems combine.children="append">
                 <artifactItem>
-                  <groupId>commons-io</groupId>
-                  <artifactId>commons-io</artifactId>
-                  <version>2.17.0</version>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper</artifactId>
+                  <version>${apache.server.version}</version>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>io.dropwizard.metrics</groupId>
-                  <artifactId>metrics-core</artifactId>
-                  <version>4.1.12.1</version>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper-jute</artifactId>
+                  <version>${apache.server.version}</version>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>org.xerial.snappy</groupId>
-                  <artifactId>snappy-java</artifactId>
-                  <version>1.1.10.5</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-api</artifactId>
-                  <version>${apache.slf4j.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>ch.qos.logback</groupId>
-                  <artifactId>logback-core</artifactId>
-                  <version>${apache.logback.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>ch.qos.logback</groupId>
-                  <artifactId>logback-classic</artifactId>
-                  <version>${apache.logback.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-common</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-buffer</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-resolver</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-transport</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-transport-native-unix-common</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-transport-classes-epoll</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-codec</artifactId>
-                  <version>${apache.netty.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-handler</artifactId>
-                  <version>${apache.netty.version}</version>
+                  <groupId>dnsjava</groupId>
+                  <artifactId>dnsjava</artifactId>
+                  <version>3.5.1</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -15,8 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.bench.system.Contender;
 
 final class BenchCommandTest {
+    private static final String APACHE = "testing/benchmarks/target/apache-" + Contender.APACHE_VERSION;
+
     @TempDir
     Path home;
 
@@ -52,15 +55,14 @@ final class BenchCommandTest {
                     --baseline old --systems apache,new | no system "new"
                     """)
     void saysHowToChooseSystems(String words, String reason) throws Exception {
-        Files.createDirectories(home.resolve("testing/benchmarks/target/apache-lib"));
+        Files.createDirectories(home.resolve(APACHE));
         assertThat(run("compare --home " + home + " " + words)).isEqualTo(2);
         assertThat(out.toString(StandardCharsets.UTF_8)).contains(reason);
     }
 
     @Test
     void measuresBaselineBetweenOtherSystems() throws Exception {
-        for (String library :
-                List.of("testing/benchmarks/target/apache-lib", "server/cli/target/lib", "old/server/cli/target/lib")) {
+        for (String library : List.of(APACHE, "server/cli/target/lib", "old/server/cli/target/lib")) {
             Files.createDirectories(home.resolve(library));
         }
         String baseline = home.resolve("old").toString();

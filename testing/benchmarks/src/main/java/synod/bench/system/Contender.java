@@ -27,7 +27,7 @@ public record Contender(Kind kind, Path home) {
         APACHE(
                 "apache",
                 "Apache ZooKeeper",
-                "testing/benchmarks/target/apache-lib",
+                "testing/benchmarks/target/apache-" + APACHE_VERSION,
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                 // The admin page needs a web server, which is not among the jars, and a port.
                 "-Dzookeeper.admin.enableServer=false"),
@@ -63,6 +63,9 @@ public record Contender(Kind kind, Path home) {
             return Arrays.stream(values()).map(each -> each.id).collect(Collectors.joining(", "));
         }
     }
+
+    /** The release of Apache ZooKeeper that the build of this module copies. */
+    public static final String APACHE_VERSION = "3.10.0";
 
     /** Name in {@code mntr} of the number of fsyncs, in all systems that report it. */
     static final String FSYNC_METRIC = "zk_cnt_fsynctime";
