@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 import synod.bench.BenchCommand;
+import synod.bench.figures.FiguresCommand;
 import synod.cli.TeachingVerbs;
 import synod.cli.client.Durations;
 import synod.sim.storm.StormCommand;
@@ -31,6 +32,9 @@ final class BenchVerb implements Callable<Integer> {
         }
         if (!words.isEmpty() && words.get(0).equals("storm")) {
             return StormCommand.run(words.subList(1, words.size()), System.out);
+        }
+        if (!words.isEmpty() && words.get(0).equals("figures")) {
+            return FiguresCommand.run(words.subList(1, words.size()), System.out);
         }
         return BenchCommand.run(words.toArray(new String[0]), System.out);
     }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 /** Horizontal bar chart in SVG. */
-record BarChart(String title, List<Group> groups) {
+public record BarChart(String title, List<Group> groups) {
     /** Bars with a common label. */
-    record Group(String label, List<Bar> bars) {}
+    public record Group(String label, List<Bar> bars) {}
 
     /**
      * One bar.
@@ -15,7 +15,7 @@ record BarChart(String title, List<Group> groups) {
      * @param value length, relative to the other bars; not negative
      * @param text label at the end of the bar
      */
-    record Bar(String color, double value, String text) {}
+    public record Bar(String color, double value, String text) {}
 
     private static final int WIDTH = 860;
     private static final int LEFT = 300;
@@ -24,7 +24,7 @@ record BarChart(String title, List<Group> groups) {
     private static final int GAP = 12;
     private static final int TOP = 44;
 
-    String svg() {
+    public String svg() {
         double most = groups.stream()
                 .flatMap(group -> group.bars.stream())
                 .mapToDouble(Bar::value)

@@ -44,6 +44,7 @@ import synod.bench.trial.Trials;
 public final class BenchCommand {
     private static final String USAGE = """
             Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
+                   bin/synod bench figures [--quick] [OPTIONS] [SECTION...]
                    bin/synod bench grow [OPTIONS] [AXIS...]
                    bin/synod bench size [OPTIONS]
                    bin/synod bench flow|top [OPTIONS] [get|set|mix]
@@ -86,6 +87,14 @@ public final class BenchCommand {
               --java-options S    Java options of the servers (-Xms1g -Xmx1g -XX:+UseG1GC)
               --folder DIR        parent of the servers' folders (target/bench); must not be in memory
               --output FILE       write the tables to FILE and the charts next to it
+            figures   Measures the figures of the README and of the page Benchmarks, and writes them there; about 35 minutes.
+                      It saves each round, and measures only the missing ones. Exits with 1 if a round has no result.
+                      Sections (all): speed, faults, capacity, laggard, durability, idle, history, sizes.
+                      --results DIR      folder of the saved rounds of one commit and machine (target/figures)
+                      --write-only       write the pages from the saved rounds, also on a later commit
+                      --quick            try the command with the smallest sizes; the pages go to the folder of the
+                                         results (target/figures-quick)
+                      Also --folder. It needs the C compiler cc.
             grow      Repeats the comparison with one dimension larger at a time: servers, connections, values,
                       children (set and get with up to a million children of one znode); about 10 minutes a round.
                       Options: those above from --baseline to --warm-up, --payload, and from --systems on.
@@ -738,7 +747,7 @@ public final class BenchCommand {
     }
 
     /** Returns the root of this project: the value of {@code --home}, or found from the working folder or these classes. */
-    private static Path home(Options options) {
+    public static Path home(Options options) {
         String named = options.text("--home", "");
         if (!named.isEmpty()) {
             return Path.of(named).toAbsolutePath();

@@ -26,7 +26,7 @@ import synod.bench.system.RunningEnsemble;
  * alternate between them. A waiting system uses almost no processor time. A single server that writes is also compared
  * with a {@link BareServer}.
  */
-final class Comparison {
+public final class Comparison {
     /**
      * Systems, scenarios and amounts of a comparison.
      *
@@ -42,7 +42,7 @@ final class Comparison {
      * @param home root folder of this project
      * @param folder parent of the servers' folders
      */
-    record Settings(
+    public record Settings(
             List<Contender> contenders,
             List<Integer> sizes,
             List<LoadScenario> scenarios,
@@ -109,11 +109,11 @@ final class Comparison {
      * @param round counted from 1; the count of slices continues through all rounds
      * @param fsyncsPerOperation fsyncs of all servers per operation; NaN if the system does not report them
      */
-    record Entry(
+    public record Entry(
             int contender, int size, LoadScenario scenario, int round, LoadResult result, double fsyncsPerOperation) {}
 
     /** All results. The values with the same index were measured in the same round or slice. */
-    record Outcome(List<Entry> entries) {
+    public record Outcome(List<Entry> entries) {
         /** Returns one value per round or slice. The array is empty if the scenario did not run. */
         double[] values(int contender, int size, LoadScenario scenario, Measure measure) {
             return entries.stream()
@@ -132,7 +132,7 @@ final class Comparison {
     }
 
     /** Default number of znodes that are read and written. */
-    static final int KEYS = 1_000;
+    public static final int KEYS = 1_000;
 
     /** Index of the {@link BareServer} in results. */
     static final int BARE = -1;
@@ -144,8 +144,10 @@ final class Comparison {
     private final String device;
     private final List<Entry> entries = new ArrayList<>();
 
-    private Comparison(Settings settings, PrintStream progress, String device) {
-        this.device = device;
+    private Comparison(Settings settings, PrintStream progress) throws IOException {
+        this.device = BlockDevice.of(settings.folder)
+                .map(each -> each.statistics().toString())
+                .orElse("");
         this.settings = settings;
         this.progress = progress;
     }
@@ -157,10 +159,7 @@ final class Comparison {
      * @throws IOException if a system does not start, or sends a wrong reply
      */
     static Outcome run(Settings settings, PrintStream progress) throws IOException, InterruptedException {
-        String device = BlockDevice.of(settings.folder)
-                .map(each -> each.statistics().toString())
-                .orElse("");
-        Comparison comparison = new Comparison(settings, progress, device);
+        Comparison comparison = new Comparison(settings, progress);
         try (GeneratorProcess generator = GeneratorProcess.start(Main.class.getName())) {
             for (int round = 1; round <= settings.rounds; round++) {
                 for (int size : settings.sizes) {
@@ -173,6 +172,25 @@ final class Comparison {
                     if (!comparison.wanted(size, true).isEmpty()) {
                         comparison.slices(generator, size, round, List.of());
                     }
+                }
+            }
+        }
+        return new Outcome(comparison.entries);
+    }
+
+    /**
+     * Runs one round in which each system starts only once for each size, and has the machine to itself. The scenarios run in the
+     * given order, and those for latency have no slices.
+     *
+     * @param round counted from 1; decides the order of the systems
+     */
+    public static Outcome runRound(Settings settings, int round, PrintStream progress)
+            throws IOException, InterruptedException {
+        Comparison comparison = new Comparison(settings, progress);
+        try (GeneratorProcess generator = GeneratorProcess.start(Main.class.getName())) {
+            for (int size : settings.sizes) {
+                for (int contender : Contender.order(settings.contenders.size(), round)) {
+                    comparison.turn(generator, contender, size, round, settings.scenarios);
                 }
             }
         }
@@ -206,6 +224,9 @@ final class Comparison {
                 warmUp(generator, ensemble.servers());
             }
             for (LoadScenario scenario : wanted) {
+                if (scenario.isLatency()) {
+                    warmUpSingleRequests(generator, ensemble.servers());
+                }
                 Entry entry = measure(generator, ensemble, contender, scenario, round, settings.seconds * MILLIS);
                 entries.add(entry);
                 report(round, contender, size, scenario, entry.result.summary());
@@ -253,9 +274,8 @@ final class Comparison {
                 targets.add(each.servers());
             }
             targets.add(List.of(bare.address()));
-            // Single requests run other code than many requests, and Java has not compiled this code yet.
             for (List<InetSocketAddress> servers : targets) {
-                generator.run(plan(servers, List.of(), LoadScenario.ONE, settings.warmUpSeconds * MILLIS / 2, MILLIS));
+                warmUpSingleRequests(generator, servers);
             }
             for (LoadScenario scenario : wanted(size, true)) {
                 int before = entries.size();
@@ -332,6 +352,11 @@ final class Comparison {
         for (LoadScenario scenario : List.of(LoadScenario.SET, LoadScenario.GET)) {
             generator.run(plan(servers, List.of(), scenario, millis * 3 / 8, Math.max(millis / 8, 1)));
         }
+    }
+
+    /** Single requests run other code than many requests, and Java has not compiled this code yet. */
+    private void warmUpSingleRequests(GeneratorProcess generator, List<InetSocketAddress> servers) throws IOException {
+        generator.run(plan(servers, List.of(), LoadScenario.ONE, settings.warmUpSeconds * MILLIS / 2, MILLIS));
     }
 
     private LoadPlan plan(

@@ -21,7 +21,7 @@ import synod.bench.system.RunningEnsemble;
  * Measures writes on slow disks, with and without the wait for the fsync. All four ensembles run at the same time, and the load goes to
  * them in turns.
  */
-final class DurabilityCost {
+public final class DurabilityCost {
     /** A single write with {@code replicas} must be this many times as fast as with {@code disk}. */
     private static final int GOAL = 5;
 
@@ -33,7 +33,7 @@ final class DurabilityCost {
     private static final long LEAD_MILLIS = 250;
 
     /** A system with its configuration. */
-    enum Mode {
+    public enum Mode {
         APACHE("ZooKeeper", Contender.Kind.APACHE, "forceSync=yes"),
         APACHE_NO_SYNC("ZooKeeper, `forceSync=no`", Contender.Kind.APACHE, "forceSync=no"),
         DISK("Synod, `disk`", Contender.Kind.SYNOD, "synod.durability=disk"),
@@ -51,14 +51,14 @@ final class DurabilityCost {
     }
 
     /** The results of one mode in one round. */
-    record Round(LoadResult atLeader, LoadResult atFollower, LoadResult many) {}
+    public record Round(LoadResult atLeader, LoadResult atFollower, LoadResult many) {}
 
     private final Comparison.Settings settings;
     private final int fsyncMillis;
     private final int seconds;
 
     /** The length of a slice is in seconds. */
-    DurabilityCost(Comparison.Settings settings, int fsyncMillis, int seconds) {
+    public DurabilityCost(Comparison.Settings settings, int fsyncMillis, int seconds) {
         this.settings = settings;
         this.fsyncMillis = fsyncMillis;
         this.seconds = seconds;
@@ -66,17 +66,23 @@ final class DurabilityCost {
 
     /** Prints a table with the medians of the rounds, and returns true if it meets the goal. */
     boolean run(PrintStream out) throws IOException, InterruptedException {
-        Map<Mode, List<Round>> results = new EnumMap<>(Mode.class);
-        startAndMeasure(List.of(), results, out);
+        Map<Mode, List<Round>> results = measure(out);
         out.println();
         return report(results, out);
+    }
+
+    /** Returns the rounds of each mode. */
+    public Map<Mode, List<Round>> measure(PrintStream progress) throws IOException, InterruptedException {
+        Map<Mode, List<Round>> results = new EnumMap<>(Mode.class);
+        startAndMeasure(List.of(), results, progress);
+        return results;
     }
 
     /** Starts the ensemble of the next mode, and measures when all of them run. */
     private void startAndMeasure(List<RunningEnsemble> running, Map<Mode, List<Round>> results, PrintStream out)
             throws IOException, InterruptedException {
         if (running.size() == Mode.values().length) {
-            measure(running, results, out);
+            measureRounds(running, results, out);
             return;
         }
         Mode mode = Mode.values()[running.size()];
@@ -96,7 +102,7 @@ final class DurabilityCost {
         }
     }
 
-    private void measure(List<RunningEnsemble> ensembles, Map<Mode, List<Round>> results, PrintStream out)
+    private void measureRounds(List<RunningEnsemble> ensembles, Map<Mode, List<Round>> results, PrintStream out)
             throws IOException {
         for (int round = 1; round <= settings.rounds(); round++) {
             out.println("round " + round + " of " + settings.rounds());

@@ -26,7 +26,7 @@ import synod.client.Servers;
 import synod.client.Transport;
 
 /** Measures what the history of znodes costs a write, and how the time of an undo depends on the size of the tree. */
-final class HistoryCost {
+public final class HistoryCost {
     private static final int DELETES = 1_000;
     private static final int UNDO_ROUNDS = 9;
     private static final int UNDO_WARM_UPS = 5;
@@ -35,7 +35,20 @@ final class HistoryCost {
     private static final long MILLIS = 1_000;
 
     /** The values of a load. Zeros compress well, and noise does not. */
-    private record Values(int bytes, boolean isNoise) {}
+    private record Values(int bytes, boolean isNoise) {
+        String title() {
+            return String.format(Locale.ROOT, "%,d bytes of %s", bytes, isNoise ? "noise" : "zeros");
+        }
+    }
+
+    /** The writes per second of one server with one kind of values in one round. */
+    public record Rate(String values, String server, double perSecond) {}
+
+    /** Name of the server without a history. */
+    public static final String WITHOUT = "no history";
+
+    /** Name of the server of this build with a history. */
+    public static final String WITH = "history";
 
     private static final List<Values> LOADS =
             List.of(new Values(100, false), new Values(100, true), new Values(1_000, false), new Values(1_000, true));
@@ -47,7 +60,7 @@ final class HistoryCost {
     private final PrintStream out;
 
     /** @param settings its last contender is this build, and an earlier one is a baseline */
-    HistoryCost(Comparison.Settings settings, PrintStream out) {
+    public HistoryCost(Comparison.Settings settings, PrintStream out) {
         this.settings = settings;
         this.synod = settings.contenders().get(settings.contenders().size() - 1);
         this.out = out;
@@ -57,14 +70,14 @@ final class HistoryCost {
         return RunningEnsemble.start(system, 1, settings.folder(), settings.javaOptions(), lines);
     }
 
-    /** Prints the rates of setData. The servers take turns, and each is compared with the others in the same round. */
-    void writes(int warmUpSeconds, int seconds, int keepMiB) throws IOException, InterruptedException {
+    /** Prints and returns the rates of setData. The servers take turns, and each is compared with the others in the same round. */
+    public List<Rate> writes(int warmUpSeconds, int seconds, int keepMiB) throws IOException, InterruptedException {
         List<Side> sides = new ArrayList<>();
         try {
-            sides.add(new Side("no history", start(synod, List.of("synod.history.keepHours=0"))));
+            sides.add(new Side(WITHOUT, start(synod, List.of("synod.history.keepHours=0"))));
             for (Contender system : settings.contenders()) {
                 sides.add(new Side(
-                        system.equals(synod) ? "history" : "baseline",
+                        system.equals(synod) ? WITH : "baseline",
                         start(system, List.of("synod.history.keepMiB=" + keepMiB))));
             }
             for (Side side : sides) {
@@ -77,9 +90,11 @@ final class HistoryCost {
                     "| setData, 256 at a time | Server | Writes per second | Against no history | Against the row above"
                             + " | Server CPU, s per 100,000 |");
             out.println("| --- | --- | ---: | ---: | ---: | ---: |");
+            List<Rate> rates = new ArrayList<>();
             for (Values values : LOADS) {
-                compare(sides, values, seconds * MILLIS);
+                rates.addAll(compare(sides, values, seconds * MILLIS));
             }
+            return rates;
         } finally {
             for (Side side : sides) {
                 side.server.close();
@@ -87,26 +102,28 @@ final class HistoryCost {
         }
     }
 
-    private void compare(List<Side> sides, Values values, long millis) throws IOException {
+    private List<Rate> compare(List<Side> sides, Values values, long millis) throws IOException {
+        List<Rate> rates = new ArrayList<>();
         LoadResult[][] results = new LoadResult[sides.size()][settings.rounds()];
         for (int round = 0; round < settings.rounds(); round++) {
             for (int side : Contender.order(sides.size(), round + 1)) {
                 results[side][round] = load(sides.get(side), values, millis);
+                rates.add(new Rate(values.title(), sides.get(side).title, results[side][round].operationsPerSecond()));
             }
         }
         for (int side = 0; side < sides.size(); side++) {
             LoadResult[] own = results[side];
             out.printf(
                     Locale.ROOT,
-                    "| %,d bytes of %s | %s | %,.0f | %s | %s | %.2f |%n",
-                    values.bytes,
-                    values.isNoise ? "noise" : "zeros",
+                    "| %s | %s | %,.0f | %s | %s | %.2f |%n",
+                    values.title(),
                     sides.get(side).title,
                     spread(round -> own[round].operationsPerSecond()).median(),
                     side == 0 ? "" : change(own, results[0]),
                     side == 0 ? "" : change(own, results[side - 1]),
                     spread(round -> own[round].serverCpuPer100k()).median());
         }
+        return rates;
     }
 
     private String change(LoadResult[] own, LoadResult[] other) {

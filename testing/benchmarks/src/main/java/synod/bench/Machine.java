@@ -14,8 +14,10 @@ import synod.bench.system.ProcessUsage;
  * @param fileSystem type of the file system of the servers' folders
  * @param commit commit of the sources, with a note if they have changed since
  */
-record Machine(String processor, String kernel, String memory, String fileSystem, String java, String commit) {
-    static Machine describe(Path home, Path folder) throws IOException {
+public record Machine(String processor, String kernel, String memory, String fileSystem, String java, String commit) {
+    private static final String CHANGED = " with changes";
+
+    public static Machine describe(Path home, Path folder) throws IOException {
         return new Machine(
                 Runtime.getRuntime().availableProcessors() + " x " + readProcessor(),
                 System.getProperty("os.name") + " " + System.getProperty("os.version"),
@@ -23,6 +25,11 @@ record Machine(String processor, String kernel, String memory, String fileSystem
                 Files.getFileStore(folder).type(),
                 System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"),
                 readCommit(home));
+    }
+
+    /** Returns true if the sources are those of the commit. */
+    public boolean isCommitted() {
+        return !commit.endsWith(CHANGED);
     }
 
     private static String readProcessor() throws IOException {
@@ -42,8 +49,9 @@ record Machine(String processor, String kernel, String memory, String fileSystem
     /** Returns the commit of a checkout, with a note if the sources have changed since. */
     static String readCommit(Path home) throws IOException {
         String commit = output(home, "git", "rev-parse", "--short=12", "HEAD");
-        String changes = output(home, "git", "status", "--porcelain", "--untracked-files=no");
-        return commit + (changes.isEmpty() ? "" : " with changes");
+        // Benchmarks write their results into the documentation.
+        String changes = output(home, "git", "status", "--porcelain", "--untracked-files=no", ".", ":!docs", ":!*.md");
+        return commit + (changes.isEmpty() ? "" : CHANGED);
     }
 
     private static String output(Path folder, String... command) throws IOException {

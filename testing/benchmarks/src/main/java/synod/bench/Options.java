@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Parsed command line, with {@code --name value}, {@code --name=value}, flags without a value, and other words. */
-final class Options {
+public final class Options {
     private final Map<String, String> values = new LinkedHashMap<>();
     private final List<String> words = new ArrayList<>();
 
@@ -20,7 +20,7 @@ final class Options {
      * @param flags options without a value
      * @throws IllegalArgumentException if an option is unknown or its value is missing
      */
-    static Options parse(List<String> args, Set<String> names, Set<String> flags) {
+    public static Options parse(List<String> args, Set<String> names, Set<String> flags) {
         Options options = new Options();
         for (int i = 0; i < args.size(); i++) {
             String word = args.get(i);
@@ -43,11 +43,11 @@ final class Options {
         return options;
     }
 
-    boolean has(String flag) {
+    public boolean has(String flag) {
         return values.containsKey(flag);
     }
 
-    String text(String name, String otherwise) {
+    public String text(String name, String otherwise) {
         return values.getOrDefault(name, otherwise);
     }
 
@@ -67,7 +67,7 @@ final class Options {
         return Integer.parseInt(text);
     }
 
-    List<String> words() {
+    public List<String> words() {
         return List.copyOf(words);
     }
 }

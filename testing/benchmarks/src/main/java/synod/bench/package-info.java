@@ -7,6 +7,7 @@
  *
  * <p>This package contains the commands and the report. {@code synod.bench.system} starts the servers, {@code synod.bench.load}
  * generates load, and {@code synod.bench.trial} measures everything else, such as memory, restarts and the loss of the leader.
+ * {@code synod.bench.figures} combines the measurements for the documentation.
  *
  * <p>The comparisons do not use TLS or the ZooKeeper client. The folders of the servers are deleted after each turn.
  */

@@ -154,14 +154,13 @@ class DocumentationTest {
     @Test
     void figuresOfTheReadmeAreMeasured() throws IOException {
         String benchmarks = Files.readString(ROOT.resolve("docs/reference/benchmarks.md"));
-        List<MatchResult> rows = Pattern.compile("(?m)^\\|[^|]+\\| ([0-9.,]+) \\| ([0-9.,]+) \\|$")
+        List<MatchResult> rows = Pattern.compile("(?m)^\\|[^|]+\\| ([0-9.,]+) (?:\\([^|]+)?\\| ([0-9.,]+) [(|].*$")
                 .matcher(Files.readString(ROOT.resolve("README.md")))
                 .results()
                 .toList();
         assertThat(rows).isNotEmpty();
         for (MatchResult row : rows) {
-            // A count has no range.
-            // A figure has its range in brackets, unless it is a count.
+            // A figure has its range in brackets, unless all rounds agree.
             Pattern measured = Pattern.compile("\\| " + row.group(1) + " (\\([^|]+)?\\| " + row.group(2) + " [(|]");
             assertThat(measured.matcher(benchmarks).find()).as(row.group()).isTrue();
         }

@@ -60,7 +60,7 @@ public record CapacityBench(List<Row> rows, List<String> javaOptions, Path folde
     }
 
     /** @param residentBytes the highest sample of the server's resident memory */
-    record Result(int count, boolean isRefused, long residentBytes) {}
+    public record Result(int count, boolean isRefused, long residentBytes) {}
 
     /** Runs all rows, and prints a table. Returns false if a server of this build of Synod has failed instead of refusing. */
     public boolean compare(List<Contender> systems, PrintStream out) throws IOException, InterruptedException {
@@ -89,7 +89,8 @@ public record CapacityBench(List<Row> rows, List<String> javaOptions, Path folde
         return isGood;
     }
 
-    private Result run(Contender system, Row row, PrintStream out) throws IOException, InterruptedException {
+    /** Fills a new server of one system. */
+    public Result run(Contender system, Row row, PrintStream out) throws IOException, InterruptedException {
         AtomicLong resident = new AtomicLong();
         try (RunningEnsemble server = RunningEnsemble.start(system, 1, folder, javaOptions, List.of());
                 Filler filler = new Filler(() -> resident.accumulateAndGet(residentBytes(server), Math::max))) {

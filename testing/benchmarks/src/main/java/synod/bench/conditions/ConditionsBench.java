@@ -63,9 +63,14 @@ public final class ConditionsBench {
      * @throws IOException if the machine fails; the failure of a system is a result
      */
     public ConditionsReport run(List<Condition> rows) throws IOException, InterruptedException {
+        return run(rows, 1);
+    }
+
+    /** Runs the rounds from this one on. The number of a round decides the order of the systems. */
+    public ConditionsReport run(List<Condition> rows, int firstRound) throws IOException, InterruptedException {
         requireCompiler();
         ConditionsReport report = new ConditionsReport(rows, settings.systems());
-        for (int round = 1; round <= settings.rounds(); round++) {
+        for (int round = firstRound; round <= settings.rounds(); round++) {
             for (List<Condition> group : groups(rows, settings.parallel())) {
                 for (int system : Contender.order(settings.systems().size(), round)) {
                     run(group, system, round, report);

@@ -199,7 +199,8 @@ public final class ConditionsReport {
         return new Judgement(row, rounds(row, 0), rounds(row, systems.size() - 1));
     }
 
-    private List<Reading> rounds(Condition row, int system) {
+    /** Returns the readings of the system with this index. */
+    public List<Reading> rounds(Condition row, int system) {
         return Objects.requireNonNull(readings.get(row)).get(system);
     }
 }

@@ -1,7 +1,7 @@
 package synod.bench.conditions;
 
 /** The figures of a row. A smaller value is better. */
-enum Gauge {
+public enum Gauge {
     /** A row's own time, such as the time until a laggard serves. */
     OWN("ownSeconds", "own figure, s", 0.25, 0.25),
     SLOWEST_WRITE("slowestWriteSeconds", "slowest write, s", 0.25, 0.25),
@@ -12,7 +12,7 @@ enum Gauge {
     LOCK_FREE("lockFreeSeconds", "lock is free, s", 0, 1);
 
     final String key;
-    final String title;
+    public final String title;
 
     /** The share of a value that a single measurement cannot resolve. */
     final double relativeNoise;

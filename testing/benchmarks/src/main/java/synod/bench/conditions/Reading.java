@@ -7,7 +7,7 @@ import java.util.Map;
  *
  * @param problem the reason why the row has ended early; empty if it has not
  */
-record Reading(Map<Gauge, Double> values, String problem) {
+public record Reading(Map<Gauge, Double> values, String problem) {
     /** The value of a wait that has not ended within the limit. It is worse than every other. */
     static final double UNFINISHED = Double.POSITIVE_INFINITY;
 

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -88,6 +89,11 @@ public final class Sizing {
             isComplete &= measure(new LargeTree(size), 3, options);
         }
         return isComplete;
+    }
+
+    /** Returns, for each label, the value of each size. */
+    public Map<String, Map<Integer, Double>> results() {
+        return Collections.unmodifiableMap(rows);
     }
 
     /** Returns the results as a table in Markdown, with a column for each size. */

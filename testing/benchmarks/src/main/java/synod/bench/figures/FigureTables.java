@@ -1,0 +1,242 @@
+package synod.bench.figures;
+
+import static synod.bench.figures.Section.CAPACITY;
+import static synod.bench.figures.Section.DURABILITY;
+import static synod.bench.figures.Section.FAULTS;
+import static synod.bench.figures.Section.HISTORY;
+import static synod.bench.figures.Section.IDLE;
+import static synod.bench.figures.Section.LAGGARD;
+import static synod.bench.figures.Section.SIZES;
+import static synod.bench.figures.Section.SPEED;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import synod.bench.BarChart;
+import synod.bench.HistoryCost;
+import synod.bench.conditions.Condition;
+import synod.bench.conditions.Conditions;
+import synod.bench.conditions.Gauge;
+
+/** Makes the tables and the chart from the values of a run. Bold marks each figure in which Synod is behind. */
+record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
+    /** The README and the chart show no figure with fewer rounds. */
+    static final int README_ROUNDS = 5;
+
+    /** A figure of both systems, with its name in the saved values. */
+    private record Row(String label, Section section, String key, boolean isMoreBetter) {}
+
+    private static final Row WRITES = more("writes per second, 256 at a time", SPEED, "set rate");
+    private static final Row READS = more("reads per second, 256 at a time", SPEED, "get rate");
+    private static final Row ONE_WRITE = less("time of a single write, ms", SPEED, "one p50");
+    private static final Row KILLED = own("gap in writes if the leader is killed, s", FAULTS, "kill");
+    private static final Row FROZEN = own("gap if the leader freezes for 13 s, s", FAULTS, "paused-leader");
+    private static final Row SMALL = more("znodes of 100 bytes in 256 MiB", CAPACITY, "small");
+    private static final Row LARGE = more("znodes of 20,000 bytes in 256 MiB", CAPACITY, "large");
+    private static final List<Row> HEADLINES = List.of(WRITES, READS, ONE_WRITE, KILLED, FROZEN, SMALL, LARGE);
+
+    private static final List<Row> SPEED_ROWS = List.of(
+            WRITES,
+            less("99th percentile of these writes, ms", SPEED, "set p99"),
+            more("writes per second, 8 at a time", SPEED, "set-8 rate"),
+            READS,
+            more("requests per second of 1,000 clients, 10 % writes", SPEED, "crowd rate"),
+            ONE_WRITE,
+            less("99th percentile of a single write, ms", SPEED, "one p99"));
+
+    private static final List<Row> RECOVERY_ROWS = List.of(
+            KILLED,
+            FROZEN,
+            own("gap if the leader is cut off, s", FAULTS, "cut-off-leader"),
+            own("time until a returning voter serves, s", LAGGARD, "busy-laggard"));
+
+    private static final List<Row> CAPACITY_ROWS =
+            List.of(SMALL, more("znodes of 1,000 bytes in 256 MiB", CAPACITY, "medium"), LARGE);
+
+    private static final List<Row> IDLE_ROWS = List.of(
+            less("peak resident memory, MiB", IDLE, "peak resident memory"),
+            less("processor time when idle, % of a core", IDLE, "idle"));
+
+    private static final List<Gauge> GAUGES =
+            List.of(Gauge.SLOWEST_WRITE, Gauge.DISCONNECTS, Gauge.EXPIRED, Gauge.ELECTIONS, Gauge.LOCK_FREE);
+
+    /** Returns the text for each pair of marks in the README. */
+    Map<String, String> readme() {
+        StringBuilder text = head("Servers and clients share one machine", Samples.ZOOKEEPER, Samples.SYNOD);
+        HEADLINES.forEach(row -> comparison(text, row.label, headline(row)));
+        return Map.of("headlines", text + "\n" + origin.sentences());
+    }
+
+    /** Returns the text for each pair of marks in the page of the benchmarks. */
+    Map<String, String> page() {
+        Map<String, String> blocks = new LinkedHashMap<>();
+        blocks.put("origin", origin.sentences());
+        blocks.put("speed", table("Three servers", SPEED_ROWS));
+        blocks.put("recovery", table("Three servers", RECOVERY_ROWS));
+        blocks.put("conditions", conditions());
+        blocks.put("disk", table("Both wait for the disk", durability("disk")));
+        blocks.put("replicas", table("Neither waits for the disk", durability("replicas")));
+        blocks.put("capacity", table("One server", CAPACITY_ROWS));
+        blocks.put("idle", table("One server", IDLE_ROWS));
+        blocks.put("history", history());
+        blocks.put("sizes", sizes());
+        return blocks;
+    }
+
+    /** Draws the rows of the README. They differ by orders of magnitude, so each has its own scale. */
+    String chart() {
+        List<BarChart.Group> groups = new ArrayList<>();
+        for (Row row : HEADLINES) {
+            Pair pair = headline(row);
+            if (pair.rounds() > 0) {
+                double most = Math.max(Pair.median(pair.reference()), Pair.median(pair.own()));
+                groups.add(new BarChart.Group(
+                        row.label + (row.isMoreBetter ? " ↑" : " ↓"),
+                        List.of(
+                                bar("#b9b3a7", Samples.ZOOKEEPER, Pair.median(pair.reference()), most),
+                                bar("#2f6f9f", Samples.SYNOD, Pair.median(pair.own()), most))));
+            }
+        }
+        return new BarChart(
+                        "ZooKeeper " + origin.zooKeeper() + " and Synod: ↑ more is better, ↓ less is better", groups)
+                .svg();
+    }
+
+    private static BarChart.Bar bar(String color, String system, double median, double most) {
+        return new BarChart.Bar(color, median == most ? 1 : median / most, system + " " + Pair.cell(List.of(median)));
+    }
+
+    private Pair headline(Row row) {
+        Pair pair = pair(row);
+        return pair.rounds() >= README_ROUNDS || origin.isQuick()
+                ? pair
+                : new Pair(List.of(), List.of(), row.isMoreBetter);
+    }
+
+    private static List<Row> durability(String mode) {
+        return List.of(
+                less("a single write at the leader, ms", DURABILITY, mode + " leader p50"),
+                less("a single write at a follower, ms", DURABILITY, mode + " follower p50"),
+                more("writes per second of 64 clients", DURABILITY, mode + " many rate"),
+                less("99th percentile of these writes, ms", DURABILITY, mode + " many p99"));
+    }
+
+    private String table(String title, List<Row> rows) {
+        StringBuilder text = head(title, Samples.ZOOKEEPER, Samples.SYNOD);
+        rows.forEach(row -> comparison(text, row.label, pair(row)));
+        return text.toString();
+    }
+
+    private String history() {
+        Samples rates = of(HISTORY);
+        StringBuilder text = head("Writes per second", "Without a history", "With the history");
+        for (String values : rates.rows()) {
+            Pair pair =
+                    new Pair(rates.values(values, HistoryCost.WITHOUT), rates.values(values, HistoryCost.WITH), true);
+            comparison(text, values, pair, pair.ratio());
+        }
+        return rates.rows().isEmpty() ? notMeasured() : text.toString();
+    }
+
+    private String sizes() {
+        Samples sizes = of(SIZES);
+        StringBuilder text = head(List.of("Znodes of 100 bytes"), sizes.columns());
+        for (String label : sizes.rows()) {
+            List<String> cells = new ArrayList<>(List.of(label));
+            sizes.columns().forEach(size -> cells.add(Pair.cell(sizes.values(label, size))));
+            line(text, cells);
+        }
+        return sizes.rows().isEmpty() ? notMeasured() : text.toString();
+    }
+
+    private String conditions() {
+        List<String> titles = new ArrayList<>();
+        GAUGES.forEach(gauge -> titles.add(Character.toUpperCase(gauge.title.charAt(0)) + gauge.title.substring(1)));
+        titles.add("Rounds");
+        StringBuilder text = head(List.of("Condition", "System"), titles);
+        Conditions.named(Measurements.FAULTS).forEach(row -> condition(text, FAULTS, row));
+        Conditions.named(Measurements.LAGGARD).forEach(row -> condition(text, LAGGARD, row));
+        return text.toString();
+    }
+
+    private void condition(StringBuilder text, Section section, Condition row) {
+        List<String> reference = new ArrayList<>(List.of(row.description(), Samples.ZOOKEEPER));
+        List<String> own = new ArrayList<>(List.of("", Samples.SYNOD));
+        int rounds = 0;
+        for (Gauge gauge : GAUGES) {
+            Pair pair = pair(less("", section, Measurements.key(row.id(), gauge)));
+            reference.add(Pair.cell(pair.reference()));
+            own.add(pair.isBehind() ? "**" + Pair.cell(pair.own()) + "**" : Pair.cell(pair.own()));
+            rounds = pair.rounds();
+        }
+        for (List<String> cells : List.of(reference, own)) {
+            cells.add(String.valueOf(rounds));
+            line(text, cells);
+        }
+    }
+
+    private static void comparison(StringBuilder text, String label, Pair pair) {
+        String ratio = pair.ratio();
+        comparison(
+                text, label, pair, pair.isBehind() ? "**" + ratio + (ratio.isEmpty() ? "" : ", ") + "behind**" : ratio);
+    }
+
+    private static void comparison(StringBuilder text, String label, Pair pair, String ratio) {
+        line(
+                text,
+                List.of(
+                        label,
+                        Pair.cell(pair.reference()),
+                        Pair.cell(pair.own()),
+                        ratio,
+                        String.valueOf(pair.rounds())));
+    }
+
+    private static StringBuilder head(String title, String reference, String own) {
+        return head(List.of(title), List.of(reference, own, "Ratio", "Rounds"));
+    }
+
+    private static StringBuilder head(List<String> labels, List<String> figures) {
+        List<String> cells = new ArrayList<>(labels);
+        cells.addAll(figures);
+        StringBuilder text = new StringBuilder();
+        line(text, cells);
+        return text.append('|')
+                .append(" --- |".repeat(labels.size()))
+                .append(" ---: |".repeat(figures.size()))
+                .append('\n');
+    }
+
+    private static void line(StringBuilder text, List<String> cells) {
+        text.append('|');
+        cells.forEach(cell -> text.append(cell.isEmpty() ? "" : " " + cell).append(" |"));
+        text.append('\n');
+    }
+
+    private static String notMeasured() {
+        return "This section was " + Pair.NOT_MEASURED + ".\n";
+    }
+
+    private Pair pair(Row row) {
+        Samples values = of(row.section);
+        return new Pair(
+                values.values(row.key, Samples.ZOOKEEPER), values.values(row.key, Samples.SYNOD), row.isMoreBetter);
+    }
+
+    private Samples of(Section section) {
+        return samples.getOrDefault(section, new Samples());
+    }
+
+    private static Row more(String label, Section section, String key) {
+        return new Row(label, section, key, true);
+    }
+
+    private static Row less(String label, Section section, String key) {
+        return new Row(label, section, key, false);
+    }
+
+    private static Row own(String label, Section section, String condition) {
+        return less(label, section, Measurements.key(condition, Gauge.OWN));
+    }
+}

@@ -1,0 +1,241 @@
+package synod.bench.figures;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import synod.bench.Comparison;
+import synod.bench.DurabilityCost;
+import synod.bench.HistoryCost;
+import synod.bench.abuse.AbuseBench;
+import synod.bench.abuse.CapacityBench;
+import synod.bench.conditions.Condition;
+import synod.bench.conditions.Conditions;
+import synod.bench.conditions.ConditionsBench;
+import synod.bench.conditions.ConditionsReport;
+import synod.bench.conditions.Gauge;
+import synod.bench.conditions.Reading;
+import synod.bench.load.LoadResult;
+import synod.bench.load.LoadScenario;
+import synod.bench.system.Contender;
+import synod.bench.trial.Figure;
+import synod.bench.trial.Sizing;
+import synod.bench.trial.Trial;
+import synod.bench.trial.TrialSettings;
+import synod.bench.trial.Trials;
+
+/**
+ * Runs the benchmark of each step. The page of the benchmarks states these amounts and options.
+ *
+ * @param folder parent of the servers' folders
+ * @param isQuick true for the smallest amounts, which show only that a step works
+ */
+record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) implements FiguresRun.Meter {
+    /** These rows mostly wait, so all but {@code kill} run side by side. */
+    static final List<String> FAULTS = List.of(
+            "long-links", "resets", "slow-disks", "slow-leader-disk", "paused-leader", "cut-off-leader", "kill");
+
+    static final List<String> LAGGARD = List.of("busy-laggard");
+
+    /** One row each with a disk, a relay and a signal. */
+    private static final List<String> QUICK_FAULTS = List.of("slow-disks", "cut-off-leader", "kill");
+
+    /** The single writes come first: they leave processor time to Java's compiler, which helps all later loads. */
+    private static final List<LoadScenario> LOADS =
+            List.of(LoadScenario.ONE, LoadScenario.SET, LoadScenario.GET, LoadScenario.CROWD, LoadScenario.SET_8);
+
+    private static final List<String> COLUMNS = List.of(Samples.ZOOKEEPER, Samples.SYNOD);
+    private static final String USUAL_OPTIONS = "-Xms1g -Xmx1g -XX:+UseG1GC";
+    private static final int WARM_UP_SECONDS = 30;
+
+    /** Half as much follows with single writes, so no load is measured before 36 s. */
+    private static final int SPEED_WARM_UP_SECONDS = 24;
+
+    private static final int VALUE_BYTES = 100;
+    private static final int FSYNC_MILLIS = 20;
+    private static final int HISTORY_WARM_UP_SECONDS = 16;
+    private static final int HISTORY_MIB = 1_024;
+
+    /** Returns ZooKeeper and Synod. */
+    List<Contender> systems() {
+        return List.of(new Contender(Contender.Kind.APACHE, home), synod());
+    }
+
+    @Override
+    public Samples measure(Step step) throws IOException, InterruptedException {
+        return switch (step.section()) {
+            case SPEED -> speed(step.round());
+            case FAULTS -> conditions(isQuick ? QUICK_FAULTS : FAULTS, step.round());
+            case CAPACITY -> capacity(step.round());
+            case LAGGARD -> conditions(LAGGARD, step.round());
+            case DURABILITY -> durability();
+            case IDLE -> idle();
+            case HISTORY -> history();
+            case SIZES -> sizes();
+        };
+    }
+
+    private Samples speed(int round) throws IOException, InterruptedException {
+        Samples samples = new Samples();
+        Comparison.Settings settings = settings(systems(), 1, SPEED_WARM_UP_SECONDS, USUAL_OPTIONS);
+        for (Comparison.Entry each : Comparison.runRound(settings, round, out).entries()) {
+            addLoad(samples, each.scenario().id, COLUMNS.get(each.contender()), each.result());
+        }
+        return samples;
+    }
+
+    private Samples conditions(List<String> names, int round) throws IOException, InterruptedException {
+        List<Condition> rows = Conditions.named(names);
+        List<String> options = words("-Xms128m -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=50");
+        ConditionsBench.Settings settings =
+                new ConditionsBench.Settings(systems(), round, rows.size(), options, folder, null);
+        ConditionsReport report = new ConditionsBench(settings, out).run(rows, round);
+        Samples samples = new Samples();
+        for (Condition row : rows) {
+            for (int system = 0; system < COLUMNS.size(); system++) {
+                addReading(
+                        samples,
+                        row,
+                        COLUMNS.get(system),
+                        report.rounds(row, system).get(0));
+            }
+        }
+        return samples;
+    }
+
+    /**
+     * Adds the figures of one system. A wait that has not ended is a result.
+     *
+     * @throws IOException if the reading has a problem that its figures do not show, such as a fault that had no effect
+     */
+    static void addReading(Samples samples, Condition row, String column, Reading reading) throws IOException {
+        boolean showsProblem = false;
+        for (Gauge gauge : Gauge.values()) {
+            Double value = reading.values().get(gauge);
+            if (value != null && (gauge != Gauge.OWN || !row.figure().isEmpty())) {
+                samples.add(key(row.id(), gauge), column, value);
+                showsProblem |= value.isInfinite();
+            }
+        }
+        if (!reading.problem().isEmpty() && !showsProblem) {
+            throw new IOException(row.id() + ", " + column + ": " + reading.problem());
+        }
+    }
+
+    /** Returns the name under which a figure of a condition is saved. */
+    static String key(String condition, Gauge gauge) {
+        return condition + " " + gauge.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Only the rows of the README have more than one round, because a count hardly varies. */
+    private Samples capacity(int round) throws IOException, InterruptedException {
+        List<CapacityBench.Row> rows =
+                CapacityBench.Row.named(round == 1 ? List.of("small", "medium", "large") : List.of("small", "large"));
+        CapacityBench bench =
+                new CapacityBench(rows, words(AbuseBench.JAVA_OPTIONS + (isQuick ? " -Xmx64m" : "")), folder);
+        Samples samples = new Samples();
+        for (CapacityBench.Row row : rows) {
+            for (int system : Contender.order(COLUMNS.size(), round)) {
+                Contender contender = systems().get(system);
+                CapacityBench.Result result = bench.run(contender, row, out);
+                String name = row.name().toLowerCase(Locale.ROOT);
+                out.println(name + ", " + contender.title() + ": " + Figure.show(result.count()));
+                if (contender.isSynod() && !result.isRefused()) {
+                    throw new IOException(name + ": Synod has failed instead of refusing");
+                }
+                samples.add(name, COLUMNS.get(system), result.count());
+            }
+        }
+        return samples;
+    }
+
+    private Samples durability() throws IOException, InterruptedException {
+        Samples samples = new Samples();
+        DurabilityCost cost = new DurabilityCost(
+                settings(systems(), 3, WARM_UP_SECONDS, "-Xms256m -Xmx256m -XX:+UseG1GC"), FSYNC_MILLIS, 1);
+        cost.measure(out).forEach((mode, rounds) -> {
+            boolean waits = mode == DurabilityCost.Mode.APACHE || mode == DurabilityCost.Mode.DISK;
+            boolean isSynod = mode == DurabilityCost.Mode.DISK || mode == DurabilityCost.Mode.REPLICAS;
+            String prefix = waits ? "disk" : "replicas";
+            String column = isSynod ? Samples.SYNOD : Samples.ZOOKEEPER;
+            for (DurabilityCost.Round round : rounds) {
+                addLoad(samples, prefix + " leader", column, round.atLeader());
+                addLoad(samples, prefix + " follower", column, round.atFollower());
+                addLoad(samples, prefix + " many", column, round.many());
+            }
+        });
+        return samples;
+    }
+
+    private Samples idle() throws IOException, InterruptedException {
+        // The trial has its own amounts, and ignores those of the other trials.
+        TrialSettings settings =
+                new TrialSettings(List.of(Trial.FOOTPRINT), 1, 1_000, 1, 1, words(USUAL_OPTIONS), folder);
+        Trials.Outcome outcome = Trials.run(settings, systems(), out);
+        if (!outcome.failures().isEmpty()) {
+            throw new IOException(outcome.failures().get(0).firstLine());
+        }
+        Samples samples = new Samples();
+        for (Trials.Entry each : outcome.entries()) {
+            samples.add(
+                    each.figure().name(),
+                    COLUMNS.get(each.contender()),
+                    each.figure().value());
+        }
+        return samples;
+    }
+
+    private Samples history() throws IOException, InterruptedException {
+        Samples samples = new Samples();
+        Comparison.Settings settings = settings(List.of(synod()), 5, HISTORY_WARM_UP_SECONDS, USUAL_OPTIONS);
+        new HistoryCost(settings, out)
+                .writes(settings.warmUpSeconds(), 1, HISTORY_MIB)
+                .forEach(rate -> samples.add(rate.values(), rate.server(), rate.perSecond()));
+        return samples;
+    }
+
+    private Samples sizes() throws IOException, InterruptedException {
+        List<String> options = words("-Xms1g -Xmx6g -XX:+UseG1GC -XX:MaxGCPauseMillis=50");
+        Sizing sizing = new Sizing(synod(), folder, options, isQuick ? 1 : 6, isQuick ? 1 : 8, out);
+        if (!sizing.measure(isQuick ? List.of(10_000) : List.of(10_000, 1_000_000))) {
+            throw new IOException("a size has failed; see above");
+        }
+        Samples samples = new Samples();
+        sizing.results()
+                .forEach((label, values) ->
+                        values.forEach((size, value) -> samples.add(label, Figure.show(size), value)));
+        return samples;
+    }
+
+    private static void addLoad(Samples samples, String name, String column, LoadResult result) {
+        samples.add(name + " rate", column, result.operationsPerSecond());
+        samples.add(name + " p50", column, result.p50Micros() / 1e3);
+        samples.add(name + " p99", column, result.p99Micros() / 1e3);
+    }
+
+    private Comparison.Settings settings(
+            List<Contender> contenders, int rounds, int warmUpSeconds, String javaOptions) {
+        return new Comparison.Settings(
+                contenders,
+                List.of(3),
+                LOADS,
+                isQuick ? 1 : rounds,
+                0,
+                Comparison.KEYS,
+                VALUE_BYTES,
+                isQuick ? 2 : warmUpSeconds,
+                isQuick ? 1 : 3,
+                words(javaOptions),
+                home,
+                folder);
+    }
+
+    private Contender synod() {
+        return new Contender(Contender.Kind.SYNOD, home);
+    }
+
+    private static List<String> words(String options) {
+        return List.of(options.split(" ", -1));
+    }
+}

@@ -1,0 +1,139 @@
+package synod.bench.figures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.bench.system.Contender;
+
+final class FiguresCommandTest {
+    private static final RunOrigin ORIGIN = new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", false);
+    private static final String END = "<!-- bench figures end -->\n";
+    private static final String README = "Before.\n<!-- bench figures: headlines -->\nstale\n" + END + "After.\n";
+
+    @TempDir
+    Path home;
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    @BeforeEach
+    void writePages() throws IOException {
+        StringBuilder page = new StringBuilder();
+        for (String name : new FigureTables(ORIGIN, Map.of()).page().keySet()) {
+            page.append("Prose.\n<!-- bench figures: ")
+                    .append(name)
+                    .append(" -->\nstale\n")
+                    .append(END);
+        }
+        Files.createDirectories(home.resolve("docs/reference"));
+        Files.writeString(home.resolve(FigurePages.PAGE), page);
+        Files.writeString(home.resolve(FigurePages.README), README);
+    }
+
+    private int run(String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("--home", home.toString()));
+        return FiguresCommand.run(all, new PrintStream(out, true, StandardCharsets.UTF_8));
+    }
+
+    private String said() {
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    private void saveCapacity(RunOrigin origin, int rounds) throws IOException {
+        SavedRun saved = SavedRun.begin(home.resolve("target/figures"), origin);
+        for (int round = 1; round <= rounds; round++) {
+            Samples samples = new Samples();
+            samples.add("small", Samples.ZOOKEEPER, 1_000 * round);
+            samples.add("small", Samples.SYNOD, 6_000);
+            samples.add("large", Samples.ZOOKEEPER, 400);
+            samples.add("large", Samples.SYNOD, 300);
+            saved.save(new Step(Section.CAPACITY, round), samples);
+        }
+    }
+
+    @Test
+    void writesSavedRoundsBetweenTheMarksAndALossIsNoFailure() throws IOException {
+        saveCapacity(ORIGIN, 5);
+        assertThat(run("--write-only", "capacity")).as(said()).isZero();
+
+        String[] expected = {
+            "| znodes of 100 bytes in 256 MiB | 3,000 (1,000 to 5,000) | 6,000 | 2.00 | 5 |\n",
+            "| znodes of 20,000 bytes in 256 MiB | 400 | 300 | **0.75, behind** | 5 |\n",
+            "commit 0123456789ab of Synod and ZooKeeper 3.10.0",
+            "2 x Abacus"
+        };
+        String readme = Files.readString(home.resolve(FigurePages.README));
+        assertThat(readme).startsWith("Before.\n").endsWith(END + "After.\n").contains(expected);
+        assertThat(home.resolve(FigurePages.PAGE)).content().contains(expected).doesNotContain("stale");
+        assertThat(home.resolve(FigurePages.CHART)).content().contains("ZooKeeper 3,000", "Synod 6,000");
+
+        assertThat(run("--write-only", "capacity")).isZero();
+        assertThat(home.resolve(FigurePages.README)).hasContent(readme);
+    }
+
+    @Test
+    void missingRoundFailsAndKeepsItsRowsOutOfTheReadme() throws IOException {
+        saveCapacity(ORIGIN, 4);
+        assertThat(run("--write-only", "capacity", "idle")).isEqualTo(1);
+        assertThat(said()).contains("no result of capacity-5, idle-1;");
+        assertThat(home.resolve(FigurePages.README))
+                .content()
+                .contains("| znodes of 100 bytes in 256 MiB | not measured | not measured | | 0 |");
+        assertThat(home.resolve(FigurePages.PAGE)).content().contains("| 2,500 (1,000 to 4,000) | 6,000 | 2.40 | 4 |");
+    }
+
+    @Test
+    void trialLeavesTheDocumentationAlone() throws IOException {
+        saveCapacity(new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", true), 1);
+        assertThat(run("--write-only", "capacity")).isZero();
+        assertThat(home.resolve(FigurePages.README)).hasContent(README);
+        assertThat(home.resolve(FigurePages.CHART)).doesNotExist();
+        assertThat(home.resolve("target/figures/README.md")).content().contains("--quick", "6,000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<!-- bench figures: speed -->\n", "<!-- bench figures: sizes -->\n", END})
+    void missingMarkChangesNoFile(String mark) throws IOException {
+        saveCapacity(ORIGIN, 5);
+        Path page = home.resolve(FigurePages.PAGE);
+        String damaged = Files.readString(page).replaceFirst(mark, "");
+        Files.writeString(page, damaged);
+        assertThat(run("--write-only")).isEqualTo(2);
+        assertThat(said()).contains("benchmarks.md needs the line");
+        assertThat(page).hasContent(damaged);
+        assertThat(home.resolve(FigurePages.README)).hasContent(README);
+    }
+
+    @Test
+    void namesADamagedFile() throws IOException {
+        saveCapacity(ORIGIN, 1);
+        Files.writeString(home.resolve("target/figures/capacity-1.tsv"), "small\tSynod\tmany\n");
+        assertThat(run("--write-only")).isEqualTo(1);
+        assertThat(said()).contains("capacity-1.tsv is damaged");
+    }
+
+    @Test
+    void refusesWrongArguments() {
+        assertThat(run("sped")).isEqualTo(2);
+        assertThat(run("--write-only")).isEqualTo(2);
+        assertThat(said()).contains("no section \"sped\"; there are speed,", "has no saved results");
+    }
+
+    @Test
+    void buildCopiesTheReleaseThatThePagesName() {
+        assertThat(Path.of("pom.xml")).content().contains("<apache.server.version>" + Contender.APACHE_VERSION + "<");
+    }
+}
