@@ -144,9 +144,11 @@ public sealed interface Event {
      * A peer has reported its progress. The hosts exchange these reports, because the followers send each other no messages of the log.
      *
      * @param learnt it knows all chosen values up to this slot
+     * @param completeSlot it knows that the change of the members in this slot is complete
      * @param report its {@link Health#own}; null if its release does not send that
      */
-    record Reported(NodeId peer, long learnt, boolean isVoting, Health.@Nullable Report report) implements Event {
+    record Reported(NodeId peer, long learnt, long completeSlot, boolean isVoting, Health.@Nullable Report report)
+            implements Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onReported(now, this, out);

@@ -275,7 +275,7 @@ final class Leader {
     }
 
     /** Returns true if an accept quorum has the current membership on disk, with all slots up to it. */
-    private boolean isMembershipStored() {
+    boolean isMembershipStored() {
         return members.quorums().isAcceptQuorum(peers.voters(voter -> voter.membershipSlot() >= members.slot()));
     }
 

@@ -574,6 +574,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onReported(long now, Event.Reported event, Effects<Message, Record, Value> out) {
         peers.of(event.peer()).onReported(now, event);
+        votingStatus.onComplete(event.completeSlot());
     }
 
     private void onLink(NodeId peer, boolean isUp) {
@@ -763,6 +764,9 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     public void onLearnRequest(
             long now, NodeId from, Message.LearnRequest message, Effects<Message, Record, Value> out) {
         if (!members.isMember(from)) {
+            if (leader != null && leader.isMembershipStored()) {
+                votingStatus.onComplete(members.slot());
+            }
             votingStatus.reportMembers(from, out);
             return;
         }

@@ -34,6 +34,9 @@ final class VotingStatus {
     /** Slot of the last membership that {@link #storeMembership} has handled. */
     private long storedSlot;
 
+    /** Slot of the last membership that is known not to need the earlier voters. */
+    private long completeSlot;
+
     VotingStatus(
             MembershipIndex members,
             PaxosSettings settings,
@@ -148,13 +151,17 @@ final class VotingStatus {
 
     /**
      * Sends the newest membership to a server that is not in it. It gets no values, and may have missed its removal. The report ends its
-     * vote, so it waits until a quorum has learnt the membership. Before that, the earlier voters may have to choose it again.
+     * vote, so it waits until the change is complete. Before that, the earlier voters may have to choose it again.
      */
     void reportMembers(NodeId to, Effects<Message, Record, Value> out) {
-        long slot = members.slot();
-        if (learner.chosenUpTo() >= slot && learner.peers().isQuorumWithSelf(voter -> voter.learnt() >= slot)) {
+        if (completeSlot >= members.slot()) {
             sendIdentity(to, 0, out);
         }
+    }
+
+    /** Notes that a quorum of the voters of a membership has it on disk, with all slots up to it. */
+    void onComplete(long membershipSlot) {
+        completeSlot = Math.max(completeSlot, membershipSlot);
     }
 
     long deadline() {

@@ -137,7 +137,7 @@ final class EarlyVotesTest {
     @Test
     void aVoterThatCannotWriteEndsTheAnnouncementOfTheLeader() {
         Health.Report full = new Health.Report(PeerState.UNABLE_TO_WRITE, List.of(NodeId.of(1), NodeId.of(2)));
-        assertThat(announcedLeader().step(new Event.Reported(NodeId.of(3), 1, true, full)))
+        assertThat(announcedLeader().step(new Event.Reported(NodeId.of(3), 1, 0, true, full)))
                 .contains(new RecordedEffects.Persisted(Record.EarlyVotes.NONE));
     }
 

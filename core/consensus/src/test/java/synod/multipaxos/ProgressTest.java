@@ -68,7 +68,7 @@ final class ProgressTest {
 
     private void report(NodeId peer, long learnt, PeerState state, int... heard) {
         List<NodeId> nodes = Arrays.stream(heard).mapToObj(NodeId::of).toList();
-        leader.step(new Event.Reported(peer, learnt, true, new Health.Report(state, nodes)));
+        leader.step(new Event.Reported(peer, learnt, 0, true, new Health.Report(state, nodes)));
     }
 
     /** Lets time pass, in which voter 2 keeps answering. */

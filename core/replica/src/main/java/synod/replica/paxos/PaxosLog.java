@@ -115,7 +115,7 @@ public final class PaxosLog implements OrderedLog {
         if (learnt >= Math.max(memory().firstSlot() - 1, memory().lastSnapshot())) {
             source.release(peer);
         }
-        step(now, new Event.Reported(peer, learnt, progress.isVoting(), progress.health()));
+        step(now, new Event.Reported(peer, learnt, progress.completeSlot(), progress.isVoting(), progress.health()));
     }
 
     /** The disk has read chosen values from the journal, for a peer or for this server. */
