@@ -202,9 +202,12 @@ record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) im
             throw new IOException("a size has failed; see above");
         }
         Samples samples = new Samples();
-        sizing.results()
-                .forEach((label, values) ->
-                        values.forEach((size, value) -> samples.add(label, Figure.show(size), value)));
+        sizing.results().forEach((label, values) -> {
+            // In a small tree, the reserves of the server make up most of this figure.
+            if (!label.equals(Sizing.HEAP_PER_ZNODE)) {
+                values.forEach((size, value) -> samples.add(label, Figure.show(size), value));
+            }
+        });
         return samples;
     }
 

@@ -26,6 +26,9 @@ import synod.kernel.Bytes;
  * snapshot, the start and the rates of writes. Three servers give the catch-up of an empty follower and the election.
  */
 public final class Sizing {
+    /** Label of a result. */
+    public static final String HEAP_PER_ZNODE = "heap per znode, bytes";
+
     private static final int SESSIONS_PER_MILLION = 1_500;
 
     /** This gives a tenth as many watches as znodes. */
@@ -157,7 +160,7 @@ public final class Sizing {
         server.launchAgain(0, options);
         add(tree, "first write after `kill -9` and a start, ms", firstWriteMillis(server.address(0), tree, begin));
         // After the start, the server no longer keeps the multis in its log.
-        add(tree, "heap per znode, bytes", (double) (LiveHeap.bytes(server.pid(0)) - empty) / tree.znodes());
+        add(tree, HEAP_PER_ZNODE, (double) (LiveHeap.bytes(server.pid(0)) - empty) / tree.znodes());
     }
 
     private void measureWrites(RunningEnsemble server, LargeTree tree) throws IOException, InterruptedException {
