@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import synod.journal.JournalSettings;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
@@ -36,15 +37,13 @@ final class MemoryLimitsTest {
     private static final String VALUE = "v".repeat(1_000);
     private static final ClientLimits SMALL = new ClientLimits(20_000, 16_000, 4_000, 1 << 20, 4_000, 4_000);
 
-    /** Returns serving voters that can hold these amounts of state. */
-    private static Ensemble ensemble(long... stateBytes) {
+    /** Returns serving voters at a feature level, which can hold these amounts of state. */
+    private static Ensemble ensemble(int level, long... stateBytes) {
         Iterator<Long> next = LongStream.of(stateBytes).iterator();
         Membership voters = stateBytes.length == 1 ? Membership.ofVoters(1) : Membership.ofVoters(1, 2, 3);
         Ensemble ensemble =
                 new Ensemble(voters, settings -> settings.withLimits(SMALL.with(next.next(), SMALL.watchBytes())));
-        ensemble.runUntilServing();
-        ensemble.run(200);
-        return ensemble;
+        return Levels.serveAt(level, ensemble);
     }
 
     private static TestClient connect(Ensemble ensemble, int server) {
@@ -61,6 +60,11 @@ final class MemoryLimitsTest {
             }
         }
         throw new AssertionError("no write was refused");
+    }
+
+    /** Returns the number of further values that fit if the limit of 20,000 bytes doubles. The second level has a coarser count. */
+    private static int valuesInADoubledLimit(int level) {
+        return level == FeatureLevel.SECOND ? 16 : 17;
     }
 
     private static int delete(TestClient client, String path) {
@@ -91,9 +95,10 @@ final class MemoryLimitsTest {
         ensemble.run(200);
     }
 
-    @Test
-    void allServersRefuseGrowthAtTheLimitOfTheSmallestVoter() {
-        Ensemble ensemble = ensemble(100_000, 20_000, 100_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    void allServersRefuseGrowthAtTheLimitOfTheSmallestVoter(int level) {
+        Ensemble ensemble = ensemble(level, 100_000, 20_000, 100_000);
         assertThat(fill(connect(ensemble, 1), "/a")).isEqualTo(15);
         ensemble.run(200);
         for (Ensemble.Node node : ensemble.all()) {
@@ -103,9 +108,10 @@ final class MemoryLimitsTest {
         }
     }
 
-    @Test
-    void fullDataStillTakesWritesThatAddNothing() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void fullDataStillTakesWritesThatAddNothing(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         TestClient client = connect(ensemble, 1);
         fill(client, "/a");
         assertThat(client.set("/a0", VALUE + "x", -1).error()).isEqualTo(FULL);
@@ -117,9 +123,10 @@ final class MemoryLimitsTest {
         assertThat(client.create("/again", "", 0).error()).isZero();
     }
 
-    @Test
-    void warnsBeforeTheDataIsFullAndReportsTheEnd() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void warnsBeforeTheDataIsFullAndReportsTheEnd(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         TestClient client = connect(ensemble, 1);
         for (int i = 0; i < 16; i++) {
             client.create("/a" + i, VALUE, 0);
@@ -134,9 +141,10 @@ final class MemoryLimitsTest {
                 .containsExactly(Level.HIGH, Level.FULL, Level.HIGH, Level.NORMAL);
     }
 
-    @Test
-    void aRestartedServerDoesNotReportTheDataOfThePast() {
-        Ensemble ensemble = ensemble(20_000, 20_000, 20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void aRestartedServerDoesNotReportTheDataOfThePast(int level) {
+        Ensemble ensemble = ensemble(level, 20_000, 20_000, 20_000);
         Ensemble.Node away = ensemble.follower();
         TestClient client = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
         int count = fill(client, "/a");
@@ -152,21 +160,23 @@ final class MemoryLimitsTest {
         assertThat(notes(away, ClientNote.DataLevel.class)).isEmpty();
     }
 
-    @Test
-    void theLimitStaysWhileItsVoterIsDownAndRisesWithItsHeap() {
-        Ensemble ensemble = ensemble(40_000, 20_000, 40_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    void theLimitStaysWhileItsVoterIsDownAndRisesWithItsHeap(int level) {
+        Ensemble ensemble = ensemble(level, 40_000, 20_000, 40_000);
         fill(connect(ensemble, 1), "/a");
         ensemble.node(2).crash();
         restart(ensemble, 1, 40_000);
         restart(ensemble, 3, 40_000);
         assertThat(fill(connect(ensemble, 1), "/b")).isZero();
         restart(ensemble, 2, 60_000);
-        assertThat(fill(connect(ensemble, 1), "/c")).isEqualTo(17);
+        assertThat(fill(connect(ensemble, 1), "/c")).isEqualTo(valuesInADoubledLimit(level));
     }
 
-    @Test
-    void theLimitOfARemovedVoterEnds() {
-        Ensemble ensemble = ensemble(40_000, 40_000, 20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    void theLimitOfARemovedVoterEnds(int level) {
+        Ensemble ensemble = ensemble(level, 40_000, 40_000, 20_000);
         ensemble.node(3).crash();
         ensemble.run(3_000);
         fill(connect(ensemble, 1), "/a");
@@ -174,7 +184,7 @@ final class MemoryLimitsTest {
         Membership two = Membership.ofVoters(1, 2);
         leader.changeMembership(new Membership(leader.membership().voters().subList(0, 2), List.of(), two.quorums()));
         ensemble.run(3_000);
-        assertThat(fill(connect(ensemble, 1), "/b")).isEqualTo(17);
+        assertThat(fill(connect(ensemble, 1), "/b")).isEqualTo(valuesInADoubledLimit(level));
     }
 
     @Test
@@ -224,14 +234,14 @@ final class MemoryLimitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @MethodSource("synod.replica.Levels#all")
     void valuesOfWhichTwoFitIntoARegionStayInThePoolAtEveryLevel(int level) {
         Ensemble ensemble = atLevel(level, new HeapLayout(1, 0, 0));
         assertThat(fillSlowly(ensemble, connect(ensemble, 1), 350_000)).isBetween(22, 24);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @MethodSource("synod.replica.Levels#all")
     void aVoterWithSmallRegionsLowersTheLimitWhileLargeValuesExist(int level) {
         Ensemble ensemble = atLevel(level, new HeapLayout(256 << 10, 256 << 10, 0));
         // The log of the first level has no limit.
@@ -257,9 +267,10 @@ final class MemoryLimitsTest {
         assertThat(fillSlowly(ensemble, connect(ensemble, 1), 350_000)).isEqualTo(35);
     }
 
-    @Test
-    void refusesSessionsUntilOneEnds() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void refusesSessionsUntilOneEnds(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         List<TestClient> clients = new ArrayList<>();
         for (int i = 0; i < 11; i++) {
             clients.add(connect(ensemble, 1));
@@ -272,9 +283,10 @@ final class MemoryLimitsTest {
         assertThat(connect(ensemble, 1).isConnected()).isTrue();
     }
 
-    @Test
-    void aConnectionWithManyWatchesLeavesRoomForOthers() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void aConnectionWithManyWatchesLeavesRoomForOthers(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         String path = "/" + "w".repeat(4_000);
         for (int i = 0; i < 3; i++) {
             TestClient greedy = connect(ensemble, 1);
@@ -292,17 +304,19 @@ final class MemoryLimitsTest {
         assertThat(reached(ensemble.node(1))).containsExactly(ClientLimit.WATCHES);
     }
 
-    @Test
-    void closesAConnectionInsteadOfLosingItsWatches() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void closesAConnectionInsteadOfLosingItsWatches(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         TestClient client = connect(ensemble, 1);
         assertThatThrownBy(() -> client.setWatches(0, Collections.nCopies(16_000, "/w"), List.of()))
                 .hasMessageContaining(CloseReason.TOO_MANY_WATCHES.name());
     }
 
-    @Test
-    void refusesAListOfChildrenThatIsTooLong() {
-        Ensemble ensemble = ensemble(100_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void refusesAListOfChildrenThatIsTooLong(int level) {
+        Ensemble ensemble = ensemble(level, 100_000);
         TestClient client = connect(ensemble, 1);
         client.create("/p", "", 0);
         for (int i = 0; i < 5; i++) {
@@ -314,9 +328,10 @@ final class MemoryLimitsTest {
         assertThat(reached(ensemble.node(1))).containsExactly(ClientLimit.REPLY_LENGTH);
     }
 
-    @Test
-    void refusesLongIdentitiesUntilTheirConnectionsEnd() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void refusesLongIdentitiesUntilTheirConnectionsEnd(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         String credentials = "u".repeat(1_500) + ":secret";
         TestClient first = connect(ensemble, 1);
         assertThat(first.auth("digest", credentials).error()).isZero();
@@ -326,9 +341,10 @@ final class MemoryLimitsTest {
         assertThat(connect(ensemble, 1).auth("digest", credentials).error()).isZero();
     }
 
-    @Test
-    void refusesAnAclThatStandsForTooManyIdentities() {
-        Ensemble ensemble = ensemble(100_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void refusesAnAclThatStandsForTooManyIdentities(int level) {
+        Ensemble ensemble = ensemble(level, 100_000);
         TestClient client = connect(ensemble, 1);
         client.auth("digest", "u".repeat(1_500) + ":secret");
         assertThat(client.createOwn("/one").error()).isZero();
@@ -386,9 +402,10 @@ final class MemoryLimitsTest {
         return body;
     }
 
-    @Test
-    void readsWaitInsteadOfFillingTheRepliesThatAMirrorHolds() {
-        Ensemble ensemble = ensemble(20_000);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void readsWaitInsteadOfFillingTheRepliesThatAMirrorHolds(int level) {
+        Ensemble ensemble = ensemble(level, 20_000);
         TestClient client = connect(ensemble, 1);
         client.create("/a", "v".repeat(300), 0);
         HeldReplies held = ensemble.node(1).replica().front().clients().heldReplies();

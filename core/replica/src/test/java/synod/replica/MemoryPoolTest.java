@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import synod.kernel.LevelRange;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
-import synod.replica.log.UpgradeSettings;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
 import synod.tree.CreateMode;
@@ -26,17 +27,8 @@ final class MemoryPoolTest {
             ClientLimits.NONE.with(POOL, 100_000).with(new ClientLimits.Loans(2_000_000, 50_000, 300_000));
 
     private static Ensemble ensemble(int level, int... voters) {
-        Ensemble ensemble = new Ensemble(Membership.ofVoters(voters), settings -> settings.withLimits(LIMITS));
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            node.settings =
-                    node.settings.withUpgrade(new UpgradeSettings(new LevelRange(1, level), UpgradeSettings.NEVER));
-            node.start();
-        }
-        ensemble.runUntilServing();
-        ensemble.run(200);
-        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(level);
-        return ensemble;
+        return Levels.serveAt(
+                level, new Ensemble(Membership.ofVoters(voters), settings -> settings.withLimits(LIMITS)));
     }
 
     private static TestClient connect(Ensemble ensemble, int server) {
@@ -80,9 +72,10 @@ final class MemoryPoolTest {
         return paths;
     }
 
-    @Test
-    void watchesOfAFailedServerFitNextToFullData() {
-        Ensemble ensemble = ensemble(3, 1, 2, 3);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    void watchesOfAFailedServerFitNextToFullData(int level) {
+        Ensemble ensemble = ensemble(level, 1, 2, 3);
         List<TestClient> clients = List.of(connect(ensemble, 1), connect(ensemble, 2), connect(ensemble, 3));
         List<String> moved = fillWatches(ensemble, clients.get(0), "/a");
         fillData(clients.get(1));
@@ -108,9 +101,10 @@ final class MemoryPoolTest {
                 .isZero();
     }
 
-    @Test
-    void aClientRenewsItsWatchWhenNewOnesAreRefused() {
-        Ensemble ensemble = ensemble(3, 1, 2, 3);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void aClientRenewsItsWatchWhenNewOnesAreRefused(int level) {
+        Ensemble ensemble = ensemble(level, 1, 2, 3);
         TestClient resident = connect(ensemble, 1);
         List<String> paths = fillWatches(ensemble, resident, "/a");
         resident.create("/once", "", 0);
@@ -126,9 +120,10 @@ final class MemoryPoolTest {
         assertThat(moved.get("/zookeeper", true).error()).isEqualTo(FULL);
     }
 
-    @Test
-    void theDataGetsTheLoanBackWhenTheWatchesEnd() {
-        Ensemble ensemble = ensemble(3, 1, 2, 3);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    void theDataGetsTheLoanBackWhenTheWatchesEnd(int level) {
+        Ensemble ensemble = ensemble(level, 1, 2, 3);
         TestClient watcher = connect(ensemble, 1);
         TestClient writer = connect(ensemble, 2);
         fillWatches(ensemble, watcher, "/a");
@@ -138,9 +133,10 @@ final class MemoryPoolTest {
         assertThat(fillData(writer)).isBetween(93, 98);
     }
 
-    @Test
-    void watchesLeaveTheDataRoomToGrow() {
-        Ensemble ensemble = ensemble(3, 1);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void watchesLeaveTheDataRoomToGrow(int level) {
+        Ensemble ensemble = ensemble(level, 1);
         TestClient client = connect(ensemble, 1);
         for (int i = 0; i < 80; i++) {
             client.create("/a" + i, VALUE, 0);
@@ -163,49 +159,46 @@ final class MemoryPoolTest {
         assertThat(modest.isConnected()).isTrue();
     }
 
-    @Test
-    void fullDataLeavesABoundedReserveForLocks() {
-        for (int level : List.of(1, 3)) {
-            Ensemble ensemble = ensemble(level, 1, 2, 3);
-            TestClient greedy = connect(ensemble, 1);
-            fillData(greedy);
-            assertThat(greedy.create("/persistent", "", 0).error()).isEqualTo(FULL);
-            assertThat(greedy.create("/large", VALUE, EPHEMERAL).error()).isEqualTo(FULL);
-            assertThat(createContainer(greedy, "/locks")).isZero();
-            assertThat(fill(greedy, "", EPHEMERAL)).isGreaterThan(32);
-            assertThat(createContainer(greedy, "/more")).isEqualTo(FULL);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withReserve")
+    void fullDataLeavesABoundedReserveForLocks(int level) {
+        Ensemble ensemble = ensemble(level, 1, 2, 3);
+        TestClient greedy = connect(ensemble, 1);
+        fillData(greedy);
+        assertThat(greedy.create("/persistent", "", 0).error()).isEqualTo(FULL);
+        assertThat(greedy.create("/large", VALUE, EPHEMERAL).error()).isEqualTo(FULL);
+        assertThat(createContainer(greedy, "/locks")).isZero();
+        assertThat(fill(greedy, "", EPHEMERAL)).isGreaterThan(32);
+        assertThat(createContainer(greedy, "/more")).isEqualTo(FULL);
 
-            TestClient other = connect(ensemble, 2);
-            assertThat(other.create("/locks/lock-", "host", EPHEMERAL).error()).isZero();
-            assertThat(fill(other, "x".repeat(1_000), EPHEMERAL)).isBetween(5, 15);
-            assertThat(connect(ensemble, 3)
-                            .create("/locks/lock-", "", EPHEMERAL)
-                            .error())
-                    .isEqualTo(FULL);
-        }
+        TestClient other = connect(ensemble, 2);
+        assertThat(other.create("/locks/lock-", "host", EPHEMERAL).error()).isZero();
+        assertThat(fill(other, "x".repeat(1_000), EPHEMERAL)).isBetween(5, 15);
+        assertThat(connect(ensemble, 3).create("/locks/lock-", "", EPHEMERAL).error())
+                .isEqualTo(FULL);
     }
 
     /** Curator's PersistentNode and service discovery change their ephemeral znodes. */
-    @Test
-    void anEphemeralZnodeMayGrowWithinTheReserve() {
-        for (int level : List.of(1, 3)) {
-            TestClient client = connect(ensemble(level, 1, 2, 3), 1);
-            assertThat(client.create("/persistent", "", 0).error()).isZero();
-            fillData(client);
-            assertThat(client.create("/member", "", CreateMode.EPHEMERAL.flag()).error())
-                    .isZero();
-            assertThat(client.set("/member", "host:80", -1).error()).isZero();
-            assertThat(client.set("/member", VALUE, -1).error()).isEqualTo(FULL);
-            assertThat(client.set("/persistent", "host:80", -1).error()).isEqualTo(FULL);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withReserve")
+    void anEphemeralZnodeMayGrowWithinTheReserve(int level) {
+        TestClient client = connect(ensemble(level, 1, 2, 3), 1);
+        assertThat(client.create("/persistent", "", 0).error()).isZero();
+        fillData(client);
+        assertThat(client.create("/member", "", CreateMode.EPHEMERAL.flag()).error())
+                .isZero();
+        assertThat(client.set("/member", "host:80", -1).error()).isZero();
+        assertThat(client.set("/member", VALUE, -1).error()).isEqualTo(FULL);
+        assertThat(client.set("/persistent", "host:80", -1).error()).isEqualTo(FULL);
 
-            fill(client, "x".repeat(1_000), EPHEMERAL);
-            assertThat(client.set("/member", "host:8080", -1).error()).isEqualTo(FULL);
-        }
+        fill(client, "x".repeat(1_000), EPHEMERAL);
+        assertThat(client.set("/member", "host:8080", -1).error()).isEqualTo(FULL);
     }
 
-    @Test
-    void dataFarAboveItsLimitStillLeavesTheReserve() {
-        Ensemble ensemble = ensemble(3, 1);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#withReserve")
+    void dataFarAboveItsLimitStillLeavesTheReserve(int level) {
+        Ensemble ensemble = ensemble(level, 1);
         fillData(connect(ensemble, 1));
         Ensemble.Node node = ensemble.node(1);
         node.crash();
@@ -224,14 +217,17 @@ final class MemoryPoolTest {
         assertThat(client.create("/lock-", "", EPHEMERAL).error()).isEqualTo(FULL);
     }
 
-    @Test
-    void sessionsBorrowFromTheDataAndKeepRoomNextToFullData() {
-        Ensemble ensemble = ensemble(3, 1);
+    @ParameterizedTest
+    @MethodSource("synod.replica.Levels#all")
+    void sessionsBorrowFromTheDataAndKeepRoomNextToFullData(int level) {
+        Ensemble ensemble = ensemble(level, 1);
         long whole = memory(ensemble, 1).data().limitBytes();
         for (int i = 0; i < 400; i++) {
             assertThat(connect(ensemble, 1).isConnected()).isTrue();
         }
-        assertThat(memory(ensemble, 1).data().limitBytes()).isLessThan(whole);
+        assertThat(memory(ensemble, 1).data().limitBytes() < whole)
+                .as("the sessions borrow, except at the level that gives them a fixed part")
+                .isEqualTo(level != FeatureLevel.SECOND);
         fillData(connect(ensemble, 1));
         assertThat(connect(ensemble, 1).isConnected()).isTrue();
     }
