@@ -157,6 +157,7 @@ class TlsIT {
                     .contains("synod_certificate_expiry_seconds{store=\"metrics\"}");
             assertThatThrownBy(() -> scrape("https", port, null)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> scrape("http", port, null)).isInstanceOf(IOException.class);
+            await().until(() -> cluster.servers().get(0).countInLog("TLS handshake at the metrics port") > 0);
         }
     }
 

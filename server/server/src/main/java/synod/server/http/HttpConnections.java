@@ -176,7 +176,7 @@ final class HttpConnections {
             return;
         }
         if (Tls.isTlsFailure(cause)) {
-            log.info("TLS handshake at the admin port failed: {}", Tls.reason(cause));
+            log.info("TLS handshake at the {} port failed: {}", quota.portName(), Tls.reason(cause));
         } else if (cause instanceof IOException || cause instanceof DecoderException) {
             log.info("closed an HTTP connection from {}: {}", address, Tls.reason(cause));
         } else {

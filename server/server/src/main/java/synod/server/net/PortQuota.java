@@ -72,6 +72,11 @@ public final class PortQuota {
         this.shared = shared;
     }
 
+    /** Returns the name of the port in log lines. */
+    public String portName() {
+        return port.word();
+    }
+
     /** Returns the maximum number of connections, if no other port has any. */
     public int maxConnections(boolean haveTls) {
         return (int) Math.min(own.maxFiles, own.maxBytes / port.bytes(haveTls));
