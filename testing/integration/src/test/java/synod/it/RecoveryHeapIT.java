@@ -42,6 +42,12 @@ class RecoveryHeapIT {
                 zk.multi(Collections.nCopies(50, Op.setData("/n0", new byte[Filling.VALUE_BYTES], -1)));
             }
             zk.close();
+            ServerProcess found = cluster.awaitFollower();
+            left.kill();
+            cluster.awaitServing();
+            zk = Clients.connect(found.address());
+            zk.delete("/n1", -1);
+            zk.close();
             cluster.servers().forEach(ServerProcess::kill);
 
             String data = left.folder().resolve("data").toString();
@@ -52,6 +58,9 @@ class RecoveryHeapIT {
             String code = codeIn(run(0, "recover", "plan", facts, "-o", plan));
             assertThat(run(0, "recover", "apply", plan, "--data-dir", data, "-o", backup, "--accept-loss", code))
                     .contains("contains " + (count + 5) + " znodes");
+            String later = found.folder().resolve("data").toString();
+            assertThat(run(0, "recover", "diff", plan, "--from", backup, "--data-dir", later, "-o", scratch + "/lost"))
+                    .contains("deleted  /n1\n");
             assertThat(run(
                             0,
                             "detach",

@@ -1,5 +1,6 @@
 package synod.cli.backup;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.feature.backup.TreeDifference;
+import synod.feature.backup.TreeSummary;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.kernel.Bytes;
@@ -26,7 +28,6 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.RecoveryPlan;
 import synod.replica.paxos.RecoveryPlan.UnsuitableDisksException;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Tree;
 import synod.tree.Paths;
 
@@ -248,27 +249,48 @@ public final class RecoverVerb {
                     Path target) {
         return run(out -> {
             RecoveryFiles.Plan plan = RecoveryFiles.readPlan(file);
-            ZooKeeperState recovered = SavedState.read(
-                            BackupFiles.choose(backup, spec.commandLine().getErr()::println), null)
-                    .state();
-            StoppedFolder old = StoppedFolder.read(folder, logDirectory);
-            StoppedServer disk = old.content();
-            if (disk.ensembleId() != plan.ensemble()) {
-                throw new TransferException(folder + " belongs to ensemble " + Long.toHexString(disk.ensembleId())
-                        + ": name a directory of the old ensemble " + Long.toHexString(plan.ensemble()));
-            }
-            if (disk.lastAccepted() <= plan.chosen()) {
-                out.println(NOTHING_LOST);
-                return;
-            }
-            SortedMap<Long, Entry> later = laterValues(disk, plan);
-            disk.apply(later);
-            if (SnapshotVerb.printDifferences(recovered, disk.zookeeper(), Paths.ROOT, out) == 0) {
-                out.println(NOTHING_LOST);
-            } else if (target != null) {
-                SavedState.writeRecovered(old, later, target);
+            Path saved = BackupFiles.choose(backup, spec.commandLine().getErr()::println);
+            Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+            // No variable keeps the recovered tree, because the heap has room for only one.
+            try (TreeSummary recovered =
+                    TreeSummary.of(SavedState.read(saved, null).state().tree(), temporary)) {
+                printLost(plan, recovered, StoppedFolder.read(folder, logDirectory), folder, target, out);
+            } catch (IOException e) {
+                throw new TransferException("the comparison needs a temporary file in " + temporary + " (" + e
+                        + "). To use another directory, set SYNOD_OPTS=-Djava.io.tmpdir=DIR");
             }
         });
+    }
+
+    private static void printLost(
+            RecoveryFiles.Plan plan,
+            TreeSummary recovered,
+            StoppedFolder old,
+            Path folder,
+            @Nullable Path target,
+            PrintWriter out)
+            throws TransferException, IOException {
+        StoppedServer disk = old.content();
+        if (disk.ensembleId() != plan.ensemble()) {
+            throw new TransferException(folder + " belongs to ensemble " + Long.toHexString(disk.ensembleId())
+                    + ": name a directory of the old ensemble " + Long.toHexString(plan.ensemble()));
+        }
+        if (disk.lastAccepted() <= plan.chosen()) {
+            out.println(NOTHING_LOST);
+            return;
+        }
+        SortedMap<Long, Entry> later = laterValues(disk, plan);
+        disk.apply(later);
+        int[] count = new int[1];
+        recovered.compare(disk.zookeeper().tree(), found -> {
+            count[0]++;
+            SnapshotVerb.print(found, out);
+        });
+        if (count[0] == 0) {
+            out.println(NOTHING_LOST);
+        } else if (target != null) {
+            SavedState.writeRecovered(old, later, target);
+        }
     }
 
     /** Returns the values after the chosen slots of a disk: for each slot the one with the highest ballot. */

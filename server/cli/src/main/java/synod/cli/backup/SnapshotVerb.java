@@ -273,13 +273,17 @@ public final class SnapshotVerb {
     }
 
     /** Prints one line for each znode that differs, and returns their number. */
-    static int printDifferences(ZooKeeperState before, ZooKeeperState after, Bytes below, PrintWriter out) {
+    private static int printDifferences(ZooKeeperState before, ZooKeeperState after, Bytes below, PrintWriter out) {
         int[] count = new int[1];
         TreeDifference.between(before, after, below, found -> {
             count[0]++;
-            String fields = found.fields().isEmpty() ? "" : "  " + String.join(", ", found.fields());
-            out.printf("%-8s %s%s%n", found.change().name().toLowerCase(Locale.ROOT), name(found.path()), fields);
+            print(found, out);
         });
         return count[0];
+    }
+
+    static void print(TreeDifference found, PrintWriter out) {
+        String fields = found.fields().isEmpty() ? "" : "  " + String.join(", ", found.fields());
+        out.printf("%-8s %s%s%n", found.change().name().toLowerCase(Locale.ROOT), name(found.path()), fields);
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Znode;
@@ -22,6 +23,20 @@ public record TreeDifference(Change change, Bytes path, List<String> fields) {
         CHANGED,
         DELETED
     }
+
+    record Field(String name, ToLongFunction<Znode> value) {}
+
+    /** The fields that are compared besides the data and the ACL. */
+    static final List<Field> NUMBERS = List.of(
+            new Field("czxid", Znode::czxid),
+            new Field("mzxid", Znode::mzxid),
+            new Field("pzxid", Znode::pzxid),
+            new Field("ctime", Znode::ctime),
+            new Field("mtime", Znode::mtime),
+            new Field("version", Znode::version),
+            new Field("cversion", Znode::cversion),
+            new Field("aversion", Znode::aversion),
+            new Field("ephemeralOwner", Znode::ephemeralOwner));
 
     /**
      * Compares two states. The members in {@code /zookeeper/config} are ignored, because each ensemble has its own.
@@ -66,15 +81,12 @@ public record TreeDifference(Change change, Bytes path, List<String> fields) {
         List<String> fields = new ArrayList<>();
         compare(fields, "data", Objects.equals(one.data(), other.data()));
         compare(fields, "acl", one.acl().equals(other.acl()));
-        compare(fields, "czxid", one.czxid() == other.czxid());
-        compare(fields, "mzxid", one.mzxid() == other.mzxid());
-        compare(fields, "pzxid", one.pzxid() == other.pzxid());
-        compare(fields, "ctime", one.ctime() == other.ctime());
-        compare(fields, "mtime", one.mtime() == other.mtime());
-        compare(fields, "version", one.version() == other.version());
-        compare(fields, "cversion", one.cversion() == other.cversion());
-        compare(fields, "aversion", one.aversion() == other.aversion());
-        compare(fields, "ephemeralOwner", one.ephemeralOwner() == other.ephemeralOwner());
+        for (Field field : NUMBERS) {
+            compare(
+                    fields,
+                    field.name(),
+                    field.value().applyAsLong(one) == field.value().applyAsLong(other));
+        }
         return fields;
     }
 
