@@ -100,7 +100,7 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
         ByteWriter out = new ByteWriter(64);
         ZooKeeperCommands.write(out, loaded.applier().identity(), command);
         try {
-            loaded.commands().apply(turn, new ByteReader(out.toBytes()));
+            loaded.applier().machines().apply(turn, new ByteReader(out.toBytes()));
         } catch (MalformedBytesException e) {
             throw new InvariantViolationException("cannot read the own command " + command + ": " + e.getMessage());
         }

@@ -194,7 +194,7 @@ public final class LogReplay {
      */
     public @Nullable ZooKeeperState run(Consumer<ZooKeeperState> loaded) {
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
-        LogApplier applier = findValues() ? load(services.whenLoaded(loaded)) : null;
+        LogApplier applier = findValues() ? load(services, loaded) : null;
         if (applier == null) {
             return null;
         }
@@ -226,7 +226,7 @@ public final class LogReplay {
     }
 
     /** Returns null if the snapshot is too large. */
-    private @Nullable LogApplier load(Services services) {
+    private @Nullable LogApplier load(Services services, Consumer<ZooKeeperState> loaded) {
         StateLoader loader = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         if (base.snapshot != null) {
             try (DiskFile file = snapshots.read(base.snapshot)) {
@@ -248,6 +248,7 @@ public final class LogReplay {
             }
         }
         LogApplier applier = loader.finish();
+        loaded.accept(services.zookeeper());
         if (loader.isSeed()) {
             services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
         }

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import synod.kernel.Bytes;
 import synod.kernel.StateMachine;
@@ -90,12 +89,6 @@ public final class Services {
     /** Returns the state of the ZooKeeper service, when it is loaded. */
     public ZooKeeperState zookeeper() {
         return zookeeper.state();
-    }
-
-    /** See {@link ZooKeeperService#whenLoaded}. Returns this object. */
-    public Services whenLoaded(Consumer<ZooKeeperState> receiver) {
-        zookeeper.whenLoaded(receiver);
-        return this;
     }
 
     /** See {@link ZooKeeperService#partialTree}. */

@@ -6,6 +6,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -36,7 +37,7 @@ public final class GrpcGateway implements ServiceGateway {
     private static final int PING_SECONDS = 1;
     private static final int CLOSE_SECONDS = 2;
 
-    private final PendingCalls calls = new PendingCalls();
+    private volatile @Nullable PendingCalls calls;
     private @Nullable Sockets sockets;
     private @Nullable Server server;
     private @Nullable SessionLogins logins;
@@ -55,7 +56,8 @@ public final class GrpcGateway implements ServiceGateway {
         sockets = opened;
         GrpcConnections connections =
                 new GrpcConnections(settings.quota(), tls != null, settings.memory(), opened.loop());
-        calls.connect(node, connections, opened.loop(), settings.leader());
+        PendingCalls pending = new PendingCalls(node, connections, opened.loop(), settings.leader());
+        calls = pending;
         SessionLogins checks = new SessionLogins(settings.rules(), settings.sasl(), opened.loop());
         logins = checks;
         NettyServerBuilder builder = NettyServerBuilder.forAddress(Sockets.resolve(address))
@@ -77,7 +79,7 @@ public final class GrpcGateway implements ServiceGateway {
                 .permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addService(ServerInterceptors.intercept(
-                        new LocksEndpoint(calls, checks, settings),
+                        new LocksEndpoint(pending, checks, settings),
                         new CallerInterceptor(tls),
                         new CellInterceptor(settings.voters()),
                         StreamMemory.interceptor()));
@@ -97,12 +99,12 @@ public final class GrpcGateway implements ServiceGateway {
 
     @Override
     public void reply(long connection, byte[] buffer, int offset, int length) {
-        calls.onReply(connection, buffer, offset, length);
+        Objects.requireNonNull(calls).onReply(connection, buffer, offset, length);
     }
 
     @Override
     public void close(long connection, CloseReason reason) {
-        calls.refuse(connection, reason);
+        Objects.requireNonNull(calls).refuse(connection, reason);
     }
 
     @Override
@@ -117,7 +119,10 @@ public final class GrpcGateway implements ServiceGateway {
 
     @Override
     public void closeAll() {
-        calls.failAll();
+        PendingCalls pending = calls;
+        if (pending != null) {
+            pending.failAll();
+        }
     }
 
     @Override
@@ -134,7 +139,10 @@ public final class GrpcGateway implements ServiceGateway {
                 Thread.currentThread().interrupt();
             }
         }
-        calls.close();
+        PendingCalls pending = calls;
+        if (pending != null) {
+            pending.close();
+        }
         if (logins != null) {
             logins.close();
         }

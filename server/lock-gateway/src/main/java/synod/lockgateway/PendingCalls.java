@@ -66,26 +66,26 @@ final class PendingCalls {
     private final Map<Long, Call<?>> calls = new ConcurrentHashMap<>();
     private final RepeatedFailures failures = new RepeatedFailures();
     private final AtomicLong last = new AtomicLong();
-    private @Nullable NodeView node;
-    private @Nullable GrpcConnections connections;
-    private @Nullable ScheduledExecutorService executor;
-    private Supplier<@Nullable HostPort> master = () -> null;
+    private final NodeView node;
+    private final GrpcConnections connections;
+    private final ScheduledExecutorService executor;
+    private final Supplier<@Nullable HostPort> master;
 
-    /** Connects the node, and the thread that sends replies. Call it before all other methods. */
-    void connect(
-            NodeView toNode,
-            GrpcConnections ofPort,
-            ScheduledExecutorService ofReplies,
-            Supplier<@Nullable HostPort> leader) {
-        connections = ofPort;
-        master = leader;
-        node = toNode;
-        executor = ofReplies;
+    /** @param executor the thread that sends replies */
+    PendingCalls(
+            NodeView node,
+            GrpcConnections connections,
+            ScheduledExecutorService executor,
+            Supplier<@Nullable HostPort> master) {
+        this.node = node;
+        this.connections = connections;
+        this.executor = executor;
+        this.master = master;
     }
 
     /** Passes a request to the lock service. The observer gets its reply, or the reason of a refusal. */
     <R> void send(LockRequest request, StreamObserver<R> observer, Translation<R> translation) {
-        NodeView to = node;
+
         StreamMemory stream = StreamMemory.current();
         GrpcConnection connection = stream.connection();
         boolean isUnary = observer instanceof ServerCallStreamObserver;
@@ -100,10 +100,7 @@ final class PendingCalls {
                 + (includesStream ? StreamMemory.STREAM_BYTES : 0)
                 + length
                 + Math.max(length, stream.lastRequestBytes());
-        if (to == null
-                || connections == null
-                || connection == null
-                || !connections.admitsCall(connection, cost, isUrgent(request))) {
+        if (connection == null || !connections.admitsCall(connection, cost, isUrgent(request))) {
             observer.onError(Refusals.of(LockStatus.BUSY, 0));
             return;
         }
@@ -125,20 +122,15 @@ final class PendingCalls {
                 observer,
                 translation);
         calls.put(number, call);
-        passOn(to, number, request, belongsToSession, isUnary ? stream : null, call);
+        passOn(number, request, belongsToSession, isUnary ? stream : null, call);
     }
 
     /** @param own the stream that has only this call; null if it has several */
     private void passOn(
-            NodeView to,
-            long number,
-            LockRequest request,
-            boolean belongsToSession,
-            @Nullable StreamMemory own,
-            Call<?> call) {
+            long number, LockRequest request, boolean belongsToSession, @Nullable StreamMemory own, Call<?> call) {
         List<Identity> identities = CallerInterceptor.IDENTITIES.get();
         Bytes bytes = request.encode(number);
-        to.toService(
+        node.toService(
                 LockService.ID,
                 side -> {
                     if (belongsToSession && own != null) {
@@ -180,19 +172,18 @@ final class PendingCalls {
     /** A reply has arrived, on the event loop of the server. */
     void onReply(long number, byte[] buffer, int offset, int length) {
         Call<?> call = calls.get(number);
-        GrpcConnections port = connections;
-        if (call == null || port == null) {
+        if (call == null) {
             return;
         }
         boolean isLong = length > SHORT_REPLY_BYTES && isLongRead(call.operation());
-        if (isLong && !port.admitsReply(call.connection(), length)) {
+        if (isLong && !connections.admitsReply(call.connection(), length)) {
             complete(number, Refusals.of(LockStatus.BUSY, 0));
             return;
         }
         Bytes frame = Bytes.copyOf(buffer, offset, length);
         RepeatedFailures.Attempt attempt = call.attempt();
         long delay = attempt == null ? 0 : failures.delayNanos(attempt, frame, System.nanoTime());
-        if (delay > 0 && executor != null) {
+        if (delay > 0) {
             // The call counts against the limits meanwhile.
             var unused = executor.schedule(() -> deliver(number, frame), delay, TimeUnit.NANOSECONDS);
         } else {
@@ -200,7 +191,7 @@ final class PendingCalls {
         }
         if (isLong) {
             // A long reply is no failure, so it has no delay, and this task runs after its own.
-            execute(() -> port.onReplyPassed(call.connection(), length));
+            executor.execute(() -> connections.onReplyPassed(call.connection(), length));
         }
     }
 
@@ -210,9 +201,9 @@ final class PendingCalls {
             return;
         }
         if (call.operation() != LockOperation.SEQUENCER && call.operation() != LockOperation.CHECK) {
-            execute(() -> end(call, () -> answer(call, frame)));
+            executor.execute(() -> end(call, () -> answer(call, frame)));
         } else if (!signatures.offer(() -> end(call, () -> answer(call, frame)))) {
-            execute(() -> end(call, () -> call.observer().onError(Refusals.of(LockStatus.BUSY, 0))));
+            executor.execute(() -> end(call, () -> call.observer().onError(Refusals.of(LockStatus.BUSY, 0))));
         }
     }
 
@@ -231,7 +222,7 @@ final class PendingCalls {
         StreamObserver<R> observer = call.observer();
         try {
             LockReply reply = LockReply.decode(frame);
-            if (reply.status() == LockStatus.TOO_MANY && connections != null) {
+            if (reply.status() == LockStatus.TOO_MANY) {
                 connections.onRefused(call.connection(), Refusals.text(reply.status()));
             }
             switch (reply.status()) {
@@ -264,7 +255,7 @@ final class PendingCalls {
     private void complete(long number, RuntimeException failure) {
         Call<?> call = calls.remove(number);
         if (call != null) {
-            execute(() -> end(call, () -> call.observer().onError(failure)));
+            executor.execute(() -> end(call, () -> call.observer().onError(failure)));
         }
     }
 
@@ -274,11 +265,5 @@ final class PendingCalls {
                 .withDescription("the server stops: the call may have had an effect")
                 .asRuntimeException();
         calls.keySet().forEach(number -> complete(number, unknown));
-    }
-
-    private void execute(Runnable task) {
-        if (executor != null) {
-            executor.execute(task);
-        }
     }
 }

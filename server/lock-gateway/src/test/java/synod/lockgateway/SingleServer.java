@@ -13,6 +13,7 @@ import synod.kernel.Membership;
 import synod.kernel.MemoryBudget;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
+import synod.replica.disk.JournalGrowth;
 import synod.replica.log.CloseReason;
 import synod.replica.log.Durability;
 import synod.server.gateway.SecurePort;
@@ -100,7 +101,7 @@ final class SingleServer implements AutoCloseable {
                         quota,
                         memory),
                 node.view());
-        node.start(NONE);
+        node.start(NONE, new JournalGrowth(Long.MAX_VALUE, () -> {}));
     }
 
     int port() {

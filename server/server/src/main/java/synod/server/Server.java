@@ -135,7 +135,7 @@ public final class Server implements AutoCloseable {
                 feature.start();
             }
             data.onOtherPortsOpen(http == null ? -1 : http.adminPort());
-            lifecycle.start(gateway);
+            lifecycle.start(gateway, upkeep.journalGrowth());
             watch.outdateFormerJournal();
             this.ports = gateway.start();
             tls.watch(sockets, background);

@@ -13,21 +13,25 @@ public final class JournalGrowth {
     /** The header of a record, approximately. */
     public static final int RECORD_BYTES = 64;
 
-    private volatile long intervalBytes = Long.MAX_VALUE;
-    private Runnable listener = () -> {};
+    private final Runnable listener;
+    private volatile long intervalBytes;
     private long bytesSinceSnapshot;
     private long bytesSinceReport;
     private long begun;
     private volatile long ended;
 
+    /**
+     * @param intervalBytes the first value of {@link #limitTo}
+     * @param listener runs for each eighth of an interval, inside a step of the node. So it must not call the node
+     */
+    public JournalGrowth(long intervalBytes, Runnable listener) {
+        this.intervalBytes = intervalBytes;
+        this.listener = listener;
+    }
+
     /** Sets the bytes that the journal may grow between two snapshots, and during one. */
     public void limitTo(long bytes) {
         intervalBytes = bytes;
-    }
-
-    /** Sets the action for each eighth of an interval. It runs inside a step of the node, so it must not call the node. */
-    public void reportTo(Runnable onGrown) {
-        listener = onGrown;
     }
 
     /** Returns the bytes that were added to the journal since the last snapshot began. */

@@ -41,7 +41,7 @@ public final class JournalWriter {
     /** The items for which the queue has no room. The replica limits their number. */
     private final ArrayDeque<Object> overflow = new ArrayDeque<>();
 
-    private JournalGrowth growth = new JournalGrowth();
+    private final JournalGrowth growth;
     private volatile long usualFsyncNanos;
 
     /** The last snapshot whose start the writer has passed, and the bytes that it has written since. */
@@ -62,18 +62,14 @@ public final class JournalWriter {
      * @param queue empty, and safe for one producer and one consumer if these are two threads
      * @param onFull tells the node that a record waits for space, on the thread that writes
      */
-    public JournalWriter(Journal journal, Queue<Object> queue, Runnable onFull) {
+    public JournalWriter(Journal journal, Queue<Object> queue, JournalGrowth growth, Runnable onFull) {
+        this.growth = growth;
         this.onFull = onFull;
         this.journal = journal;
         this.queue = queue;
     }
 
     // ---- for the event loop
-
-    /** Sets the limit for the growth of the journal. Call it before the first record. */
-    public void limitBy(JournalGrowth limit) {
-        growth = limit;
-    }
 
     /** Adds a record. */
     public void persist(JournalRecord entry) {

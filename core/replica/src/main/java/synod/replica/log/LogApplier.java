@@ -34,6 +34,12 @@ public final class LogApplier implements Turn {
     private static final int END = 3;
     private static final int LOSS = 5;
 
+    /** Receives each request right after it was applied. */
+    public interface Listener {
+        /** See {@link ServerTask#onApplied}. */
+        void onApplied(int service, long waiter);
+    }
+
     private final StateMachines machine;
     private final AppliedBatches appliedBatches;
     private final LevelRange levels;
@@ -47,7 +53,6 @@ public final class LogApplier implements Turn {
     private long timeMillis;
     private long waiter;
     private @Nullable Bytes end;
-    private Runnable afterCommand = () -> {};
 
     /**
      * @param appliedSlot the last slot that the state contains
@@ -237,12 +242,17 @@ public final class LogApplier implements Turn {
         return ValueCodec.endCommand(out);
     }
 
+    /** Applies a command to a state without client sides. */
+    public void apply(long next, Bytes command, OutgoingBatches outgoing) {
+        apply(next, command, outgoing, (service, waiting) -> {});
+    }
+
     /**
      * Applies a command: the request batches in it that are next in the streams of their servers, or a new feature level.
      *
      * @throws UnusableStateException if this release does not support the feature level of the log
      */
-    public void apply(long next, Bytes command, OutgoingBatches outgoing) {
+    public void apply(long next, Bytes command, OutgoingBatches outgoing, Listener listener) {
         if (end != null) {
             skip(next);
             return;
@@ -259,7 +269,7 @@ public final class LogApplier implements Turn {
                     }
                     timeMillis = in.readLong();
                     while (in.remaining() > 0) {
-                        applyBatch(RequestBatch.decode(in), outgoing);
+                        applyBatch(RequestBatch.decode(in), outgoing, listener);
                     }
                 }
                 case END ->
@@ -274,12 +284,6 @@ public final class LogApplier implements Turn {
         }
         // Not earlier: a read barrier on this slot is not passed while some of the slot's requests are still to come.
         appliedSlot = next;
-        afterCommand.run();
-    }
-
-    /** Sets an action that follows each command. It must not change the state. */
-    public void afterEachCommand(Runnable action) {
-        afterCommand = action;
     }
 
     private void begin(long next) {
@@ -298,7 +302,8 @@ public final class LogApplier implements Turn {
         machine.onFeatureLevel(featureLevel);
     }
 
-    private void applyBatch(RequestBatch batch, OutgoingBatches outgoing) throws MalformedBytesException {
+    private void applyBatch(RequestBatch batch, OutgoingBatches outgoing, Listener listener)
+            throws MalformedBytesException {
         if (appliedBatches.offer(batch.origin(), batch.incarnation(), batch.sequence())
                 != AppliedBatches.Verdict.NEXT) {
             return;
@@ -308,7 +313,9 @@ public final class LogApplier implements Turn {
         ByteReader in = new ByteReader(batch.requests());
         for (int index = 0; index < batch.count(); index++) {
             waiter = waiters == null ? 0 : waiters[index];
+            int service = StateMachines.serviceOf(in);
             machine.apply(this, in);
+            listener.onApplied(service, waiter);
         }
         waiter = 0;
         in.end();

@@ -45,4 +45,11 @@ public interface ServerTask {
 
     /** Returns the time at which {@link #onTick} is due, in the nanoseconds of {@link #advance}. */
     long deadline();
+
+    /**
+     * A request of this service was applied, from whichever server. The task may now read its effect from the state.
+     *
+     * @param waiter see {@link CommandLog#waiter}
+     */
+    default void onApplied(long waiter) {}
 }

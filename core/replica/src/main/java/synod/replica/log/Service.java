@@ -35,7 +35,7 @@ public interface Service<S extends StateMachine> {
     /**
      * Creates the client side for one run of the server.
      *
-     * @param state the same on all servers; the client side reads it, and registers for results, but never changes it
+     * @param state the same on all servers; the client side reads it, also in {@link ServerTask#onApplied}, but never changes it
      */
     ClientSide clientSide(S state, ServiceContext context);
 

@@ -33,12 +33,16 @@ public final class StateMachines implements StateMachine {
     /** The same as an array, for commands. */
     private final @Nullable StateMachine[] machines = new @Nullable StateMachine[Service.LAST_ID + 1];
 
+    /** The state machine of ZooKeeper, if it changes the write mode. */
+    private final @Nullable WriteModeSource modes;
+
     /** @param byId the state machines by the id of their service; ZooKeeper is one of them */
     public StateMachines(Map<Integer, StateMachine> byId) {
         this.services = new TreeMap<>(byId);
         services.forEach((id, machine) -> machines[id] = machine);
-        if (machines[Service.ZOOKEEPER] instanceof WriteModeSource source) {
-            source.reportWriteModeTo(this);
+        this.modes = machines[Service.ZOOKEEPER] instanceof WriteModeSource source ? source : null;
+        if (modes != null) {
+            restoreWriteMode(modes.writeMode());
         }
     }
 
@@ -47,17 +51,25 @@ public final class StateMachines implements StateMachine {
         return new StateMachines(Collections.singletonMap(Service.ZOOKEEPER, zookeeper));
     }
 
+    /** Returns the id of the service of the next command, and leaves the command unread. */
+    static int serviceOf(ByteReader command) throws MalformedBytesException {
+        int first = command.peekByte();
+        return first < Service.FIRST_ID ? Service.ZOOKEEPER : first;
+    }
+
     @Override
     public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
-        int first = command.peekByte();
-        if (first < Service.FIRST_ID) {
-            machine(Service.ZOOKEEPER).apply(turn, command);
-            return;
+        int service = serviceOf(command);
+        if (service != Service.ZOOKEEPER) {
+            command.skip(1);
+            ByteReader own = new ByteReader(command.readSized());
+            machine(service).apply(turn, own);
+            own.end();
+        } else if (modes != null) {
+            modes.apply(turn, command, this);
+        } else {
+            machine(service).apply(turn, command);
         }
-        command.skip(1);
-        ByteReader own = new ByteReader(command.readSized());
-        machine(first).apply(turn, own);
-        own.end();
     }
 
     private StateMachine machine(int id) throws MalformedBytesException {

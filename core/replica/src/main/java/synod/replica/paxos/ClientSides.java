@@ -3,12 +3,13 @@ package synod.replica.paxos;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.replica.log.LogApplier;
 import synod.replica.log.ServerTask;
 import synod.replica.log.Service;
 import synod.replica.log.ServingMode;
 
 /** The client sides of all services, and the tasks of mirrors. What concerns the whole server is passed on to each of them. */
-public final class ClientSides {
+public final class ClientSides implements LogApplier.Listener {
     private final List<ServerTask> all = new ArrayList<>();
     private final @Nullable ServerTask[] byService = new @Nullable ServerTask[Service.LAST_ID + 1];
 
@@ -36,6 +37,11 @@ public final class ClientSides {
         for (int i = 0; i < all.size(); i++) {
             all.get(i).advance(now, wallMillis);
         }
+    }
+
+    @Override
+    public void onApplied(int service, long waiter) {
+        of(service).onApplied(waiter);
     }
 
     /** This server serves other clients than before. */

@@ -40,9 +40,13 @@ final class LogDelivery {
     private final Divergence divergence;
     private final SessionHandover sessions;
     private final LongSupplier now;
+    private final Runnable heapCheck;
 
-    /** @param now supplies the time of the present input, in monotonic nanoseconds */
-    LogDelivery(ReplicaParts parts, LongSupplier now) {
+    /**
+     * @param now supplies the time of the present input, in monotonic nanoseconds
+     * @param heapCheck runs after each command
+     */
+    LogDelivery(ReplicaParts parts, LongSupplier now, Runnable heapCheck) {
         this.self = parts.self();
         this.ports = parts.ports();
         this.log = parts.log();
@@ -61,6 +65,7 @@ final class LogDelivery {
         this.divergence = parts.divergence();
         this.sessions = parts.sessions();
         this.now = now;
+        this.heapCheck = heapCheck;
     }
 
     /** The next slot holds a command. Every slot is delivered once, in order, by one of four methods. */
@@ -72,7 +77,8 @@ final class LogDelivery {
             divergence.forgetReports();
         }
         int levelBefore = applier.featureLevel();
-        applier.apply(slot, command, outgoing);
+        applier.apply(slot, command, outgoing, sides);
+        heapCheck.run();
         if (applier.featureLevel() != levelBefore) {
             onLevel(levelBefore);
         }

@@ -59,7 +59,7 @@ public final class PaxosReplica implements Node {
     private long wallMillis;
 
     /** Called by {@link ReplicaStart#start}. */
-    PaxosReplica(ReplicaParts parts, ServerStart start) {
+    PaxosReplica(ReplicaParts parts, ServerStart start, Runnable heapCheck) {
         this.self = parts.self();
         this.log = parts.log();
         this.applier = parts.applier();
@@ -79,7 +79,7 @@ public final class PaxosReplica implements Node {
         this.peers = new PeerRouter(parts, start.now());
         this.now = start.now();
         this.wallMillis = start.wallMillis();
-        log.start(new LogDelivery(parts, () -> now));
+        log.start(new LogDelivery(parts, () -> now, heapCheck));
     }
 
     @Override

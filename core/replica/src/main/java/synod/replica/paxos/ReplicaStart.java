@@ -1,5 +1,6 @@
 package synod.replica.paxos;
 
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
@@ -50,25 +51,31 @@ public final class ReplicaStart implements DiskReader {
     private final Services services;
     private final StateLoader state;
     private final PaxosLogLoader log;
+    private final HeapWatch watch;
+    private final Consumer<ZooKeeperState> whenLoaded;
     private @Nullable WayBack wayBack;
     private Durability durability = Durability.DEFAULT;
     private long waitedNanos;
     private long wrongSlot;
     private long snapshotBytes;
     private long loadedBytes;
-    private HeapWatch watch = HeapWatch.NONE;
 
     /** Creates a start without data. */
     public ReplicaStart(ReplicaSettings settings) {
-        this(settings, Services.all(settings.zookeeper()));
+        this(settings, Services.all(settings.zookeeper()), HeapWatch.NONE, loaded -> {});
     }
 
     /**
      * Creates a start without data.
      *
      * @param services without data; they belong to this start
+     * @param watch gets the memory of the data during the start, and afterwards
+     * @param whenLoaded sees the loaded state, before any command is applied to it
      */
-    public ReplicaStart(ReplicaSettings settings, Services services) {
+    public ReplicaStart(
+            ReplicaSettings settings, Services services, HeapWatch watch, Consumer<ZooKeeperState> whenLoaded) {
+        this.watch = watch;
+        this.whenLoaded = whenLoaded;
         this.settings = settings;
         this.services = services;
         this.state = new StateLoader(settings.upgrade().levels(), services.hosted());
@@ -98,11 +105,6 @@ public final class ReplicaStart implements DiskReader {
     /** Allows the replica to return to ZAB. */
     public void allow(WayBack way) {
         wayBack = way;
-    }
-
-    /** Reports the memory of the data during the start, and afterwards. */
-    public void reportTo(HeapWatch heap) {
-        watch = heap;
     }
 
     @Override
@@ -167,6 +169,7 @@ public final class ReplicaStart implements DiskReader {
      */
     public PaxosReplica start(OpenedJournal opened, Ports ports, ServerStart start) {
         LogApplier loaded = state.finish();
+        whenLoaded.accept(services.zookeeper());
         long seed = state.isSeed() ? loaded.identity() : 0;
         if (state.isSeed()) {
             services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
@@ -183,8 +186,9 @@ public final class ReplicaStart implements DiskReader {
                 start.coin());
         paxos.core().runIn(durability.boot(), LogApplier.possibleLoss());
         paxos.source().onSnapshot(state.slot(), snapshotBytes);
-        watchCommands(loaded, services.zookeeper().memory(), log.valueBytes(), log.lastSlot(), watch);
-        PaxosReplica replica = new PaxosReplica(new Wiring(ports, paxos, loaded, start).parts(opened.diskId()), start);
+        Runnable heapCheck = heapCheck(loaded, services.zookeeper().memory(), log.valueBytes(), log.lastSlot(), watch);
+        PaxosReplica replica =
+                new PaxosReplica(new Wiring(ports, paxos, loaded, start).parts(opened.diskId()), start, heapCheck);
         ZooKeeperState zookeeper = services.zookeeper();
         if (state.isSeed() && zookeeper.isMigrating()) {
             // A new ensemble has no way back to ZAB, so it needs none of the rules that keep this way open.
@@ -200,15 +204,14 @@ public final class ReplicaStart implements DiskReader {
     }
 
     /**
-     * Static, because the applier must not keep this loader and its records in the heap.
+     * Static, because the replica must not keep this loader and its records in the heap.
      *
      * @param valueBytes the values of the journal, which stay in the heap up to the last slot
      */
-    private static void watchCommands(
+    private static Runnable heapCheck(
             LogApplier applier, StateMemory memory, long valueBytes, long lastSlot, HeapWatch watch) {
         LongSupplier limit = () -> memory.limitBytes() == ClientLimits.UNLIMITED ? 0 : memory.limitBytes();
-        applier.afterEachCommand(
-                () -> watch.onData(memory.dataBytes() + (applier.appliedSlot() < lastSlot ? valueBytes : 0), limit));
+        return () -> watch.onData(memory.dataBytes() + (applier.appliedSlot() < lastSlot ? valueBytes : 0), limit);
     }
 
     /** Creates the parts of a replica around its log, and connects them. */

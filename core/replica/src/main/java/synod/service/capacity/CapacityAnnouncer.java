@@ -37,7 +37,11 @@ public final class CapacityAnnouncer implements ClientSide {
         this.state = state;
         this.log = context.log();
         this.members = context.members();
-        state.observe(() -> isPending &= log.waiter() != OWN);
+    }
+
+    @Override
+    public void onApplied(long waiter) {
+        isPending &= waiter != OWN;
     }
 
     @Override

@@ -41,13 +41,13 @@ public final class CapacityService implements Service<VoterCapacities> {
         return new CapacityAnnouncer(zookeeper.loans(), zookeeper.state().memory(), capacities, context);
     }
 
-    /** The voters announce their capacities again after a return to Multi-Paxos. */
     /** The voters announce their capacities again. */
     @Override
     public boolean isUnwritten(VoterCapacities capacities) {
         return true;
     }
 
+    /** The voters announce their capacities again after a return to Multi-Paxos. */
     @Override
     public List<String> obstaclesToZab(VoterCapacities capacities, Set<String> dropped) {
         return List.of();

@@ -30,16 +30,10 @@ import synod.tree.Hash64;
 public final class VoterCapacities implements StateMachine {
     private final TreeMap<Integer, Long> bytes = new TreeMap<>();
     private long smallest = ClientLimits.UNLIMITED;
-    private Runnable observer = () -> {};
 
     static void write(ByteWriter out, int server, long capacity) {
         out.writeInt(server);
         out.writeLong(capacity);
-    }
-
-    /** Registers an action that runs after each command. */
-    void observe(Runnable action) {
-        observer = action;
     }
 
     /** Returns the limit of the ensemble; {@link ClientLimits#UNLIMITED} if no voter has one. */
@@ -63,7 +57,6 @@ public final class VoterCapacities implements StateMachine {
             throw new MalformedBytesException("a capacity at feature level " + turn.featureLevel());
         }
         read(command);
-        observer.run();
     }
 
     private void read(ByteReader in) throws MalformedBytesException {

@@ -72,8 +72,14 @@ public final class Admission implements ClientSide {
                 new ConnectQueue(settings, control, limits, overload, (id, frame) -> sort(id, frame, false), now);
         this.waiting = new WaitingRequests(settings, control, limits, work, writes, overload, host.port(), now);
         control.limitEvents(events.take(now));
-        control.onLimitsChanged(this::onLimitsChanged);
         onLimitsChanged();
+    }
+
+    @Override
+    public void onApplied(long waiter) {
+        if (control.takeLimitsChanged()) {
+            onLimitsChanged();
+        }
     }
 
     private void onLimitsChanged() {

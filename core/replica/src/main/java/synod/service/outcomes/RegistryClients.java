@@ -23,15 +23,17 @@ import synod.tree.Paths;
 final class RegistryClients implements ClientSide {
     private final OutcomeRegistry state;
     private final CommandLog log;
+    private final CallPort calls;
     private final Znode realm = new Znode();
 
-    RegistryClients(OutcomeRegistry state, CommandLog log) {
+    RegistryClients(OutcomeRegistry state, CommandLog log, CallPort calls) {
+        this.calls = calls;
         this.state = state;
         this.log = log;
     }
 
     /** Takes the calls of the clients of the ZooKeeper service from now on. */
-    void serve(CallPort calls, Tree tree, LongSupplier ensemble) {
+    void serve(Tree tree, LongSupplier ensemble) {
         calls.register(RegistryRequest.SERVICE, (caller, body) -> {
             ErrorCode refusal = refusal(tree, caller.identities(), body);
             if (refusal == ErrorCode.OK) {
@@ -40,11 +42,15 @@ final class RegistryClients implements ClientSide {
             }
             return refusal;
         });
-        state.setResults((xid, reply) -> {
-            if (log.waiter() != 0) {
-                calls.answer(log.waiter(), xid, reply.encode());
-            }
-        });
+        state.restrictToLog();
+    }
+
+    @Override
+    public void onApplied(long waiter) {
+        OutcomeRegistry.Result result = state.takeResult();
+        if (result != null && waiter != 0) {
+            calls.answer(waiter, result.xid(), result.reply().encode());
+        }
     }
 
     private ErrorCode refusal(Tree tree, List<Identity> identities, Bytes body) {

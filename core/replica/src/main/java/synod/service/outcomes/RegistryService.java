@@ -42,8 +42,8 @@ public final class RegistryService implements Service<OutcomeRegistry> {
 
     @Override
     public ClientSide clientSide(OutcomeRegistry registry, ServiceContext context) {
-        RegistryClients clients = new RegistryClients(registry, context.log());
-        clients.serve(context.calls(), zookeeper.state().tree(), context.ensembleId());
+        RegistryClients clients = new RegistryClients(registry, context.log(), context.calls());
+        clients.serve(zookeeper.state().tree(), context.ensembleId());
         return clients;
     }
 

@@ -24,20 +24,19 @@ public final class HeldReplies implements ClientPort {
 
     private final ClientPort port;
     private final long limitBytes;
+    private final Runnable afterRelease;
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long released = Long.MAX_VALUE;
     private long bytes;
-    private Runnable afterRelease = () -> {};
 
-    /** @param limitBytes the bytes that may wait */
-    public HeldReplies(ClientPort port, long limitBytes) {
+    /**
+     * @param limitBytes the bytes that may wait
+     * @param afterRelease runs after held output was written to its connections
+     */
+    public HeldReplies(ClientPort port, long limitBytes, Runnable afterRelease) {
+        this.afterRelease = afterRelease;
         this.limitBytes = limitBytes;
         this.port = port;
-    }
-
-    /** Registers an action that runs after held output was written to its connections. */
-    public void whenReleased(Runnable action) {
-        afterRelease = action;
     }
 
     /** The next output to a connection contains the answer to a write. */

@@ -42,8 +42,7 @@ final class HeldRepliesTest {
 
     @Test
     void releasedRepliesCountForTheLimitOfUnreadReplies() {
-        HeldReplies held = new HeldReplies(new Port(), 1_000);
-        held.whenReleased(() -> calls.add("limit checked"));
+        HeldReplies held = new HeldReplies(new Port(), 1_000, () -> calls.add("limit checked"));
         held.release(1);
         held.onWrite(7, 2);
         held.reply(7, new byte[10], 0, 10);

@@ -4,6 +4,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.replica.HeapWatch;
 import synod.replica.NodeStorage;
 import synod.replica.ReplicaSettings;
 import synod.replica.catchup.JournalRead;
@@ -36,7 +37,8 @@ final class PaxosProcess extends SimProcess implements Ports {
     NodeStorage load(boolean hasNewFiles) {
         ReplicaSettings settings =
                 since == null ? setup.replica() : setup.replica().after(since);
-        ReplicaStart loader = new ReplicaStart(settings, setup.services());
+        ReplicaStart loader = new ReplicaStart(
+                settings, setup.services(), HeapWatch.NONE, state -> server.owner.onLoaded(server, state));
         if (wayBack != null) {
             loader.allow(wayBack.apply(this));
         }

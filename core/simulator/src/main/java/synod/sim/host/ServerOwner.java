@@ -10,6 +10,7 @@ import synod.replica.log.ReplyBacklog;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.mirror.tasks.MirrorPort;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.sim.disk.CrashStyle;
 
 /** The simulation to which a server belongs. It configures the server, restarts it, and checks its events. */
@@ -73,6 +74,9 @@ public interface ServerOwner extends RunLog {
 
     /** The kernel of a server may have lost writes. */
     default void onNewBoot(SimServer server) {}
+
+    /** A server with Multi-Paxos has loaded its state, and has applied no command to it. */
+    default void onLoaded(SimServer server, ZooKeeperState state) {}
 
     /** Makes the history of znodes durable, if the server has one. */
     default void syncHistory(SimServer server) {}

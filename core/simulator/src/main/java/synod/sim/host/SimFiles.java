@@ -52,10 +52,9 @@ final class SimFiles implements JournalQueue, SnapshotEvents, SnapshotWork.Probl
         this.server = process.server;
         this.storage = storage;
         this.persisted = storage.journal().lastPosition();
-        this.journal = new JournalWriter(storage.journal(), queue, () -> process.input(Node::onJournalFull));
-        JournalGrowth growth = new JournalGrowth();
-        growth.limitTo(growthBytes);
-        journal.limitBy(growth);
+        // A simulated server has a fixed interval, and does not watch its free space.
+        JournalGrowth growth = new JournalGrowth(growthBytes, () -> {});
+        this.journal = new JournalWriter(storage.journal(), queue, growth, () -> process.input(Node::onJournalFull));
         this.snapshots = new SnapshotWork(storage.snapshots(), this, this, () -> server.owner.syncHistory(server));
     }
 

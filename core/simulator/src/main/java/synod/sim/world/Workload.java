@@ -11,6 +11,7 @@ import synod.replica.log.ReplyBacklog;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorPort;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.HostLimits;
 import synod.sim.host.ServerProtocols;
@@ -130,6 +131,9 @@ public interface Workload {
     default Durability.Mode durability(SimServer node, Durability.Mode usual) {
         return usual;
     }
+
+    /** A node with Multi-Paxos has loaded its state, and has applied no command to it. */
+    default void onLoaded(SimServer node, ZooKeeperState state) {}
 
     /** A node makes its history of znodes durable. */
     default void syncHistory(SimServer node) {}

@@ -22,6 +22,7 @@ import synod.replica.wire.peer.PeerMessage;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.sim.disk.CrashStyle;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.HostLimits;
@@ -213,6 +214,11 @@ final class WorldOwner implements ServerOwner {
     @Override
     public void onNewBoot(SimServer node) {
         checker(node).onNewBoot(node);
+    }
+
+    @Override
+    public void onLoaded(SimServer node, ZooKeeperState state) {
+        world.workloads.forEach(workload -> workload.onLoaded(node, state));
     }
 
     @Override

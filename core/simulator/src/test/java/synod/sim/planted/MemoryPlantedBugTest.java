@@ -32,7 +32,7 @@ final class MemoryPlantedBugTest {
                 PlantedBug.of(
                         "watch events have no limit",
                         "wait for the clients of",
-                        "ReplyBudget",
+                        "UnreadReplies",
                         "if (backlog.bytes() > limit) {",
                         "if (backlog.bytes() < 0) {"),
                 PlantedBug.of(

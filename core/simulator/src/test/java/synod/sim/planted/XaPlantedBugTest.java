@@ -209,7 +209,7 @@ final class XaPlantedBugTest {
     static Stream<PlantedBug> bugsOfServers() {
         String clients = "RegistryClients";
         String submit = "log.submit(caller.connection());";
-        String answer = "calls.answer(log.waiter(), xid, reply.encode());";
+        String answer = "calls.answer(waiter, result.xid(), result.reply().encode());";
         String field = "private final CommandLog log;";
         // The server looks the outcome up when the question arrives, and sends that answer in the turn of the question.
         PlantedBug bug = bug("R8: a server answers a question from its own state", "R8:", clients, submit, submit + """
@@ -224,7 +224,7 @@ final class XaPlantedBugTest {
                 .and(
                         clients,
                         answer,
-                        "calls.answer(log.waiter(), xid, early.containsKey(log.waiter()) ? early.remove(log.waiter()) : reply.encode());")
+                        "calls.answer(waiter, result.xid(), early.containsKey(waiter) ? early.remove(waiter) : result.reply().encode());")
                 .and(
                         clients,
                         field,

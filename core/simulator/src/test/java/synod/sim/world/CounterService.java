@@ -44,15 +44,9 @@ public final class CounterService implements Service<CounterService.Counter> {
 
     private static final int REPLY_BYTES = Integer.BYTES + Long.BYTES;
 
-    /** Takes the number of a command after it was applied. */
-    interface Listener {
-        void onApplied(long number);
-    }
-
     static final class Counter implements StateMachine {
         private long count;
         private long sum;
-        private Listener listener = number -> {};
 
         /** Returns the number of commands so far. */
         long count() {
@@ -68,7 +62,6 @@ public final class CounterService implements Service<CounterService.Counter> {
             }
             count++;
             sum = operation == CLEAR ? 0 : sum + (isSecond ? 2 : 1);
-            listener.onApplied(count);
         }
 
         /** The counter belongs to one ensemble: no mirror continues it. */
@@ -122,17 +115,7 @@ public final class CounterService implements Service<CounterService.Counter> {
 
     @Override
     public ClientSide clientSide(Counter state, ServiceContext context) {
-        CommandLog log = context.log();
-        ClientPort port = context.port();
-        state.listener = number -> {
-            if (log.waiter() != 0) {
-                ByteWriter out = new ByteWriter(REPLY_BYTES);
-                out.writeInt(Long.BYTES);
-                out.writeLong(number);
-                port.reply(log.waiter(), out.array(), 0, out.length());
-            }
-        };
-        return new Clients(log, port);
+        return new Clients(state, context.log(), context.port());
     }
 
     @Override
@@ -141,7 +124,17 @@ public final class CounterService implements Service<CounterService.Counter> {
     }
 
     /** Submits each request as a command, unless its operation needs a higher feature level. */
-    private record Clients(CommandLog log, ClientPort port) implements ClientSide {
+    private record Clients(Counter state, CommandLog log, ClientPort port) implements ClientSide {
+        @Override
+        public void onApplied(long waiter) {
+            if (waiter != 0) {
+                ByteWriter out = new ByteWriter(REPLY_BYTES);
+                out.writeInt(Long.BYTES);
+                out.writeLong(state.count());
+                port.reply(waiter, out.array(), 0, out.length());
+            }
+        }
+
         @Override
         public void onRequest(long connection, Bytes request) {
             if (request.at(0) == CLEAR && log.turn().featureLevel() < SECOND_LEVEL) {

@@ -27,12 +27,10 @@ final class SumService implements Service<SumService.Sum> {
 
     static final class Sum implements StateMachine {
         private long value;
-        private Runnable listener = () -> {};
 
         @Override
         public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
             value += command.readInt();
-            listener.run();
         }
 
         @Override
@@ -80,9 +78,7 @@ final class SumService implements Service<SumService.Sum> {
 
     @Override
     public ClientSide clientSide(Sum state, ServiceContext context) {
-        Callers callers = new Callers(context.log());
-        state.listener = () -> callers.onApplied(state.value);
-        return callers;
+        return new Callers(state, context.log());
     }
 
     @Override
@@ -92,11 +88,13 @@ final class SumService implements Service<SumService.Sum> {
 
     /** The callers of the route. The service has no port of its own. */
     static final class Callers implements ClientSide {
+        private final Sum sum;
         private final CommandLog log;
         private final Map<Long, LongConsumer> waiting = new HashMap<>();
         private long lastWaiter;
 
-        private Callers(CommandLog log) {
+        private Callers(Sum sum, CommandLog log) {
+            this.sum = sum;
             this.log = log;
         }
 
@@ -107,10 +105,11 @@ final class SumService implements Service<SumService.Sum> {
             log.submit(lastWaiter);
         }
 
-        private void onApplied(long sum) {
-            LongConsumer caller = waiting.remove(log.waiter());
+        @Override
+        public void onApplied(long waiter) {
+            LongConsumer caller = waiting.remove(waiter);
             if (caller != null) {
-                caller.accept(sum);
+                caller.accept(sum.value);
             }
         }
 

@@ -7,6 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.replica.Capability;
 import synod.replica.Node;
+import synod.replica.disk.JournalGrowth;
 import synod.server.api.JsonObject;
 import synod.server.loop.LimitReason;
 import synod.server.loop.NodeView;
@@ -48,6 +49,7 @@ public final class Upkeep implements AutoCloseable {
     private final Sockets sockets;
     private final DiskSpace disks;
     private final DataSize size;
+    private final JournalGrowth growth;
     private @Nullable Schedule backups;
     private volatile DiskState state = DiskState.OK;
     private volatile long lastBackupMillis;
@@ -61,8 +63,13 @@ public final class Upkeep implements AutoCloseable {
         this.sockets = sockets;
         this.disks = new DiskSpace(folder, background);
         this.size = new DataSize(folder.snapshots().resolveSibling(DataSize.FILE), background);
-        node.journalGrowth().limitTo(disks.journal().intervalBytes());
-        node.journalGrowth().reportTo(() -> sockets.loop().execute(this::onJournalGrown));
+        this.growth = new JournalGrowth(
+                disks.journal().intervalBytes(), () -> sockets.loop().execute(this::onJournalGrown));
+    }
+
+    /** Returns the limit that the free space sets for the journal. */
+    public JournalGrowth journalGrowth() {
+        return growth;
     }
 
     /** Sets the schedule of backups. Call it before {@link #start}. */
@@ -116,8 +123,8 @@ public final class Upkeep implements AutoCloseable {
             state = next;
         }
         long interval = disks.journal().intervalBytes();
-        node.journalGrowth().limitTo(interval);
-        if (node.journalGrowth().bytesSinceSnapshot() >= interval) {
+        growth.limitTo(interval);
+        if (growth.bytesSinceSnapshot() >= interval) {
             node.requestSnapshot();
         }
     }

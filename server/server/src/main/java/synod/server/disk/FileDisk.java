@@ -42,10 +42,12 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileChannel lockFile;
     private final FileLock lock;
     private volatile @Nullable FileStore store;
-    private volatile Runnable afterFsync = () -> {};
-    private volatile Predicate<Path> keeper = file -> false;
+    private final Runnable afterFsync;
+    private final Predicate<Path> keeper;
 
-    private FileDisk(Path folder, FileChannel lockFile, FileLock lock) {
+    private FileDisk(Path folder, FileChannel lockFile, FileLock lock, Runnable afterFsync, Predicate<Path> keeper) {
+        this.afterFsync = afterFsync;
+        this.keeper = keeper;
         this.folder = folder;
         this.lockFile = lockFile;
         this.lock = lock;
@@ -58,6 +60,17 @@ public final class FileDisk implements Disk, AutoCloseable {
      * @throws DiskFailureException if it cannot be created or written
      */
     public static FileDisk open(Path folder) {
+        return open(folder, false, file -> false);
+    }
+
+    /**
+     * Locks a folder of a running node.
+     *
+     * @param failsOnceRemoved true if each fsync must fail after the folder was deleted, moved or hidden by a mount. The system reports
+     *     success for an open file that no later start can find
+     * @param keeper is offered each retired file, and returns true if it has moved the file away
+     */
+    public static FileDisk open(Path folder, boolean failsOnceRemoved, Predicate<Path> keeper) {
         FileChannel lockFile = null;
         try {
             if (!Files.isDirectory(folder)) {
@@ -70,7 +83,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             lockFile = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock = lockFile.tryLock();
             if (lock != null) {
-                return new FileDisk(folder, lockFile, lock);
+                Runnable afterFsync = failsOnceRemoved ? checkOf(folder.resolve(LOCK)) : () -> {};
+                return new FileDisk(folder, lockFile, lock, afterFsync, keeper);
             }
         } catch (OverlappingFileLockException heldHere) {
             closeQuietly(lockFile, heldHere);
@@ -78,13 +92,16 @@ public final class FileDisk implements Disk, AutoCloseable {
         } catch (IOException e) {
             closeQuietly(lockFile, e);
             throw failure("open the directory", folder, e);
+        } catch (DiskFailureException e) {
+            closeQuietly(lockFile, e);
+            throw e;
         }
         FolderInUseException inUse = inUse(folder, null);
         closeQuietly(lockFile, inUse);
         throw inUse;
     }
 
-    /** Thrown if the folder is not at its place any more, see {@link #failOnceRemoved}. */
+    /** Thrown if the folder is not at its place any more. */
     public static final class FolderRemovedException extends DiskFailureException {
         private static final long serialVersionUID = 1L;
 
@@ -181,28 +198,19 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    /**
-     * Lets the fsync of the files that are opened from now on fail if the folder was deleted, moved or hidden by a mount. The system
-     * reports success for an open file that no later start can find.
-     */
-    public void failOnceRemoved() {
-        Path witness = path(LOCK);
+    @Override
+    public boolean retire(String name, @Nullable String reusable) {
+        return !keeper.test(path(name)) && Disk.super.retire(name, reusable);
+    }
+
+    /** Returns a check that a file is still the same one. */
+    private static Runnable checkOf(Path witness) {
         Object key = keyOf(witness);
-        afterFsync = () -> {
+        return () -> {
             if (!Objects.equals(key, keyOf(witness))) {
                 throw new FolderRemovedException(witness, null);
             }
         };
-    }
-
-    /** Offers each file that is retired from now on to a keeper, which returns true if it has moved the file away. */
-    public void retireTo(Predicate<Path> next) {
-        keeper = next;
-    }
-
-    @Override
-    public boolean retire(String name, @Nullable String reusable) {
-        return !keeper.test(path(name)) && Disk.super.retire(name, reusable);
     }
 
     private static @Nullable Object keyOf(Path file) {

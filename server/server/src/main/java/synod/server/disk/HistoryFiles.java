@@ -132,8 +132,8 @@ public final class HistoryFiles implements AutoCloseable {
             }
             long share = Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE;
             int queueBytes = (int) Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
-            HistoryThread thread = new HistoryThread(files, queueBytes, this::limitBytes, wallMillis);
-            thread.alsoPrune(() -> withEarlier(EarlierFiles::prune));
+            HistoryThread thread = new HistoryThread(
+                    files, queueBytes, this::limitBytes, wallMillis, () -> withEarlier(EarlierFiles::prune));
             thread.start();
             open = new Open(disk, folder, thread);
         } catch (DiskFailureException e) {

@@ -46,7 +46,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private final LongSupplier limitBytes;
     private final LongSupplier wallMillis;
     private final int queueBytes;
-    private Runnable upkeep = () -> {};
+    private final Runnable upkeep;
     private final Semaphore room;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
     private final Thread thread = new Thread(this::run, "synod-history-log");
@@ -61,8 +61,12 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
     private boolean isClosing;
 
-    /** @param limitBytes returns the present limit for all files */
-    HistoryThread(HistoryLog files, int queueBytes, LongSupplier limitBytes, LongSupplier wallMillis) {
+    /**
+     * @param limitBytes returns the present limit for all files
+     * @param upkeep further work for each pruning
+     */
+    HistoryThread(HistoryLog files, int queueBytes, LongSupplier limitBytes, LongSupplier wallMillis, Runnable upkeep) {
+        this.upkeep = upkeep;
         this.files = files;
         this.limitBytes = limitBytes;
         this.wallMillis = wallMillis;
@@ -70,11 +74,6 @@ final class HistoryThread implements HistorySink, AutoCloseable {
         this.room = new Semaphore(queueBytes);
         this.reach = files.reach();
         thread.setDaemon(true);
-    }
-
-    /** Runs further work with each pruning. Call it before {@link #start}. */
-    void alsoPrune(Runnable work) {
-        upkeep = work;
     }
 
     void start() {

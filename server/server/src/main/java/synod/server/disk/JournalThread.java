@@ -79,19 +79,26 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
      * @param onFull runs on the journal thread, again and again while a record waits for space
      * @param warnNanos the duration from which an fsync is logged as slow
      */
-    public JournalThread(Journal journal, LongConsumer durable, Runnable onFull, long warnNanos, FatalExit fatalExit) {
-        this(journal, durable, onFull, warnNanos, fatalExit, System::nanoTime);
+    public JournalThread(
+            Journal journal,
+            JournalGrowth growth,
+            LongConsumer durable,
+            Runnable onFull,
+            long warnNanos,
+            FatalExit fatalExit) {
+        this(journal, growth, durable, onFull, warnNanos, fatalExit, System::nanoTime);
     }
 
     JournalThread(
             Journal journal,
+            JournalGrowth growth,
             LongConsumer durable,
             Runnable onFull,
             long warnNanos,
             FatalExit fatalExit,
             LongSupplier nanoTime) {
         this.journal = journal;
-        this.writer = new JournalWriter(journal, queue, onFull);
+        this.writer = new JournalWriter(journal, queue, growth, onFull);
         this.nanoTime = nanoTime;
         this.durable = durable;
         this.stats = new FsyncStats(warnNanos, nanoTime);
@@ -118,11 +125,6 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
     /** Returns true while a record waits for space. Any thread may call it. */
     public boolean isDiskFull() {
         return isDiskFull;
-    }
-
-    /** Sets the limit for the growth of the journal. Call it before {@link #start}. */
-    public void limitBy(JournalGrowth limit) {
-        writer.limitBy(limit);
     }
 
     @Override

@@ -3,10 +3,8 @@ package synod.server.loop;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Note;
-import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
 import synod.replica.catchup.CatchUpNote;
-import synod.replica.disk.Backups;
 import synod.replica.snapshot.SnapshotNote;
 import synod.server.loop.notes.LongReplies;
 import synod.server.loop.notes.NodeStats;
@@ -23,23 +21,29 @@ final class NodeEvents {
     /** Older events come from the journal, which a starting server applies again. */
     private static final long RECENT_MILLIS = 10_000;
 
+    /** The owner of the node. It gets each event before the operator's log does. */
+    interface Listener {
+        void onNote(Note note);
+
+        /** See {@link NodeEvents#onGivenUp}. */
+        void onGivenUp();
+    }
+
+    private final Listener listener;
     private final OperatorLog operator;
     private final SessionHistory sessions;
     private final LongReplies longReplies = new LongReplies();
     private final NodeStats stats;
     private volatile boolean isServing;
-    private @Nullable Backups backups;
     private @Nullable AuditSink audit;
-    private Runnable onFormed = () -> {};
-    private Runnable onMembers = () -> {};
     private long snapshotZxid;
     private SavedSnapshot saved = SavedSnapshot.NONE;
 
-    /** @param isAlone true if this server is the whole ensemble */
-    NodeEvents(OperatorLog operator, StallHistory stalls, boolean isAlone) {
+    NodeEvents(OperatorLog operator, StallHistory stalls, NodeStats stats, Listener listener) {
         this.operator = operator;
-        stats = new NodeStats(isAlone);
-        sessions = new SessionHistory(stalls);
+        this.stats = stats;
+        this.listener = listener;
+        this.sessions = new SessionHistory(stalls);
     }
 
     /**
@@ -62,18 +66,12 @@ final class NodeEvents {
         } else if (note instanceof SnapshotNote.SnapshotSaved savedNote) {
             saved = new SavedSnapshot(savedNote.slot(), snapshotZxid, wallMillis);
         }
-        if (backups != null) {
-            backups.onNote(note);
-        }
+        listener.onNote(note);
         AuditSink auditLog = audit;
         if (auditLog != null && note instanceof ClientNote client) {
             auditLog.onNote(client, wallMillis, RECENT_MILLIS);
         }
-        if (note instanceof ConsensusNote.MembershipChanged) {
-            onMembers.run();
-        } else if (note instanceof ConsensusNote.EnsembleFormed) {
-            onFormed.run();
-        }
+
         operator.onNote(note, now);
         stats.onNote(note, now);
         if (note instanceof ClientNote.SessionClosed closed && wallMillis - closed.atMillis() < RECENT_MILLIS) {
@@ -86,25 +84,12 @@ final class NodeEvents {
     /** Records that the event loop has dropped its replica, which sends no note about it. */
     void onGivenUp() {
         isServing = false;
-        if (backups != null) {
-            backups.onGivenUp();
-        }
-    }
-
-    /** Sets the receiver of events about snapshots. */
-    void connect(Backups toBackups) {
-        backups = toBackups;
+        listener.onGivenUp();
     }
 
     /** Sets the receiver of audited writes. */
     void auditTo(AuditSink receiver) {
         audit = receiver;
-    }
-
-    /** Sets the actions for the time after the formation of the ensemble and after each change of its members. */
-    void onMembers(Runnable formed, Runnable changed) {
-        onFormed = formed;
-        onMembers = changed;
     }
 
     /** Returns true if this server serves clients. Any thread may call it. */

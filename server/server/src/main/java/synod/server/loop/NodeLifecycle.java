@@ -2,6 +2,7 @@ package synod.server.loop;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -11,10 +12,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.kernel.Note;
+import synod.multipaxos.ConsensusNote;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
+import synod.replica.disk.JournalGrowth;
 import synod.replica.log.Durability;
 import synod.replica.log.UnusableStateException;
 import synod.replica.migration.ProtocolEnd;
@@ -25,6 +29,7 @@ import synod.server.disk.JournalThread;
 import synod.server.disk.MachineBoot;
 import synod.server.disk.SnapshotThread;
 import synod.server.loop.NodeState.Phase;
+import synod.server.loop.notes.NodeStats;
 import synod.server.loop.notes.OperatorLog;
 import synod.server.net.Sockets;
 import synod.server.peers.PeerNames;
@@ -61,6 +66,7 @@ public final class NodeLifecycle {
     private final MemberFiles members;
     private final SortedMap<Integer, Clients> services = new TreeMap<>();
     private @Nullable ServiceClients allClients;
+    private @Nullable JournalGrowth growth;
     private MirrorInputs.@Nullable Host mirrors;
     private @Nullable HistoryFiles history;
     private @Nullable ScheduledFuture<?> reminder;
@@ -78,14 +84,39 @@ public final class NodeLifecycle {
                 isAlone,
                 () -> view().silentVoters(),
                 () -> view().servers().find(view().self()) != null);
-        this.events = new NodeEvents(operator, stalls, isAlone);
+        NodeStats stats = new NodeStats(isAlone, this::isObserver, () -> loop().wallMillis());
+        this.events = new NodeEvents(operator, stalls, stats, new Listener());
         this.state = new NodeState(Phase.NEW, protocolAfter(settings, ReplicaFiles.lastSwitch(settings)), null);
         this.route = new ClientRoute(sockets.loop(), state.loop());
         this.view = new NodeView(sockets.loop(), () -> state, events, route);
         this.members =
                 new MemberFiles(settings, view, others -> state.protocol().setMembers(others), background);
-        events.connect(view.backups());
-        events.onMembers(members::onFormed, members::onMembers);
+    }
+
+    /** Passes the events of the node to the parts that call the node in turn. */
+    private final class Listener implements NodeEvents.Listener {
+        @Override
+        public void onNote(Note note) {
+            view.backups().onNote(note);
+            if (note instanceof ConsensusNote.MembershipChanged) {
+                members.onMembers();
+            } else if (note instanceof ConsensusNote.EnsembleFormed) {
+                members.onFormed();
+            }
+        }
+
+        @Override
+        public void onGivenUp() {
+            view.backups().onGivenUp();
+        }
+    }
+
+    private NodeLoop<?> loop() {
+        return state.loop();
+    }
+
+    private boolean isObserver() {
+        return view.membership().indexOf(view.self()) < 0;
     }
 
     /** The last switch decides. The configured protocol counts only for a server that has never switched. */
@@ -171,7 +202,8 @@ public final class NodeLifecycle {
      * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
      * @throws synod.replica.log.OtherVotersException if this server is configured alone, and its disk voted with others
      */
-    public synchronized void start(Clients clients) throws IOException {
+    public synchronized void start(Clients clients, JournalGrowth journalGrowth) throws IOException {
+        growth = journalGrowth;
         allClients = new ServiceClients(clients, services);
         startProtocol();
         if (state.protocol().links() != null) {
@@ -202,18 +234,18 @@ public final class NodeLifecycle {
         if (recorder != null) {
             recorder.prepare(settings.replica().membership().addresses());
         }
-        ReplicaFiles files =
-                protocol.open(members.lines(), settings.journal().withIdentity(random.nextLong()), loaded -> {
+        ReplicaFiles files = protocol.open(
+                members.lines(), settings.journal().withIdentity(random.nextLong()), this::keep, loaded -> {
                     if (recorder != null) {
                         recorder.record(loaded);
                     }
                 });
         if (history != null) {
             history.begin(hasHistory ? Long.valueOf(files.journal().identity()) : null, protocol.loop()::featureLevel);
-            files.retireTo(history::keep);
         }
         JournalThread journal = new JournalThread(
                 files.journal(),
+                Objects.requireNonNull(growth),
                 protocol.loop()::onDurable,
                 protocol.loop()::onJournalFull,
                 settings.fsyncWarningNanos(),
@@ -222,14 +254,13 @@ public final class NodeLifecycle {
         if (settings.durability() == Durability.Mode.REPLICAS && protocol.kind() == ServerProtocol.PAXOS) {
             journal.writeAhead(protocol.loop()::onWritten, new MachineBoot(settings.journalFolder()));
         }
-        journal.limitBy(view.journalGrowth());
+
         SnapshotThread snapshots = new SnapshotThread(files.snapshots(), protocol.loop(), this::syncHistory, fatalExit);
         state = state.withDisks(new NodeState.Disks(files, journal, snapshots));
         journal.start();
         snapshots.start();
         sockets.loop()
                 .submit(() -> {
-                    events.stats().askRoleWith(() -> view.membership().indexOf(view.self()) < 0);
                     protocol.install(files, journal, snapshots);
                     long now = System.nanoTime();
                     ReplicaFiles.LoadTimes parts = files.loaded();
@@ -358,7 +389,7 @@ public final class NodeLifecycle {
 
     /**
      * Hands leadership over to another voter if this node leads, and waits up to two seconds for it. Not for the event
-     * state.loop().
+     * loop.
      */
     public void handOver() {
         sockets.loop().submit(state.loop()::handOver).awaitUninterruptibly();
@@ -399,6 +430,11 @@ public final class NodeLifecycle {
         state.protocol().stopLinks();
         names.close();
         background.closeAndWait();
+    }
+
+    private boolean keep(Path retired) {
+        HistoryFiles port = history;
+        return port != null && port.keep(retired);
     }
 
     private void syncHistory() {

@@ -128,7 +128,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             turns.prepare(newJournal);
             N node = start.start(now(), wallMillis(), coins.nextLong());
             node.measureWith(process.events.stats().clients());
-            process.events.stats().proposals().useClock(turns::wallMillis);
+
             turns.install(node);
             onInstalled();
             turns.tick();

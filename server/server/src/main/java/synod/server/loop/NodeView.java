@@ -20,7 +20,6 @@ import synod.replica.Node;
 import synod.replica.ServerReports;
 import synod.replica.Status;
 import synod.replica.disk.Backups;
-import synod.replica.disk.JournalGrowth;
 import synod.replica.log.ClientSide;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
@@ -52,7 +51,6 @@ public final class NodeView {
     private final Backups backups;
     private final WriteLimits limits = new WriteLimits();
     private final JournalTimes journalTimes = new JournalTimes();
-    private final JournalGrowth journalGrowth = new JournalGrowth();
 
     /** The members that {@link #servers} lists. */
     private @Nullable Membership listed;
@@ -334,11 +332,6 @@ public final class NodeView {
     /** Returns the number and duration of fsyncs since the start. Any thread may read them. */
     public JournalTimes journalTimes() {
         return journalTimes;
-    }
-
-    /** Returns the growth of the journal. */
-    public JournalGrowth journalGrowth() {
-        return journalGrowth;
     }
 
     /** Asks for a snapshot of the present state, or of a later one. */

@@ -1,11 +1,13 @@
 package synod.server.loop;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
@@ -127,15 +129,18 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
-    public ReplicaFiles open(MemberSettings lines, JournalSettings journal, Consumer<ZooKeeperState> whenLoaded) {
-        Services empty = settings.environment()
-                .services()
-                .apply(settings.replica().zookeeper())
-                .whenLoaded(whenLoaded);
+    public ReplicaFiles open(
+            MemberSettings lines,
+            JournalSettings journal,
+            Predicate<Path> keeper,
+            Consumer<ZooKeeperState> whenLoaded) {
+        Services empty =
+                settings.environment().services().apply(settings.replica().zookeeper());
         services = empty;
-        ReplicaStart loader = new ReplicaStart(settings.replica().withMembers(lines), empty);
+        ReplicaStart loader = new ReplicaStart(
+                settings.replica().withMembers(lines), empty, HeapGuard.of(settings, fatalExit), whenLoaded);
         loader.use(new Durability(settings.durability(), new MachineBoot(settings.journalFolder()).number()));
-        loader.reportTo(HeapGuard.of(settings, fatalExit));
+
         if (wayBack != null) {
             loader.allow(wayBack);
         }
@@ -143,7 +148,7 @@ final class PaxosProtocol implements NodeProtocol {
             hasNewFiles = false;
             loader.skipFirstWait();
         }
-        ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
+        ReplicaFiles files = ReplicaFiles.open(settings, journal, keeper, loader);
         start = loader;
         return files;
     }

@@ -54,17 +54,19 @@ final class ReplicaFiles implements AutoCloseable {
     /**
      * Opens both folders and reads the data.
      *
+     * @param keeper is offered the files that are retired
      * @param loader receives the data
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws synod.journal.UnusableFormatException if a newer release wrote the files
      * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
      */
-    static ReplicaFiles open(NodeSettings settings, JournalSettings journal, DiskReader loader) {
-        FileDisk journalDisk = FileDisk.open(settings.journalFolder());
+    static ReplicaFiles open(
+            NodeSettings settings, JournalSettings journal, Predicate<Path> keeper, DiskReader loader) {
+        FileDisk journalDisk = FileDisk.open(settings.journalFolder(), true, keeper);
         try {
-            FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder());
+            FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder(), false, keeper);
             try {
-                journalDisk.failOnceRemoved();
+
                 UnaryOperator<Disk> disks = settings.environment().disks();
                 TimedReader timed = new TimedReader(loader);
                 NodeStorage storage =
@@ -129,12 +131,6 @@ final class ReplicaFiles implements AutoCloseable {
                 ? "records " + unknown.position() + " to " + unknown.lastPosition() + " are unreadable: "
                         + unknown.reason()
                 : finding.toString();
-    }
-
-    /** See {@link FileDisk#retireTo}. */
-    void retireTo(Predicate<Path> keeper) {
-        journalDisk.retireTo(keeper);
-        snapshotDisk.retireTo(keeper);
     }
 
     LoadTimes loaded() {

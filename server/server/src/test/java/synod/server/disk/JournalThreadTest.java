@@ -32,9 +32,12 @@ final class JournalThreadTest {
     private final AtomicLong time = new AtomicLong();
     private final BlockingQueue<Long> durable = new LinkedBlockingQueue<>();
 
+    private final JournalGrowth unlimited = new JournalGrowth(Long.MAX_VALUE, () -> {});
+
     private JournalThread open() {
         Journal journal = Journal.open(disk, JournalSettings.tiny(), NOTHING).journal();
-        JournalThread thread = new JournalThread(journal, durable::add, () -> {}, 1_000_000_000L, endings, time::get);
+        JournalThread thread =
+                new JournalThread(journal, unlimited, durable::add, () -> {}, 1_000_000_000L, endings, time::get);
         thread.start();
         return thread;
     }
@@ -75,7 +78,8 @@ final class JournalThreadTest {
 
     private JournalThread openAhead(BlockingQueue<Long> written, Path folder) {
         Journal journal = Journal.open(disk, JournalSettings.tiny(), NOTHING).journal();
-        JournalThread thread = new JournalThread(journal, durable::add, () -> {}, 1_000_000_000L, endings, time::get);
+        JournalThread thread =
+                new JournalThread(journal, unlimited, durable::add, () -> {}, 1_000_000_000L, endings, time::get);
         thread.writeAhead(written::add, new MachineBoot(folder.resolve("journal")));
         thread.start();
         return thread;
@@ -116,12 +120,10 @@ final class JournalThreadTest {
 
     @Test
     void journalDoesNotOutrunASnapshot() throws InterruptedException {
-        JournalGrowth growth = new JournalGrowth();
-        growth.limitTo(2 * JournalGrowth.RECORD_BYTES);
+        JournalGrowth growth = new JournalGrowth(2 * JournalGrowth.RECORD_BYTES, () -> {});
         Journal journal = Journal.open(disk, JournalSettings.tiny(), NOTHING).journal();
         try (JournalThread thread =
-                new JournalThread(journal, durable::add, () -> {}, 1_000_000_000L, endings, time::get)) {
-            thread.limitBy(growth);
+                new JournalThread(journal, growth, durable::add, () -> {}, 1_000_000_000L, endings, time::get)) {
             for (int i = 1; i <= 8; i++) {
                 thread.persist(record(i));
                 if (i == 3) {

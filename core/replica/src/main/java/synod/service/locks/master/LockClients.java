@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -51,7 +52,7 @@ final class LockClients implements ClientSide, LockObserver {
     private final LockReads reads;
     final LimitedCalls limited;
     private final LongMap<Client> clients = new LongMap<>();
-    final Succession succession;
+    private final Succession succession;
     private final CellClock clock = new CellClock();
     private final Duties duties = new Duties();
     private final LongMap<LockCall> calls = new LongMap<>();
@@ -66,7 +67,13 @@ final class LockClients implements ClientSide, LockObserver {
     /** Waits for the state that contains everything up to this server's leadership; 0 if nothing waits. */
     private long takeover;
 
-    LockClients(LockTable table, CommandLog log, ClientPort port, long maxBytes, List<Bytes> requiredSchemes) {
+    LockClients(
+            LockTable table,
+            CommandLog log,
+            ClientPort port,
+            long maxBytes,
+            List<Bytes> requiredSchemes,
+            LongSupplier ensemble) {
         this.requiredSchemes = requiredSchemes;
         this.maxBytes = maxBytes;
         this.table = table;
@@ -75,7 +82,7 @@ final class LockClients implements ClientSide, LockObserver {
         this.answers = new LockAnswers(port);
         this.reads = new LockReads(table, answers);
         this.limited = new LimitedCalls(table, answers, () -> master);
-        this.succession = new Succession(table.handover());
+        this.succession = new Succession(table.handover(), ensemble);
         table.observe(this);
     }
 

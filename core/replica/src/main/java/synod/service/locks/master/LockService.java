@@ -69,11 +69,12 @@ public final class LockService implements Service<LockTable> {
                 log,
                 context.port(),
                 settings.limits().lockBytes(),
-                settings.rules().requiredSchemes());
+                settings.rules().requiredSchemes(),
+                () -> log.turn().featureLevel() >= FeatureLevel.SECOND
+                        ? context.ensembleId().getAsLong()
+                        : 0);
         context.flowControl().accept(clients.limited);
-        clients.succession.follow(() -> log.turn().featureLevel() >= FeatureLevel.SECOND
-                ? context.ensembleId().getAsLong()
-                : 0);
+
         return clients;
     }
 

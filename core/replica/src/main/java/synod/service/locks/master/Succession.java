@@ -10,7 +10,7 @@ final class Succession {
     private final LockHandover handover;
 
     /** The id of this ensemble; 0 while the log must not record it. */
-    private LongSupplier ensemble = () -> 0;
+    private final LongSupplier ensemble;
 
     private boolean isAdopting;
 
@@ -19,12 +19,9 @@ final class Succession {
 
     private long dueNanos = Long.MAX_VALUE;
 
-    Succession(LockHandover handover) {
+    Succession(LockHandover handover, LongSupplier ensemble) {
         this.handover = handover;
-    }
-
-    void follow(LongSupplier id) {
-        ensemble = id;
+        this.ensemble = ensemble;
     }
 
     /** Returns true if another ensemble has written the state. Its sessions must get no further lease. */

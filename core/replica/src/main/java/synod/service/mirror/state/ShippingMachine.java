@@ -1,8 +1,8 @@
 package synod.service.mirror.state;
 
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
+import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.kernel.WriteMode;
 import synod.service.locks.state.CellDelay;
@@ -22,7 +22,6 @@ public final class ShippingMachine {
     private final ChangeRecorder recorder;
     private @Nullable LockHandover locks;
     private @Nullable RegistryHandover registry;
-    private BiConsumer<Turn, WriteMode> services = (turn, mode) -> {};
 
     /** Connects a state to the rest of the service. */
     public ShippingMachine(ShippingState state, ShippingHost host) {
@@ -40,11 +39,6 @@ public final class ShippingMachine {
     /** Registers the receiver of all results from now on. */
     public void observe(ShippingObserver observer) {
         recorder.observer = observer;
-    }
-
-    /** Registers the receiver of each new write mode. */
-    public void reportWriteModeTo(BiConsumer<Turn, WriteMode> receiver) {
-        services = receiver;
     }
 
     /** Registers the lock service, which must wait for the clients of a predecessor. */
@@ -83,8 +77,9 @@ public final class ShippingMachine {
      * Applies a command.
      *
      * @param coin 64 random bits that were submitted with it
+     * @param services told about a new write mode
      */
-    public void apply(Turn turn, long coin, ShippingCommand command) {
+    public void apply(Turn turn, long coin, ShippingCommand command, StateMachine services) {
         WriteMode before = state.writeMode();
         boolean wasReadOnly = state.isReadOnly();
         boolean wasFrozen = state.isFrozen();
@@ -96,7 +91,7 @@ public final class ShippingMachine {
                 : run(turn, coin | 1, command);
         state.refresh();
         if (state.writeMode() != before) {
-            services.accept(turn, state.writeMode());
+            services.onWriteMode(turn, state.writeMode());
         }
         if (locks != null && refusal == null && turn.featureLevel() >= FeatureLevel.SECOND) {
             int reported = command instanceof ShippingCommand.Finish finish ? finish.lockDelayMillis() : -1;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -30,11 +31,8 @@ import synod.registry.RegistryRule;
  * </pre>
  */
 public final class OutcomeRegistry implements StateMachine {
-    /** Receives the result of each command of the log. */
-    public interface Results {
-        /** Takes a result, with the xid of the client's request. */
-        void onResult(int xid, RegistryReply reply);
-    }
+    /** The result of a command of the log, with the xid of the client's request. */
+    public record Result(int xid, RegistryReply reply) {}
 
     /** An entry, branch or epoch with texts of usual lengths. Another value needs a new feature level. */
     private static final int ITEM_BYTES = 320;
@@ -44,7 +42,7 @@ public final class OutcomeRegistry implements StateMachine {
     private final LongPredicate isSessionOpen;
     private final Supplier<DataRoom> room;
     private WriteMode writeMode = WriteMode.WRITABLE;
-    private Results results = (xid, reply) -> {};
+    private @Nullable Result result;
 
     /** False if a log feeds this registry, and no command of it is being applied. */
     private boolean mayExecute = true;
@@ -64,10 +62,16 @@ public final class OutcomeRegistry implements StateMachine {
         this.isSessionOpen = isSessionOpen;
     }
 
-    /** Registers the receiver of results. From now on the registry executes only commands of the log (R8). */
-    public void setResults(Results receiver) {
-        results = receiver;
+    /** From now on the registry executes only commands of the log (R8). */
+    public void restrictToLog() {
         mayExecute = false;
+    }
+
+    /** Returns the result of the last command, once; null if the write mode has made that command void. */
+    public @Nullable Result takeResult() {
+        Result taken = result;
+        result = null;
+        return taken;
     }
 
     /** Writes the command for a request that {@link RegistryRequest#decode} has accepted. */
@@ -91,7 +95,7 @@ public final class OutcomeRegistry implements StateMachine {
         mayExecute = true;
         RegistryReply reply = execute(request, session, ensemble, turn.timeMillis());
         mayExecute = false;
-        results.onResult(xid, reply);
+        result = new Result(xid, reply);
     }
 
     /**

@@ -182,8 +182,8 @@ public final class ClientControl {
         return replies.hasEvents();
     }
 
-    /** Registers an action that runs when a limit in the tree has changed. */
-    public void onLimitsChanged(Runnable action) {
-        results.onLimitsChanged(action);
+    /** Returns true if a limit in the tree has changed since the last call. */
+    public boolean takeLimitsChanged() {
+        return results.takeLimitsChanged();
     }
 }

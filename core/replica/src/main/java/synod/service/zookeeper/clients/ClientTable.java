@@ -20,20 +20,16 @@ final class ClientTable {
     private final Backpressure backpressure;
     private final Authentication authentication;
     private final Watches watches = new Watches();
-    private final LongMap<ClientState> connections = new LongMap<>();
+    private final LongMap<ClientState> connections;
     private final LongMap<ClientState> bySession = new LongMap<>();
     private final WorkMeter work;
     private int joining;
 
-    ClientTable(
-            ClientPort port,
-            Replies replies,
-            Backpressure backpressure,
-            Authentication authentication,
-            WorkMeter work) {
-        this.work = work;
+    ClientTable(ServerContext server, Replies replies, Backpressure backpressure, Authentication authentication) {
+        this.connections = server.connections;
+        this.work = server.state.tree().work();
         this.authentication = authentication;
-        this.port = port;
+        this.port = server.held;
         this.replies = replies;
         this.backpressure = backpressure;
     }

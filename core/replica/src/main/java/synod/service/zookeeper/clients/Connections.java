@@ -13,14 +13,9 @@ record Connections(
     static Connections of(ServerContext server) {
         ZooKeeperSettings settings = server.settings;
         Authentication authentication = new Authentication(settings.rules(), settings.limits(), server.held);
-        Replies replies = new Replies(server.held);
+        Replies replies = new Replies(server.held, server.unread);
         Backpressure backpressure = new Backpressure(settings, server.held, server.log);
-        ClientTable clients = new ClientTable(
-                server.held,
-                replies,
-                backpressure,
-                authentication,
-                server.state.tree().work());
+        ClientTable clients = new ClientTable(server, replies, backpressure, authentication);
         return new Connections(clients, replies, backpressure, authentication, new SessionTouches(server, clients));
     }
 }

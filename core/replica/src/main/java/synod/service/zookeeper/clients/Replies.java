@@ -32,6 +32,7 @@ final class Replies {
     private static final int GATHERED_BYTES = 64 << 10;
 
     private final ClientPort ports;
+    private final UnreadReplies unread;
     private final List<ClientState> dirty = new ArrayList<>();
 
     /** Connections that have only watch events. They may be written in a later batch, because nobody waits for them. */
@@ -42,15 +43,10 @@ final class Replies {
     private int keptBytes;
     private long longBytes;
     private int writeAnswers;
-    private Runnable written = () -> {};
 
-    Replies(ClientPort ports) {
+    Replies(ClientPort ports, UnreadReplies unread) {
         this.ports = ports;
-    }
-
-    /** Registers an action that runs after each write to a connection. */
-    void whenWritten(Runnable action) {
-        written = action;
+        this.unread = unread;
     }
 
     /** Returns the buffer for the next frame of a connection. */
@@ -119,7 +115,7 @@ final class Replies {
     private void write(ClientState connection, ByteWriter out) {
         if (!connection.isDropped) {
             ports.reply(connection.id, out.array(), 0, out.length());
-            written.run();
+            unread.onWritten();
         }
     }
 

@@ -10,9 +10,6 @@ import synod.kernel.LongMap;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReplyBacklog;
 import synod.service.work.WorkMeter;
-import synod.service.zookeeper.ClientLimit;
-import synod.service.zookeeper.ClientLimits;
-import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.HeldReplies;
 import synod.wire.zookeeper.ClientRequest;
 
@@ -45,6 +42,7 @@ final class ReplyBudget {
     private final long smallBytes;
     private final HeldReplies port;
     private final ReplyBacklog backlog;
+    private final UnreadReplies unread;
     private final ClientTable clients;
     private final ReplySizes sizes;
     private final WorkMeter work;
@@ -53,7 +51,6 @@ final class ReplyBudget {
     /** The connections whose reads wait until a semi-synchronous mirror has their earlier writes. */
     private final TreeMap<Long, ClientState> behindMirror = new TreeMap<>();
 
-    private final List<ClientState> dropped = new ArrayList<>();
     private LongMap<Holder> holders = new LongMap<>();
 
     /** The connection whose turn it is to get one large reply. */
@@ -64,16 +61,16 @@ final class ReplyBudget {
 
     private long checkedNanos;
 
-    ReplyBudget(
-            ClientLimits limits, HeldReplies port, ClientTable clients, ReplySizes sizes, WorkMeter work, long now) {
-        this.work = work;
-        this.limit = limits.replyBytes();
+    ReplyBudget(ServerContext server, ClientTable clients, ReplySizes sizes) {
+        this.work = server.state.tree().work();
+        this.limit = server.settings.limits().replyBytes();
         this.smallBytes = Math.min(SMALL_BYTES, limit / 16);
-        this.port = port;
+        this.port = server.held;
+        this.unread = server.unread;
         this.backlog = port.backlog();
         this.clients = clients;
         this.sizes = sizes;
-        this.checkedNanos = now;
+        this.checkedNanos = server.now;
     }
 
     /**
@@ -150,13 +147,6 @@ final class ReplyBudget {
         }
     }
 
-    /** Bytes were written to a connection. */
-    void onWritten() {
-        if (backlog.bytes() > limit) {
-            dropLargest(withBacklog(), limit - limit / 8);
-        }
-    }
-
     /**
      * Closes connections that have stopped reading, if their memory is needed.
      *
@@ -173,13 +163,13 @@ final class ReplyBudget {
         LongMap<Holder> before = holders;
         holders = new LongMap<>();
         List<ClientState> stalled = new ArrayList<>();
-        for (ClientState connection : isWatchful() ? withBacklog() : List.<ClientState>of()) {
+        for (ClientState connection : isWatchful() ? unread.withBacklog() : List.<ClientState>of()) {
             Holder last = before.find(connection.id);
             long sent = backlog.sentBytes(connection.id);
             int checks = last != null && last.sentBytes == sent ? last.stalledChecks + 1 : 0;
             holders.put(connection.id, new Holder(sent, checks));
             if (checks >= STALLED_CHECKS && backlog.bytes(connection.id) - connection.largeReplyBytes > limit / 8) {
-                drop(connection);
+                unread.drop(connection);
             } else if (checks >= STALLED_CHECKS) {
                 stalled.add(connection);
             }
@@ -189,7 +179,7 @@ final class ReplyBudget {
         }
         waiting.removeIf(connection -> connection.gone);
         if (!waiting.isEmpty()) {
-            dropLargest(stalled, Math.min(limit / 2, limit - batchBytes - 1));
+            unread.dropLargest(stalled, Math.min(limit / 2, limit - batchBytes - 1));
             List.copyOf(waiting).forEach(keepAlive);
         }
     }
@@ -198,37 +188,9 @@ final class ReplyBudget {
         return backlog.bytes() > limit / 8;
     }
 
-    private List<ClientState> withBacklog() {
-        List<ClientState> found = new ArrayList<>();
-        clients.forEachState(connection -> {
-            if (!connection.isDropped && backlog.bytes(connection.id) > 0) {
-                found.add(connection);
-            }
-        });
-        return found;
-    }
-
-    private void dropLargest(List<ClientState> candidates, long keptBytes) {
-        candidates.sort((one, other) -> Long.compare(backlog.bytes(other.id), backlog.bytes(one.id)));
-        for (int i = 0; i < candidates.size() && backlog.bytes() > keptBytes; i++) {
-            drop(candidates.get(i));
-        }
-    }
-
-    /** Frees the memory at once. The watches stay until the end of the batch, because they may be firing now. */
-    private void drop(ClientState connection) {
-        connection.isDropped = true;
-        dropped.add(connection);
-        port.close(connection.id, CloseReason.NOT_READING);
-        port.note(new ClientNote.LimitReached(ClientLimit.UNREAD_REPLIES, connection.address(), limit));
-    }
-
     /** Forgets the connections that were closed in this batch of inputs, and renews the budget. */
     void endOfBatch() {
-        for (int i = 0; i < dropped.size(); i++) {
-            clients.close(dropped.get(i), CloseReason.NOT_READING);
-        }
-        dropped.clear();
+        unread.takeDropped(connection -> clients.close(connection, CloseReason.NOT_READING));
         work.endTurn();
     }
 

@@ -61,19 +61,24 @@ final class RequestRouter {
     private final ServiceCalls calls;
     private final RequestReader reader;
     private final BiConsumer<ClientState, Bytes> upgrade;
+    private final SessionHandshake.PausedFrames pausedFrames;
     private SourceSyncs sources = (mirror, then) -> then.accept(false);
-    private SessionHandshake.PausedFrames pausedFrames = (connection, frames) -> {};
+
     private WriteLimit limit = WriteLimit.NONE;
     private WriteLimit growth = WriteLimit.NONE;
 
-    /** @param upgrade makes the local session of a connection one of the ensemble, and takes the frame again afterwards */
+    /**
+     * @param upgrade makes the local session of a connection one of the ensemble, and takes the frame again afterwards
+     * @param pausedFrames takes the frames that have arrived during a wait for the source of a mirror
+     */
     RequestRouter(
             ServerContext server,
             Connections connections,
             Logins logins,
             Reads reads,
             ReplyBudget budget,
-            BiConsumer<ClientState, Bytes> upgrade) {
+            BiConsumer<ClientState, Bytes> upgrade,
+            SessionHandshake.PausedFrames pausedFrames) {
         this.server = server;
         this.state = server.state;
         this.clients = connections.clients();
@@ -87,6 +92,7 @@ final class RequestRouter {
         this.budget = budget;
         this.dataLimit = new DataLimit(server);
         this.upgrade = upgrade;
+        this.pausedFrames = pausedFrames;
         this.calls = new ServiceCalls(state, clients, replies, this);
     }
 
@@ -225,10 +231,9 @@ final class RequestRouter {
         };
     }
 
-    /** Sets the way to the sources of mirrors, and the receiver of the frames that arrive during a wait for them. */
-    void syncWith(SourceSyncs syncs, SessionHandshake.PausedFrames frames) {
+    /** Sets the way to the sources of mirrors. Without one, no source is reachable. */
+    void syncWith(SourceSyncs syncs) {
         sources = syncs;
-        pausedFrames = frames;
     }
 
     private void sync(ClientState connection, int xid, ClientRequest.Sync request) {

@@ -1,5 +1,6 @@
 package synod.service.zookeeper.clients;
 
+import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
@@ -37,6 +38,11 @@ final class ServerContext {
 
     final KeeperZnodes keeper;
 
+    /** The open connections by their numbers. Only {@link ClientTable} changes the map. */
+    final LongMap<ClientState> connections = new LongMap<>();
+
+    final UnreadReplies unread;
+
     /** The port of the clients. */
     final HeldReplies held;
 
@@ -58,7 +64,8 @@ final class ServerContext {
         this.loans = loans;
         this.keeper = new KeeperZnodes(settings, log);
         this.leased = new LeasedPort(port, settings.limits().replyBytes() / 8, now);
-        this.held = new HeldReplies(leased, settings.limits().replyBytes() / 8);
+        this.unread = new UnreadReplies(settings.limits().replyBytes(), leased, connections);
+        this.held = new HeldReplies(leased, settings.limits().replyBytes() / 8, unread::onWritten);
         this.now = now;
     }
 

@@ -26,12 +26,11 @@ final class WriteReplies implements WriteResults {
     private final ClientWatches watches;
     private final RequestRouter router;
     private final SessionHandshake handshake;
+    private final SessionLifetimes lifetimes;
     private final SessionExpiry expiry;
     private final CommandLog log;
     private final ClientPort port;
     private final boolean isAudited;
-    private Runnable limitsChanged = () -> {};
-    private Runnable accessChanged = () -> {};
 
     /** The request of the next result, if writes are audited. */
     private @Nullable Request decoded;
@@ -39,13 +38,15 @@ final class WriteReplies implements WriteResults {
     /** True if the next result is a refusal because the data is full, and not because of a quota. */
     private boolean isDataFull;
 
+    private boolean areLimitsChanged;
+
     WriteReplies(
             ServerContext server,
             Connections connections,
             ClientWatches watches,
             RequestRouter router,
             SessionHandshake handshake,
-            SessionExpiry expiry) {
+            SessionLifetimes lifetimes) {
         this.state = server.state;
         this.server = server;
         this.clients = connections.clients();
@@ -53,15 +54,18 @@ final class WriteReplies implements WriteResults {
         this.watches = watches;
         this.router = router;
         this.handshake = handshake;
-        this.expiry = expiry;
+        this.lifetimes = lifetimes;
+        this.expiry = lifetimes.expiry();
         this.log = server.log;
         this.port = server.held;
         this.isAudited = server.settings.rules().isAudited();
     }
 
-    /** Registers an action that runs when a limit in the tree has changed. */
-    void onLimitsChanged(Runnable action) {
-        limitsChanged = action;
+    /** See {@link ClientControl#takeLimitsChanged}. */
+    boolean takeLimitsChanged() {
+        boolean wereChanged = areLimitsChanged;
+        areLimitsChanged = false;
+        return wereChanged;
     }
 
     /** Returns the connection that waits for the current result, or null. */
@@ -101,9 +105,7 @@ final class WriteReplies implements WriteResults {
             audit(connection, reply);
         }
         isDataFull = false;
-        if (LimitPaths.areIn(changes)) {
-            limitsChanged.run();
-        }
+        areLimitsChanged |= LimitPaths.areIn(changes);
         state.tree().takePassedLimits(limit -> port.note(new ClientNote.SoftLimitPassed(limit)));
     }
 
@@ -256,14 +258,9 @@ final class WriteReplies implements WriteResults {
         }
     }
 
-    /** Registers an action that runs when the ensemble has become read-only or writable. */
-    void whenAccessChanges(Runnable action) {
-        accessChanged = action;
-    }
-
     @Override
     public void onAccessChanged() {
-        accessChanged.run();
+        lifetimes.onAccessChanged();
     }
 
     @Override
@@ -273,9 +270,7 @@ final class WriteReplies implements WriteResults {
         if (isJump) {
             watches.forgetChanges(state.zxid());
         }
-        if (LimitPaths.areIn(changes)) {
-            limitsChanged.run();
-        }
+        areLimitsChanged |= LimitPaths.areIn(changes);
     }
 
     @Override

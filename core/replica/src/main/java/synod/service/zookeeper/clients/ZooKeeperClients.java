@@ -85,22 +85,14 @@ public final class ZooKeeperClients implements ClientSide {
                 state.zxid(),
                 settings.sessions().keptChanges());
         Reads reads = new Reads(server, watches, authentication, replies);
-        this.budget = new ReplyBudget(
-                settings.limits(),
-                server.held,
-                clients,
-                reads.sizes(),
-                state.tree().work(),
-                now);
-        replies.whenWritten(budget::onWritten);
-        server.held.whenReleased(budget::onWritten);
-        this.router = new RequestRouter(server, connections, logins, reads, budget, this::upgrade);
+        this.budget = new ReplyBudget(server, clients, reads.sizes());
+        this.router = new RequestRouter(server, connections, logins, reads, budget, this::upgrade, this::takePaused);
         this.lifetimes = new SessionLifetimes(server, connections);
         this.leases = new SessionLeases(server, connections, lifetimes.expiry(), this::onLeased);
         this.handshake = new SessionHandshake(server, connections, secrets, router, leases, this::takePaused);
-        WriteReplies results = new WriteReplies(server, connections, watches, router, handshake, lifetimes.expiry());
+        WriteReplies results = new WriteReplies(server, connections, watches, router, handshake, lifetimes);
         commands.setResults(results);
-        results.whenAccessChanges(lifetimes::onAccessChanged);
+
         this.control = new ClientControl(this, server, connections, router, results, lifetimes.expiry());
         this.figures = new ClientFigures(server, connections, router.dataLimit(), lifetimes.expiry());
     }
@@ -127,7 +119,7 @@ public final class ZooKeeperClients implements ClientSide {
 
     /** Connects the sources of this ensemble's mirrors. */
     public void syncWith(SourceSyncs sources) {
-        router.syncWith(sources, this::takePaused);
+        router.syncWith(sources);
     }
 
     /** Returns the way from the client port to the other services. */
@@ -146,7 +138,7 @@ public final class ZooKeeperClients implements ClientSide {
     }
 
     private void onLeased(ClientState connection) {
-        budget.onWritten();
+        server.unread.onWritten();
         if (!connection.gone && connection.hasDeferred()) {
             router.proceed(connection, false);
         }

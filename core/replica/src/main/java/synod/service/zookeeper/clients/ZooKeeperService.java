@@ -1,7 +1,6 @@
 package synod.service.zookeeper.clients;
 
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.SectionLoader;
 import synod.replica.log.ClientPort;
@@ -26,7 +25,6 @@ public final class ZooKeeperService {
     private final PoolLoans loans;
     private @Nullable ZooKeeperLoader latest;
     private @Nullable ZooKeeperCommands loaded;
-    private Consumer<ZooKeeperState> whenLoaded = state -> {};
 
     public ZooKeeperService(ZooKeeperSettings settings) {
         this.settings = settings;
@@ -56,12 +54,6 @@ public final class ZooKeeperService {
     /** Takes the result of the loader. */
     public void onLoaded(ZooKeeperCommands commands) {
         loaded = commands;
-        whenLoaded.accept(commands.state());
-    }
-
-    /** Shows the loaded state to a receiver, before any command is applied to it. */
-    public void whenLoaded(Consumer<ZooKeeperState> receiver) {
-        whenLoaded = receiver;
     }
 
     /** Returns the state machine, when it is loaded. */

@@ -141,9 +141,8 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     }
 
     @Override
-    public void reportWriteModeTo(StateMachine services) {
-        services.restoreWriteMode(state.writeMode());
-        shipping.reportWriteModeTo(services::onWriteMode);
+    public WriteMode writeMode() {
+        return state.writeMode();
     }
 
     /** The mode comes from the state of this service, so it needs no copy. */
@@ -170,6 +169,11 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
 
     @Override
     public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
+        apply(turn, command, this);
+    }
+
+    @Override
+    public void apply(Turn turn, ByteReader command, StateMachine services) throws MalformedBytesException {
         long before = state.zxid();
         state.results().onTurn();
         state.onOrigin(ZnodeChange.Cause.MIRROR, 0, turn.timeMillis());
@@ -178,7 +182,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case BOUNDED_OPERATION -> operation.apply(turn, command, true, false);
             case FINISH_MIGRATION -> endMigration(command.readSized());
             case SET_RETURNING -> state.setReturning(command.readBoolean());
-            case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
+            case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command), services);
             case REMOVE_LAPSED -> removal.apply(turn, command);
             case CREATE_SESSION -> creation.apply(turn, command.readInt(), 0, PasswordHash.NONE);
             case CREATE_WITH_HASH ->

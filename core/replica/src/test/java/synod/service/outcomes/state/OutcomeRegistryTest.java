@@ -69,7 +69,7 @@ final class OutcomeRegistryTest {
 
     @Test
     void r8_registryOfAServerAnswersNothingOutsideTheLog() {
-        registry.setResults((xid, reply) -> {});
+        registry.restrictToLog();
         assertThatThrownBy(this::entries).hasMessageContaining("rule R8");
     }
 

@@ -35,14 +35,16 @@ final class WriteModeTest implements Turn, StateMachine {
 
     private final ZooKeeperState state = new ZooKeeperState(new Tree(), new Sessions(Bytes.EMPTY), 0, 0);
     private final ZooKeeperCommands commands = new ZooKeeperCommands(state);
+    private StateMachine machines = commands;
     private final List<String> heard = new ArrayList<>();
 
     /** Starts the state machines of a server, with this test as a second service. */
     private void startWith(ZooKeeperCommands zookeeper) throws MalformedBytesException {
-        new StateLoader(
+        machines = new StateLoader(
                         FeatureLevel.SUPPORTED,
                         List.of(hosted(Service.ZOOKEEPER, zookeeper), hosted(Service.FIRST_ID, this)))
-                .finish();
+                .finish()
+                .machines();
     }
 
     private static HostedService<StateMachine> hosted(int id, StateMachine machine) {
@@ -64,7 +66,7 @@ final class WriteModeTest implements Turn, StateMachine {
         ByteWriter out = new ByteWriter(64);
         command.accept(out);
         ByteReader in = new ByteReader(out.toBytes());
-        commands.apply(this, in);
+        machines.apply(this, in);
         in.end();
     }
 

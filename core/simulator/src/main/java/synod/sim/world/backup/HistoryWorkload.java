@@ -98,9 +98,16 @@ public final class HistoryWorkload implements Workload {
         return replica == null ? null : historyOf(node.id).view(replica.front().state());
     }
 
+    /** A server gets the disk for its history at its first start, with either protocol. */
     @Override
     public Services services(ReplicaSettings settings, Services services) {
-        return services.whenLoaded(historyOf(settings.self())::record);
+        historyOf(settings.self());
+        return services;
+    }
+
+    @Override
+    public void onLoaded(SimServer node, ZooKeeperState state) {
+        historyOf(node.id).record(state);
     }
 
     @Override

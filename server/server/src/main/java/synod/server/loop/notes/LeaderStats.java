@@ -23,7 +23,7 @@ final class LeaderStats {
     private final Latencies leaderOutages = new Latencies();
     private final Latencies followerSyncs = new Latencies();
     private final Latencies observerSyncs = new Latencies();
-    private BooleanSupplier isObserver = () -> false;
+    private final BooleanSupplier isObserver;
     private volatile long lastElectionMillis = -1;
     private long leaderFound = NOT_NOW;
     private Ballot lastElection = Ballot.ZERO;
@@ -33,12 +33,9 @@ final class LeaderStats {
     private long leaderLosses;
     private long disloyalVoters;
 
-    LeaderStats(boolean isAlone) {
+    LeaderStats(boolean isAlone, BooleanSupplier isObserver) {
+        this.isObserver = isObserver;
         this.isAlone = isAlone;
-    }
-
-    void askRoleWith(BooleanSupplier observes) {
-        isObserver = observes;
     }
 
     void onNote(Note note, long now) {

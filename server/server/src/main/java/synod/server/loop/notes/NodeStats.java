@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import synod.kernel.Note;
 import synod.replica.catchup.CatchUpNote;
@@ -52,7 +53,7 @@ public final class NodeStats {
     private final Latencies snapshotLoads = new Latencies();
     private final Latencies journalLoads = new Latencies();
     private final Summary loadedRecords = new Summary();
-    private final ProposalTimes proposals = new ProposalTimes();
+    private final ProposalTimes proposals;
     private final Counts stalls = new Counts(
             "synod_catch_up_stalls_total",
             "reason",
@@ -75,8 +76,14 @@ public final class NodeStats {
     private long ensembleNamesWrong;
     private long ensembleNamesMissing;
 
-    public NodeStats(boolean isAlone) {
-        this.leaders = new LeaderStats(isAlone);
+    /**
+     * @param isAlone true if this server is the whole ensemble
+     * @param isObserver tests for an observer, whose catch-ups have their own metric
+     * @param wallMillis returns the time of the present input, in milliseconds since 1970
+     */
+    public NodeStats(boolean isAlone, BooleanSupplier isObserver, LongSupplier wallMillis) {
+        this.leaders = new LeaderStats(isAlone, isObserver);
+        this.proposals = new ProposalTimes(wallMillis);
     }
 
     public void onNote(Note note, long now) {
@@ -116,7 +123,7 @@ public final class NodeStats {
         return clients;
     }
 
-    /** Returns the progress of the other servers. It is valid only with Multi-Paxos. */
+    /** Returns the catch-ups of the other servers. They are counted only with Multi-Paxos. */
     public CatchUpCounts catchUps() {
         return catchUps;
     }
@@ -135,11 +142,6 @@ public final class NodeStats {
 
     public ProposalTimes proposals() {
         return proposals;
-    }
-
-    /** Sets the test for an observer, whose catch-ups have their own metric. */
-    public void askRoleWith(BooleanSupplier isObserver) {
-        leaders.askRoleWith(isObserver);
     }
 
     /** Returns the duration of the last election; -1 before the first. Any thread may call it. */

@@ -30,11 +30,11 @@ public final class ProposalTimes implements ProposalMeter {
     private final Summary arrivals = new Summary();
     private final Summary stores = new Summary();
     private final Map<NodeId, Summary> answers = new ConcurrentHashMap<>();
-    private LongSupplier wallMillis = System::currentTimeMillis;
+    private final LongSupplier wallMillis;
 
-    /** Sets the source of the present time, in milliseconds since 1970. */
-    public void useClock(LongSupplier clock) {
-        wallMillis = clock;
+    /** @param wallMillis returns the present time, in milliseconds since 1970 */
+    ProposalTimes(LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
     }
 
     /** Takes a message of Multi-Paxos that this server sends. */

@@ -22,7 +22,8 @@ final class NodeStatsTest {
     private static final NodeId OTHER = new NodeId(2);
     private static final ReplicaNote RESTORED = new ReplicaNote.Restored(0, 0, 0, 5, 0);
 
-    private final NodeStats stats = new NodeStats(false);
+    private boolean isObserver;
+    private final NodeStats stats = new NodeStats(false, () -> isObserver, () -> 0);
 
     private long figure(String name) {
         return stats.metrics().getOrDefault(name, -1).longValue();
@@ -72,7 +73,7 @@ final class NodeStatsTest {
 
     @Test
     void countsNoElectionsForServerAlone() {
-        NodeStats alone = new NodeStats(true);
+        NodeStats alone = new NodeStats(true, () -> false, () -> 0);
         alone.onNote(RESTORED, 0);
         alone.onNote(new ConsensusNote.Elected(new Ballot(1, 1), 1), MILLI);
         alone.onNote(new ReplicaNote.Serving(new NodeId(1)), 2 * MILLI);
@@ -112,7 +113,7 @@ final class NodeStatsTest {
         stats.onNote(new ZabReplicaNote.Loaded(0, 5, 0), 0);
         stats.onNote(new ZabNote.Elected(leader), 200_000_000);
         stats.onNote(new ReplicaNote.Serving(leader), 230_000_000);
-        stats.askRoleWith(() -> true);
+        isObserver = true;
         stats.onNote(new ZabNote.LookingAgain("lost"), 1_000_000_000);
         stats.onNote(new ReplicaNote.NotServing(0), 1_000_000_000);
         stats.onNote(new ZabNote.Elected(leader), 1_050_000_000);

@@ -17,10 +17,11 @@ import synod.server.metrics.MetricsText;
 final class ProposalTimesTest {
     private static final long START = 1_800_000_000_000L;
 
-    private final ProposalTimes times = new ProposalTimes();
+    private long nowMillis = START;
+    private final ProposalTimes times = new ProposalTimes(() -> nowMillis);
 
     private void at(long millis) {
-        times.useClock(() -> START + millis);
+        nowMillis = START + millis;
     }
 
     private String metrics() {
