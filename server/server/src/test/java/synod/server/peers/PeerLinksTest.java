@@ -134,6 +134,10 @@ final class PeerLinksTest {
             sockets.loop().submit(() -> links.setMembers(members)).awaitUninterruptibly();
         }
 
+        void seek(SortedMap<NodeId, HostPort> servers) {
+            sockets.loop().submit(() -> links.seek(servers)).awaitUninterruptibly();
+        }
+
         List<NodeId> missing() {
             return sockets.loop().submit(links::missing).syncUninterruptibly().getNow();
         }
@@ -229,12 +233,9 @@ final class PeerLinksTest {
 
     @Test
     void linksTwoServersAndCarriesMessagesInOrder() throws Exception {
-        int first = Ports.free();
-        int second = Ports.free();
-        Side one = side(ONE, first, ENSEMBLE, TWO, second);
-        Side two = side(TWO, second, 0, ONE, first);
-        assertThat(one.next()).isEqualTo("up n2");
-        assertThat(two.next()).isEqualTo("up n1");
+        List<Side> pair = linkedPair(ENSEMBLE, 0);
+        Side one = pair.get(0);
+        Side two = pair.get(1);
         for (int i = 0; i < 200; i++) {
             one.send(TWO, submit(i * 500, i));
             two.send(ONE, new PeerMessage.Barrier(i));
@@ -246,14 +247,23 @@ final class PeerLinksTest {
         assertThat(logged()).isEmpty();
     }
 
-    /** Returns two linked servers. The second one has no ensemble yet. */
-    private List<Side> linkedPair(long ensembleOfFirst) throws Exception {
+    /**
+     * Returns two members with a link that stays. If both dialled, the connection of the second one could replace that of the first one at
+     * any later moment. So the first one learns the address only when it has the link.
+     */
+    private List<Side> linkedPair(long ensembleOfFirst, long ensembleOfSecond) throws Exception {
         int first = Ports.free();
         int second = Ports.free();
-        Side one = side(ONE, first, ensembleOfFirst, TWO, second);
-        Side two = side(TWO, second, 0, ONE, first);
+        Side one = new Side(starts(ONE), ONE, first, ensembleOfFirst, new TreeMap<>(), 64 << 20);
+        sides.add(one);
+        one.start();
+        // A server without an ensemble accepts only numbers that it knows.
+        one.seek(peers(TWO, Ports.free()));
+        Side two = side(TWO, second, ensembleOfSecond, ONE, first);
         assertThat(one.next()).isEqualTo("up n2");
         assertThat(two.next()).isEqualTo("up n1");
+        one.setMembers(peers(TWO, second));
+        one.seek(new TreeMap<>());
         return List.of(one, two);
     }
 
@@ -261,7 +271,7 @@ final class PeerLinksTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void aLinkFromBeforeTheJoinCarriesNoMessageBetweenTwoEnsembles(boolean hadFirstOne, boolean sendsFirst)
             throws Exception {
-        List<Side> pair = linkedPair(hadFirstOne ? ENSEMBLE : 0);
+        List<Side> pair = linkedPair(hadFirstOne ? ENSEMBLE : 0, 0);
         pair.get(0).votes = true;
         pair.get(0).ensemble = ENSEMBLE;
         pair.get(1).ensemble = ENSEMBLE + 1;
@@ -273,7 +283,7 @@ final class PeerLinksTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theLinksOfFoundersAndTheLinkToTheJoinedEnsembleStay(boolean isFounding) throws Exception {
-        List<Side> pair = linkedPair(isFounding ? 0 : ENSEMBLE);
+        List<Side> pair = linkedPair(isFounding ? 0 : ENSEMBLE, 0);
         for (Side side : pair) {
             side.votes = isFounding;
             side.ensemble = ENSEMBLE;
@@ -284,15 +294,14 @@ final class PeerLinksTest {
 
     @Test
     void aServerThatReloadsItsDataStillRefusesAnotherEnsemble() throws Exception {
-        int first = Ports.free();
-        int second = Ports.free();
-        Side one = side(ONE, first, ENSEMBLE, TWO, second);
-        Side two = side(TWO, second, ENSEMBLE, ONE, first);
-        assertThat(one.next()).isEqualTo("up n2");
+        List<Side> pair = linkedPair(ENSEMBLE, ENSEMBLE);
+        Side one = pair.get(0);
+        Side two = pair.get(1);
+        int second = two.links.port();
         one.ensemble = 0;
         sides.remove(two);
         two.stop();
-        side(TWO, second, ENSEMBLE + 1, ONE, first);
+        side(TWO, second, ENSEMBLE + 1, ONE, one.links.port());
         assertThat(one.next()).isEqualTo("down n2");
         Await.until(() -> !one.events.isEmpty() || logged().toString().contains("belongs to another ensemble"));
         assertThat(one.events).isEmpty();
@@ -300,11 +309,11 @@ final class PeerLinksTest {
 
     @Test
     void reconnectsAfterPeerRestart() throws Exception {
-        int first = Ports.free();
-        int second = Ports.free();
-        Side two = side(TWO, second, 0, ONE, first);
-        Side one = side(ONE, first, 0, TWO, second);
-        assertThat(two.next()).isEqualTo("up n1");
+        List<Side> pair = linkedPair(0, 0);
+        Side one = pair.get(0);
+        Side two = pair.get(1);
+        int first = one.links.port();
+        int second = two.links.port();
         sides.remove(one);
         one.stop();
         assertThat(two.next()).isEqualTo("down n1");
@@ -478,6 +487,25 @@ final class PeerLinksTest {
     }
 
     @Test
+    void connectionOfTheHigherServerReplacesOneThatHasCrossedIt() throws Exception {
+        try (ServerSocket two = Ports.listen()) {
+            int port = Ports.free();
+            Side one = side(ONE, port, ENSEMBLE, TWO, two.getLocalPort());
+            try (Socket ofOne = two.accept()) {
+                assertThat(ofOne.getInputStream().readNBytes(PeerHello.LENGTH)).hasSize(PeerHello.LENGTH);
+                ByteWriter answer = new ByteWriter(PeerHello.LENGTH);
+                said(ENSEMBLE, TWO, ONE).encode(answer);
+                ofOne.getOutputStream().write(answer.array(), 0, answer.length());
+                assertThat(one.next()).isEqualTo("up n2");
+                try (Socket ofTwo = hello(port, said(ENSEMBLE, TWO, ONE))) {
+                    assertThat(List.of(one.next(), one.next())).as("%s", ofTwo).containsExactly("down n2", "up n2");
+                    assertThat(isClosed(ofOne)).isTrue();
+                }
+            }
+        }
+    }
+
+    @Test
     void endOfAnAcceptedConnectionBeginsNoSecondAttempt() throws Exception {
         try (ServerSocket silent = Ports.listen()) {
             int port = Ports.free();
@@ -504,17 +532,14 @@ final class PeerLinksTest {
 
     @Test
     void dialsNewMembersAndForgetsFormerOnes() throws Exception {
-        int first = Ports.free();
-        int second = Ports.free();
+        List<Side> pair = linkedPair(ENSEMBLE, ENSEMBLE);
+        Side one = pair.get(0);
+        Side two = pair.get(1);
         int third = Ports.free();
-        Side one = side(ONE, first, ENSEMBLE, TWO, second);
-        Side two = side(TWO, second, ENSEMBLE, ONE, first);
         Side three = new Side(starts(THREE), THREE, third, ENSEMBLE, new TreeMap<>(), 64 << 20);
         sides.add(three);
         three.start();
-        assertThat(one.next()).isEqualTo("up n2");
-        assertThat(two.next()).isEqualTo("up n1");
-        three.setMembers(peers(ONE, first));
+        three.setMembers(peers(ONE, one.links.port()));
         assertThat(three.next()).isEqualTo("up n1");
         assertThat(one.next()).isEqualTo("up n3");
         one.setMembers(peers(THREE, third));
@@ -576,12 +601,10 @@ final class PeerLinksTest {
 
     @Test
     void refusesSecondProcessWithTheNumberOfARunningServer() throws Exception {
-        int port = Ports.free();
-        int second = Ports.free();
-        Side one = side(ONE, port, ENSEMBLE, TWO, second);
-        Side two = side(TWO, second, ENSEMBLE, ONE, port);
-        assertThat(one.next()).isEqualTo("up n2");
-        assertThat(two.next()).isEqualTo("up n1");
+        List<Side> pair = linkedPair(ENSEMBLE, ENSEMBLE);
+        Side one = pair.get(0);
+        Side two = pair.get(1);
+        int port = one.links.port();
 
         int moved = Ports.free();
         one.setMembers(peers(TWO, moved));
