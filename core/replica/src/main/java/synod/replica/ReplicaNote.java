@@ -7,22 +7,6 @@ import synod.replica.members.MemberPolicy;
 
 /** Facts about a server's start and about the clients that it serves. */
 public sealed interface ReplicaNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        RESTORED,
-        SERVING,
-        NOT_SERVING,
-        TOO_FAR_BEHIND,
-        NOT_HEARD,
-        SILENT_LINK,
-        READ_ONLY,
-        REMOVED,
-        LEADER_HAS_BAD_DISK
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /**
      * The snapshot was loaded and the journal was read. The slots of the journal are applied later, when they are known to be
      * chosen.
@@ -34,11 +18,6 @@ public sealed interface ReplicaNote extends Note {
      * @param sessions in the snapshot
      */
     record Restored(long snapshotSlot, long journalSlot, long zxid, int znodes, int sessions) implements ReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.RESTORED;
-        }
-
         @Override
         public LogLine logLine() {
             long waiting = journalSlot - snapshotSlot;
@@ -60,11 +39,6 @@ public sealed interface ReplicaNote extends Note {
     /** Clients are served: there is a leader, and this server has caught up with it. */
     record Serving(NodeId leader) implements ReplicaNote {
         @Override
-        public Kind kind() {
-            return Kind.SERVING;
-        }
-
-        @Override
         public LogLine logLine() {
             // The host logs outages, because their text depends on earlier notes.
             return LogLine.NONE;
@@ -73,11 +47,6 @@ public sealed interface ReplicaNote extends Note {
 
     /** Clients are sent away: there has been no leader for {@code nanos}. */
     record NotServing(long nanos) implements ReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.NOT_SERVING;
-        }
-
         @Override
         public LogLine logLine() {
             // The host logs outages, because their text depends on earlier notes.
@@ -88,11 +57,6 @@ public sealed interface ReplicaNote extends Note {
     /** No clients are served: this server hears a leader, but its state is too old. */
     record TooFarBehind() implements ReplicaNote {
         @Override
-        public Kind kind() {
-            return Kind.TOO_FAR_BEHIND;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn(
                     "too far behind the leader for any client: this server is not ready until it has caught up");
@@ -101,11 +65,6 @@ public sealed interface ReplicaNote extends Note {
 
     /** Clients are sent away one after the other: this server was removed from the ensemble. */
     record Removed() implements ReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.REMOVED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -121,11 +80,6 @@ public sealed interface ReplicaNote extends Note {
      */
     record NotHeard(NodeId leader, long nanos) implements ReplicaNote {
         @Override
-        public Kind kind() {
-            return Kind.NOT_HEARD;
-        }
-
-        @Override
         public LogLine logLine() {
             // The host logs outages, because their text depends on earlier notes.
             return LogLine.NONE;
@@ -134,11 +88,6 @@ public sealed interface ReplicaNote extends Note {
 
     /** This server renews a link that is open but has carried nothing for {@code nanos}. */
     record SilentLink(NodeId peer, long nanos) implements ReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.SILENT_LINK;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -158,11 +107,6 @@ public sealed interface ReplicaNote extends Note {
      */
     record LeaderHasBadDisk(NodeId to, boolean isShort, long ownMicros, long otherMicros) implements ReplicaNote {
         @Override
-        public Kind kind() {
-            return Kind.LEADER_HAS_BAD_DISK;
-        }
-
-        @Override
         public LogLine logLine() {
             if (isShort) {
                 return LogLine.warn(
@@ -179,11 +123,6 @@ public sealed interface ReplicaNote extends Note {
 
     /** Clients that only read are served: there has been no leader for {@code nanos}. */
     record ReadOnly(long nanos) implements ReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.READ_ONLY;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(

@@ -7,27 +7,8 @@ import synod.kernel.Note;
 
 /** Facts about the way of commands into the log and about the comparison of states. */
 public sealed interface LogNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        PEER_IGNORED,
-        RENUMBERED,
-        LEVEL_RAISED,
-        DIVERGED,
-        REPAIR,
-        DIGESTS_DIFFER,
-        WRITES_WAIT
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /** A message of a peer could not be used. */
     record PeerIgnored(NodeId peer, String reason) implements LogNote {
-        @Override
-        public Kind kind() {
-            return Kind.PEER_IGNORED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.debug("ignored a message of server {}: {}", peer.value(), reason);
@@ -42,11 +23,6 @@ public sealed interface LogNote extends Note {
      */
     record Renumbered(int counter, int requestBatches) implements LogNote {
         @Override
-        public Kind kind() {
-            return Kind.RENUMBERED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
         }
@@ -58,11 +34,6 @@ public sealed interface LogNote extends Note {
      * @param before 0 if a new ensemble got its first level
      */
     record LevelRaised(int before, int level) implements LogNote {
-        @Override
-        public Kind kind() {
-            return Kind.LEVEL_RAISED;
-        }
-
         @Override
         public LogLine logLine() {
             if (before == FeatureLevel.NONE) {
@@ -82,11 +53,6 @@ public sealed interface LogNote extends Note {
      */
     record WritesWait(long logBytes) implements LogNote {
         @Override
-        public Kind kind() {
-            return Kind.WRITES_WAIT;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn(
                             "writes wait until the disk has taken a snapshot or the journal: the memory for them is full,"
@@ -98,11 +64,6 @@ public sealed interface LogNote extends Note {
 
     /** A majority has another state at this slot than this server, whose state is therefore wrong. */
     record Diverged(long slot, long digest, long majorityDigest, NodeId from) implements LogNote {
-        @Override
-        public Kind kind() {
-            return Kind.DIVERGED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.error(
@@ -125,11 +86,6 @@ public sealed interface LogNote extends Note {
     /** A server whose state was wrong has reached a step. */
     record Repair(RepairStep step) implements LogNote {
         @Override
-        public Kind kind() {
-            return Kind.REPAIR;
-        }
-
-        @Override
         public LogLine logLine() {
             return switch (step) {
                 case COPYING ->
@@ -149,11 +105,6 @@ public sealed interface LogNote extends Note {
      * @param isMineRight true if a majority has reported the digest of this server; false if there is no majority so far
      */
     record DigestsDiffer(NodeId peer, long slot, long mine, long theirs, boolean isMineRight) implements LogNote {
-        @Override
-        public Kind kind() {
-            return Kind.DIGESTS_DIFFER;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.error(

@@ -6,29 +6,12 @@ import synod.kernel.Note;
 
 /** Facts about the snapshots of a server's state. */
 public sealed interface SnapshotNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        SNAPSHOT_BEGUN,
-        SNAPSHOT_SAVED,
-        SNAPSHOT_ABANDONED,
-        SNAPSHOT_FETCH_BEGUN,
-        SNAPSHOT_FETCHED
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /**
      * A snapshot is being written.
      *
      * @param zxid of the last change in it
      */
     record SnapshotBegun(long slot, long zxid) implements SnapshotNote {
-        @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_BEGUN;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
@@ -38,11 +21,6 @@ public sealed interface SnapshotNote extends Note {
     /** A snapshot is durable. */
     record SnapshotSaved(long slot) implements SnapshotNote {
         @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_SAVED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.info("saved a snapshot of slot {}", slot);
         }
@@ -50,11 +28,6 @@ public sealed interface SnapshotNote extends Note {
 
     /** A snapshot was deleted before it was complete, because the disk is full. */
     record SnapshotAbandoned(long slot) implements SnapshotNote {
-        @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_ABANDONED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
@@ -64,11 +37,6 @@ public sealed interface SnapshotNote extends Note {
     /** The peers have forgotten the slots that this server needs, so it fetches a snapshot. */
     record SnapshotFetchBegun(NodeId from) implements SnapshotNote {
         @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_FETCH_BEGUN;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
         }
@@ -76,11 +44,6 @@ public sealed interface SnapshotNote extends Note {
 
     /** A snapshot of {@code length} bytes has arrived and is used from now on. */
     record SnapshotFetched(NodeId from, long slot, long length) implements SnapshotNote {
-        @Override
-        public Kind kind() {
-            return Kind.SNAPSHOT_FETCHED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info("fetched a snapshot of slot {} ({} bytes) from server {}", slot, length, from.value());

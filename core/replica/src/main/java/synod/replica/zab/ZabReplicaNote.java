@@ -6,25 +6,8 @@ import synod.kernel.Note;
 
 /** Facts about the connections and the disk of a server that uses ZAB. */
 public sealed interface ZabReplicaNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        MALFORMED,
-        DATA_LOST,
-        LOADED,
-        LIMIT_REACHED,
-        WITHDRAWN
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /** Another server has sent bytes that do not follow the protocol. The connection is closed. */
     record Malformed(String problem) implements ZabReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.MALFORMED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -54,11 +37,6 @@ public sealed interface ZabReplicaNote extends Note {
      */
     record LimitReached(NodeId server, Limit limit, long maximum) implements ZabReplicaNote {
         @Override
-        public Kind kind() {
-            return Kind.LIMIT_REACHED;
-        }
-
-        @Override
         public LogLine logLine() {
             String text = switch (limit) {
                 case BACKLOG ->
@@ -81,11 +59,6 @@ public sealed interface ZabReplicaNote extends Note {
     /** The journal takes no records. This server has no role until it does. */
     record Withdrawn() implements ZabReplicaNote {
         @Override
-        public Kind kind() {
-            return Kind.WITHDRAWN;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn(
                     "the journal takes no records, so the disk is full or does not respond: this server leaves its"
@@ -95,11 +68,6 @@ public sealed interface ZabReplicaNote extends Note {
 
     /** The disk has lost transactions. This server copies the state of a leader and does not help to elect one before. */
     record DataLost() implements ZabReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.DATA_LOST;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.error(
@@ -115,11 +83,6 @@ public sealed interface ZabReplicaNote extends Note {
      * @param lastZxid the last logged transaction; -1 without data
      */
     record Loaded(long snapshotZxid, int znodes, long lastZxid) implements ZabReplicaNote {
-        @Override
-        public Kind kind() {
-            return Kind.LOADED;
-        }
-
         @Override
         public LogLine logLine() {
             if (lastZxid < 0) {

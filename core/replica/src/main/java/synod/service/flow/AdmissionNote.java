@@ -7,17 +7,6 @@ import synod.service.flow.load.OverloadStep;
 
 /** Facts about the admission of requests, for the operator. */
 public sealed interface AdmissionNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        STEP_CHANGED,
-        SIGNAL_MISSING,
-        LIMIT_REACHED,
-        CLIENT_CLOSED
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /**
      * The server takes another overload step.
      *
@@ -26,11 +15,6 @@ public sealed interface AdmissionNote extends Note {
      */
     record StepChanged(OverloadStep before, OverloadStep step, LoadSignal signal, double load)
             implements AdmissionNote {
-        @Override
-        public Kind kind() {
-            return Kind.STEP_CHANGED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -45,11 +29,6 @@ public sealed interface AdmissionNote extends Note {
     /** The host cannot measure a signal, so the signal counts as no load. Reported once. */
     record SignalMissing(LoadSignal signal) implements AdmissionNote {
         @Override
-        public Kind kind() {
-            return Kind.SIGNAL_MISSING;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn("cannot measure the load signal {} with this Java: it stays 0", signal);
         }
@@ -57,11 +36,6 @@ public sealed interface AdmissionNote extends Note {
 
     /** A request exceeds a limit, for the first time in at least ten seconds. */
     record LimitReached(String limit, LimitMeasure measure, int maximum) implements AdmissionNote {
-        @Override
-        public Kind kind() {
-            return Kind.LIMIT_REACHED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info(
@@ -75,11 +49,6 @@ public sealed interface AdmissionNote extends Note {
 
     /** A connection was closed because none of its requests ran during a whole session timeout. */
     record ClientClosed(long session, String principal, int requests) implements AdmissionNote {
-        @Override
-        public Kind kind() {
-            return Kind.CLIENT_CLOSED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(

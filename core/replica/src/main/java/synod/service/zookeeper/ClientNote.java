@@ -16,27 +16,6 @@ import synod.wire.zookeeper.ClientRequest;
 
 /** Facts about the clients of a server and their sessions. */
 public sealed interface ClientNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        SESSION_SILENT,
-        SESSION_EXPIRED,
-        SESSION_CLOSED,
-        SOFT_LIMIT_PASSED,
-        CONNECTION_ENDED,
-        CLIENT_MALFORMED,
-        CLIENT_AHEAD,
-        RECONFIG_REFUSED,
-        ENSEMBLE_NAMED,
-        AUDITED,
-        EPHEMERALS_ENDED,
-        LIMIT_REACHED,
-        LONG_REPLY,
-        DATA_LEVEL
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /**
      * This server ends a session because its client was silent. It leads, or the session is its own.
      *
@@ -50,11 +29,6 @@ public sealed interface ClientNote extends Note {
         }
 
         @Override
-        public Kind kind() {
-            return Kind.SESSION_SILENT;
-        }
-
-        @Override
         public LogLine logLine() {
             // The host logs the end of the session, with its history.
             return LogLine.debug("{}", this);
@@ -64,11 +38,6 @@ public sealed interface ClientNote extends Note {
     /** A session has expired, by an entry of the log from this time, in milliseconds since 1970. */
     record SessionExpired(long session, long atMillis) implements ClientNote {
         @Override
-        public Kind kind() {
-            return Kind.SESSION_EXPIRED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
         }
@@ -77,11 +46,6 @@ public sealed interface ClientNote extends Note {
     /** A client has closed its session, by an entry of the log from this time, in milliseconds since 1970. */
     record SessionClosed(long session, long atMillis) implements ClientNote {
         @Override
-        public Kind kind() {
-            return Kind.SESSION_CLOSED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
         }
@@ -89,11 +53,6 @@ public sealed interface ClientNote extends Note {
 
     /** A subtree has grown while it was above a soft limit of its quota. */
     record SoftLimitPassed(SoftLimit limit) implements ClientNote {
-        @Override
-        public Kind kind() {
-            return Kind.SOFT_LIMIT_PASSED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
@@ -118,11 +77,6 @@ public sealed interface ClientNote extends Note {
      */
     record ConnectionEnded(long session, @Nullable CloseReason reason) implements ClientNote {
         @Override
-        public Kind kind() {
-            return Kind.CONNECTION_ENDED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
         }
@@ -131,11 +85,6 @@ public sealed interface ClientNote extends Note {
     /** A client has sent bytes that are not of the protocol. */
     record ClientMalformed(long connection, String reason) implements ClientNote {
         @Override
-        public Kind kind() {
-            return Kind.CLIENT_MALFORMED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn("cannot read a request of a client: {}", reason).limited();
         }
@@ -143,11 +92,6 @@ public sealed interface ClientNote extends Note {
 
     /** This server has refused a {@code reconfig}. The client gets only the code. */
     record ReconfigRefused(ErrorCode code, String reason) implements ClientNote {
-        @Override
-        public Kind kind() {
-            return Kind.RECONFIG_REFUSED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn("refused a reconfig with {}: {}", code, reason).limited();
@@ -162,11 +106,6 @@ public sealed interface ClientNote extends Note {
      * @param zxid the last zxid that this server has applied
      */
     record ClientAhead(Bytes address, long seenZxid, long zxid) implements ClientNote {
-        @Override
-        public Kind kind() {
-            return Kind.CLIENT_AHEAD;
-        }
-
         @Override
         public LogLine logLine() {
             String client = new String(address.toArray(), StandardCharsets.UTF_8);
@@ -191,11 +130,6 @@ public sealed interface ClientNote extends Note {
      */
     record Audited(long session, List<Identity> identities, Request request, Reply reply) implements ClientNote {
         @Override
-        public Kind kind() {
-            return Kind.AUDITED;
-        }
-
-        @Override
         public LogLine logLine() {
             // The audit log has it.
             return LogLine.NONE;
@@ -210,11 +144,6 @@ public sealed interface ClientNote extends Note {
      * @param paths the deleted znodes
      */
     record EphemeralsEnded(long session, long atMillis, List<Bytes> paths) implements ClientNote {
-        @Override
-        public Kind kind() {
-            return Kind.EPHEMERALS_ENDED;
-        }
-
         @Override
         public LogLine logLine() {
             // The audit log has it.
@@ -235,11 +164,6 @@ public sealed interface ClientNote extends Note {
         }
 
         @Override
-        public Kind kind() {
-            return Kind.ENSEMBLE_NAMED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.debug("{}", this);
         }
@@ -247,11 +171,6 @@ public sealed interface ClientNote extends Note {
 
     /** A request was refused, or a connection closed, at a limit with this value. The address is that of the client. */
     record LimitReached(ClientLimit limit, Bytes address, long value) implements ClientNote {
-        @Override
-        public Kind kind() {
-            return Kind.LIMIT_REACHED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn("{}", limit.text(new String(address.toArray(), StandardCharsets.UTF_8), value))
@@ -273,11 +192,6 @@ public sealed interface ClientNote extends Note {
         public static final int MIN_BYTES = JAVA_MAX_BYTES / 5 * 4;
 
         @Override
-        public Kind kind() {
-            return Kind.LONG_REPLY;
-        }
-
-        @Override
         public LogLine logLine() {
             // The host logs it if the client closes its connection.
             return LogLine.NONE;
@@ -294,11 +208,6 @@ public sealed interface ClientNote extends Note {
             HIGH,
             /** Writes that add data are refused. */
             FULL
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.DATA_LEVEL;
         }
 
         @Override
