@@ -64,24 +64,9 @@ public final class ReplicaStats {
         return clients.figures().capacities();
     }
 
-    /** Returns the length of the last command that this server proposed, in bytes; -1 if there was none. */
-    public long lastProposalBytes() {
-        return proposals.last();
-    }
-
-    /** Returns the length of the shortest command, in bytes; -1 if there was none. */
-    public long leastProposalBytes() {
-        return proposals.least();
-    }
-
-    /** Returns the length of the longest command, in bytes; -1 if there was none. */
-    public long mostProposalBytes() {
-        return proposals.most();
-    }
-
-    /** Resets the lengths of commands. */
-    public void resetProposalSizes() {
-        proposals.reset();
+    /** Returns the lengths of the commands that this server has proposed. */
+    public ProposalSizes proposalSizes() {
+        return proposals;
     }
 
     /** Returns the time at which this server began to lead, in monotonic nanoseconds; 0 if it does not lead. */

@@ -148,7 +148,7 @@ final class ReplicaTest {
         assertThat(left.get(0)).isBetween(1L, 2L * TIMEOUT);
         assertThat(ensemble.leader().replica().figures().leadingSinceNanos()).isPositive();
         assertThat(ensemble.follower().replica().figures().leadingSinceNanos()).isZero();
-        assertThat(ensemble.leader().replica().figures().lastProposalBytes()).isPositive();
+        assertThat(ensemble.leader().replica().figures().proposalSizes().last()).isPositive();
     }
 
     /** Many long answers at the same time must not need a buffer for all of them. */

@@ -119,10 +119,6 @@ final class LogJournal {
         return index;
     }
 
-    long leftOutUpTo() {
-        return leftOutUpTo;
-    }
-
     /** Returns the position of the last record. */
     long persisted() {
         return persisted;

@@ -107,13 +107,8 @@ public final class ProposalQueue {
         return true;
     }
 
-    /** Returns the next command, with as many request batches as fit. */
-    public Bytes nextCommand(long wallMillis) {
-        return nextCommand(wallMillis, batch -> {});
-    }
-
-    /** Returns the next command, and shows each of its batches to a visitor. */
-    Bytes nextCommand(long wallMillis, Consumer<RequestBatch> visitor) {
+    /** Returns the next command, with as many request batches as fit, and shows each of them to a visitor. */
+    public Bytes nextCommand(long wallMillis, Consumer<RequestBatch> visitor) {
         int size = 1 + Long.BYTES;
         int count = 0;
         for (RequestBatch requestBatch : waiting) {

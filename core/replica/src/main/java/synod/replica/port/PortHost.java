@@ -8,7 +8,7 @@ public interface PortHost {
     /** Passes a request to the node. */
     void pass(long connection, Bytes frame);
 
-    /** Passes a request that has waited too long. If it is an operation, the node refuses it when its turn comes. */
+    /** Passes a request that has waited too long. If it is an operation, the node refuses it in order. */
     void passLate(long connection, Bytes frame);
 
     /** Visits all open connections. */

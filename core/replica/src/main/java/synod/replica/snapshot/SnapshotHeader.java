@@ -34,11 +34,6 @@ public record SnapshotHeader(@Nullable Membership membership, Bytes logState, lo
         this(membership, logState, 0);
     }
 
-    /** Returns true if a new ensemble begins with this snapshot. */
-    boolean isSeed() {
-        return membership == null;
-    }
-
     /** Returns the bytes of the header. */
     public Bytes encode() {
         ByteWriter out = new ByteWriter(128);

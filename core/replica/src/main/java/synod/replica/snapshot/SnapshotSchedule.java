@@ -175,8 +175,8 @@ public final class SnapshotSchedule {
         } else if (isDue(now, isDelayed) && applier.end() == null) {
             begin(now);
         }
-        boolean isUrgent =
-                log.needsSnapshot() || (snapshot != null && snapshot.waitingBytes() >= settings.memoryBytes() / 4);
+        boolean isUrgent = log.memory().needsSnapshot()
+                || (snapshot != null && snapshot.waitingBytes() >= settings.memoryBytes() / 4);
         int slices = isUrgent ? URGENT_SLICES : 1;
         for (int i = 0; i < slices && snapshot != null && canAdvance(); i++) {
             boolean isComplete = snapshot.advance(settings.sliceItems(), this::write);
@@ -189,17 +189,18 @@ public final class SnapshotSchedule {
     }
 
     private boolean isDue(long now, boolean isDelayed) {
-        boolean isNeeded = retryAt == Long.MAX_VALUE && log.needsSnapshot();
+        boolean isNeeded = retryAt == Long.MAX_VALUE && log.memory().needsSnapshot();
         boolean mayGoBack = applier.featureLevel() < FeatureLevel.THIRD;
         boolean isTooLong = mayGoBack
-                && interval.isBeyondMemory(log.deliveredBytes(), log.memory().maxBytes());
+                && interval.isBeyondMemory(
+                        log.memory().deliveredBytes(), log.memory().maxBytes());
         return !log.isReplaying()
                 && (wanted || isNeeded || isTooLong || interval.isOver(now, applier.requests(), isDelayed));
     }
 
     private void begin(long now) {
         interval.onBegun(now, applier.requests());
-        interval.onDelivered(log.deliveredBytes());
+        interval.onDelivered(log.memory().deliveredBytes());
         wanted = false;
         snapshotSlot = applier.appliedSlot();
         long neededPosition = log.beginSnapshot(now);

@@ -73,7 +73,7 @@ final class ProposalQueueTest {
         assertThat(proposals.offer(own(1, 1_000), appliedBatches)).isEqualTo(NEXT);
         assertThat(proposals.hasRoom()).isTrue();
         assertThat(proposals.offer(requestBatch(LIFE, 1, 300), appliedBatches)).isEqualTo(NEXT);
-        proposals.nextCommand(0);
+        proposals.nextCommand(0, taken -> {});
         assertThat(proposals.offer(requestBatch(LIFE, 2, 10), appliedBatches)).isEqualTo(EARLY);
     }
 
@@ -87,7 +87,7 @@ final class ProposalQueueTest {
         for (int bytes : new int[] {30, 10, 20}) {
             proposals.reset();
             proposals.offer(requestBatch(LIFE, 1, bytes), appliedBatches);
-            proposals.nextCommand(99);
+            proposals.nextCommand(99, taken -> {});
         }
         assertThat(proposals.sizes().least()).isEqualTo(proposals.sizes().last() - 10);
         assertThat(proposals.sizes().most()).isEqualTo(proposals.sizes().last() + 10);
@@ -106,7 +106,7 @@ final class ProposalQueueTest {
         }
         List<Long> order = new ArrayList<>();
         while (!proposals.isEmpty()) {
-            Bytes command = proposals.nextCommand(99);
+            Bytes command = proposals.nextCommand(99, taken -> {});
             assertThat(command.length()).isLessThanOrEqualTo(120);
             ByteReader in = new ByteReader(command);
             in.skip(1);
@@ -121,7 +121,7 @@ final class ProposalQueueTest {
     @Test
     void aBatchAboveTheLimitIsStillSent() {
         proposals.offer(requestBatch(LIFE, 1, 500), appliedBatches);
-        assertThat(proposals.nextCommand(0).length()).isGreaterThan(500);
+        assertThat(proposals.nextCommand(0, taken -> {}).length()).isGreaterThan(500);
         assertThat(proposals.isEmpty()).isTrue();
     }
 

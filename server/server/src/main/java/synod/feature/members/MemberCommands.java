@@ -167,7 +167,7 @@ final class MemberCommands {
         Membership membership = node.membership();
         NavigableSet<NodeId> all = new TreeSet<>(membership.observers());
         membership.voters().stream().map(Member::id).forEach(all::add);
-        node.forEachLinkedPeer(all::add);
+        all.addAll(node.linkedPeers());
         return all;
     }
 

@@ -152,12 +152,12 @@ public final class ServerFourLetterData implements FourLetterData {
                 status.watches(),
                 status.voters(),
                 figures == null ? 0 : figures.leadingSinceNanos(),
-                isLeader ? node.linkedPeers() : -1,
+                isLeader ? node.linkedPeers().size() : -1,
                 isLeader ? node.syncedPeers(true) : -1,
                 isLeader ? node.syncedPeers(false) : -1,
-                figures == null ? -1 : figures.lastProposalBytes(),
-                figures == null ? -1 : figures.leastProposalBytes(),
-                figures == null ? -1 : figures.mostProposalBytes(),
+                figures == null ? -1 : figures.proposalSizes().last(),
+                figures == null ? -1 : figures.proposalSizes().least(),
+                figures == null ? -1 : figures.proposalSizes().most(),
                 status.role() == Status.Role.FOLLOWER && !status.voting(),
                 node.health().canWrite());
     }
@@ -453,7 +453,7 @@ public final class ServerFourLetterData implements FourLetterData {
     public void resetStats() {
         synod.replica.Node replica = node.replica();
         if (replica != null) {
-            replica.figures().resetProposalSizes();
+            replica.figures().proposalSizes().reset();
         }
     }
 

@@ -272,9 +272,9 @@ public final class NodeView {
         return state().protocol().linked().contains(peer);
     }
 
-    /** Returns the number of connected peers. */
-    public int linkedPeers() {
-        return state().protocol().linked().size();
+    /** Returns the connected servers. */
+    public List<NodeId> linkedPeers() {
+        return state().protocol().linked();
     }
 
     /**
@@ -291,11 +291,6 @@ public final class NodeView {
                 : state().protocol().linked().stream();
         return (int)
                 synced.filter(peer -> (members.indexOf(peer) >= 0) == areVoters).count();
-    }
-
-    /** Visits every connected server. */
-    public void forEachLinkedPeer(Consumer<NodeId> visitor) {
-        state().protocol().linked().forEach(visitor);
     }
 
     /** Returns the progress of the connected servers; with ZAB as of the previous call. */

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Health;
 import synod.kernel.NodeId;
 import synod.kernel.PeerState;
@@ -22,7 +21,6 @@ import synod.service.flow.LimitNames;
  * @param status the status of the replica; null while the data is loaded
  * @param capabilities the capabilities of the protocol; none before the first publication
  * @param figures the metrics of {@code mntr} without their prefix
- * @param featureLevel the feature level of the ensemble; 0 if it has none yet
  * @param servers the members with their addresses
  * @param members the state of their changes
  * @param linked the connected servers
@@ -37,7 +35,7 @@ public record PublishedState(
         @Nullable Status status,
         Set<Capability> capabilities,
         Map<String, Object> figures,
-        int featureLevel,
+
         ServerList servers,
         MemberFigures members,
         List<NodeId> linked,
@@ -53,7 +51,6 @@ public record PublishedState(
                 null,
                 Set.of(),
                 Map.of(),
-                FeatureLevel.NONE,
                 ServerList.EMPTY,
                 MemberFigures.NONE,
                 List.of(),

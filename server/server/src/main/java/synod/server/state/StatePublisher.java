@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
-import synod.kernel.NodeId;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.server.gateway.GatewayReport;
@@ -56,8 +54,7 @@ public final class StatePublisher implements AutoCloseable {
 
     private void publish() {
         Node replica = node.replica();
-        List<NodeId> linked = new ArrayList<>();
-        node.forEachLinkedPeer(linked::add);
+
         Admission admission = replica != null && replica.supports(Capability.FLOW_CONTROL) ? replica.admission() : null;
         node.stats()
                 .clients()
@@ -68,13 +65,12 @@ public final class StatePublisher implements AutoCloseable {
                 node.status(),
                 node.capabilities(),
                 report.quickMetrics(),
-                replica == null ? FeatureLevel.NONE : replica.featureLevel(),
                 node.servers(),
                 MemberFigures.of(
                         replica != null && replica.supports(Capability.MEMBER_REQUESTS) ? replica.members() : null,
                         node.self(),
                         node.rivalry()),
-                linked,
+                List.copyOf(node.linkedPeers()),
                 node.silentVoters(),
                 node.health(),
                 admission == null ? null : admission.stats(),

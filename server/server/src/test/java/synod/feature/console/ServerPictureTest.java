@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Health;
 import synod.kernel.NodeId;
 import synod.kernel.PeerState;
@@ -95,7 +94,6 @@ class ServerPictureTest {
                 status,
                 Set.of(Capability.PEER_PROGRESS),
                 Map.of(),
-                FeatureLevel.NONE,
                 ServerList.parse(IntStream.rangeClosed(1, voters)
                         .mapToObj(id -> "server." + id + "=db" + id + ":1:2\n")
                         .collect(Collectors.joining())),

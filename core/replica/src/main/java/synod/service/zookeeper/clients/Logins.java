@@ -87,7 +87,7 @@ final class Logins {
     /**
      * A login token was checked.
      *
-     * @return the frames that arrived meanwhile, which have their turn now; null if the connection waits for no check
+     * @return the frames that arrived meanwhile, which are due now; null if the connection waits for no check
      */
     @Nullable
     ArrayDeque<Bytes> onChecked(ClientState connection, SaslStep step) {

@@ -15,7 +15,7 @@ import synod.wire.zookeeper.ConnectRequest;
  */
 abstract class PendingRequests {
     /**
-     * A request that this server answers when its turn has come.
+     * A request that this server answers after the earlier ones.
      *
      * @param writesBefore the number of writes of this connection that must be answered first
      * @param barrier must be passed first, too; null if the request needs none
@@ -68,7 +68,7 @@ abstract class PendingRequests {
     @Nullable
     Paused paused;
 
-    /** The requests whose turn has not come. Created with the first one, because most clients never have any. */
+    /** The requests that are not due yet. Created with the first one, because most clients never have any. */
     private @Nullable ArrayDeque<Deferred> deferred;
 
     /** Keeps a frame until the connection does not wait any more. */
@@ -82,7 +82,7 @@ abstract class PendingRequests {
         return deferred != null && !deferred.isEmpty();
     }
 
-    /** Returns the next request whose turn comes, or null. */
+    /** Returns the next deferred request, or null. */
     @Nullable
     Deferred firstDeferred() {
         return deferred == null ? null : deferred.peekFirst();

@@ -16,11 +16,11 @@ import synod.wire.zookeeper.ClientRequest;
 /**
  * Limits the replies and watch events that clients have not read yet, and the work that reads add to a turn.
  *
- * <p>If a turn has used its budget, large reads of all connections take turns, and small ones go on. It does not matter what has
+ * <p>If a turn has used its budget, large reads of all connections alternate, and small ones go on. It does not matter what has
  * released a read: its arrival, a read barrier, or the answer to a write.
  *
  * <p>A read waits while its own connection has enough to send. From three quarters of the limit on, large reads of all connections
- * take turns, and small ones go on. Watch events cannot wait, so a connection is closed in three cases: it has stopped reading while
+ * alternate, and small ones go on. Watch events cannot wait, so a connection is closed in three cases: it has stopped reading while
  * others wait, it has stopped reading with more than an eighth of the limit, or it has the most when the limit is reached.
  */
 final class ReplyBudget {
@@ -53,7 +53,7 @@ final class ReplyBudget {
 
     private LongMap<Holder> holders = new LongMap<>();
 
-    /** The connection whose turn it is to get one large reply. */
+    /** The connection that gets one large reply now. */
     private @Nullable ClientState served;
 
     /** The room that the first waiting connection needs for a batch of ClickHouse; 0 if it has not asked for any. */
@@ -150,7 +150,7 @@ final class ReplyBudget {
     /**
      * Closes connections that have stopped reading, if their memory is needed.
      *
-     * @param keepAlive receives the connections that wait for their turn, whose pings are not read
+     * @param keepAlive receives the connections that wait in the queue, whose pings are not read
      */
     void check(long now, Consumer<ClientState> keepAlive) {
         if (now - checkedNanos < CHECK_NANOS) {

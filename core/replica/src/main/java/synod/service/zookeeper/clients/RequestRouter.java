@@ -275,7 +275,7 @@ final class RequestRouter {
     private void closeSession(ClientState connection, int xid, ClientRequest request) {
         connection.state = ClientState.State.CLOSING;
         if (connection.isLocal) {
-            // A local session ends here and now. The answer waits for its turn after earlier requests.
+            // A local session ends here and now. The answer waits for earlier requests.
             server.locals.close(connection.session);
             defer(connection, xid, request);
         } else {
@@ -437,7 +437,7 @@ final class RequestRouter {
     }
 
     /**
-     * Answers the deferred requests whose turn has come.
+     * Answers the deferred requests that are due.
      *
      * @param isNextWriteDue true if the next write of this connection is about to be applied. Its position in the log is
      *     after everything that was chosen before the earlier reads arrived, so their barriers are passed. They cannot

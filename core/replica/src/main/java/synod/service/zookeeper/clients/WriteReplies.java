@@ -76,7 +76,7 @@ final class WriteReplies implements WriteResults {
 
     /** Answers the reads that the client has sent before this write from the state before the write. */
     @Override
-    public void onTurn() {
+    public void beforeRequest() {
         ClientState connection = waiter();
         if (connection != null && connection.hasDeferred()) {
             router.proceed(connection, true);

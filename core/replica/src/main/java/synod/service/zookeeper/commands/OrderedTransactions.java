@@ -34,7 +34,7 @@ public final class OrderedTransactions {
     public void apply(OrderedTransaction next) {
         WriteResults results = state.results();
         long before = state.zxid();
-        results.onTurn();
+        results.beforeRequest();
         changes.clear();
         Txn change = next.change();
         if (change == null) {

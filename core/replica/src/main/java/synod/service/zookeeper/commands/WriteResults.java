@@ -10,7 +10,7 @@ import synod.tree.Request;
  */
 public interface WriteResults {
     /** The next request is about to be applied. The state is the one after everything that was chosen before it. */
-    default void onTurn() {}
+    default void beforeRequest() {}
 
     /** The next result is that of this request. Not called if the request cannot be decoded. */
     default void onDecoded(Request request) {}

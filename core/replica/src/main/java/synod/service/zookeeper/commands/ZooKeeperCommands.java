@@ -175,7 +175,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     @Override
     public void apply(Turn turn, ByteReader command, StateMachine services) throws MalformedBytesException {
         long before = state.zxid();
-        state.results().onTurn();
+        state.results().beforeRequest();
         state.onOrigin(ZnodeChange.Cause.MIRROR, 0, turn.timeMillis());
         switch (RequestKind.read(command)) {
             case OPERATION -> operation.apply(turn, command, false, false);
