@@ -1,20 +1,26 @@
 package synod.it.guarantees;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import synod.check.ClientHistory.Fault;
 import synod.check.FaultEpisode;
 import synod.check.GuaranteeChecker;
 import synod.check.GuaranteeChecker.Bounds;
 import synod.it.cluster.Clients;
 import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 import synod.testkit.Waiting;
 
@@ -27,14 +33,19 @@ final class Trial {
     /** The moment of a ping decides whether a fault hits a session, so each timeout has several holders. */
     private static final int HOLDERS_PER_TIMEOUT = 3;
 
+    /** The events of a run, which begin when the clients are at their servers. */
+    interface Plot {
+        void play(Trial trial) throws Exception;
+    }
+
+    final Crowd crowd;
     private final Ensemble ensemble;
-    private final Crowd crowd;
     private final SplittableRandom random;
     private final List<String> log = new ArrayList<>();
 
     private Trial(Ensemble ensemble, String title, long seed) {
         this.ensemble = ensemble;
-        crowd = new Crowd(ensemble.clientPorts());
+        crowd = new Crowd(ensemble.clientPorts(), () -> ensemble.ordersConnects);
         random = new SplittableRandom(seed);
         log.add(title);
     }
@@ -44,29 +55,51 @@ final class Trial {
         Shape shape = new Shape(product, servers);
         try (Ensemble ensemble = new Ensemble(shape, schedule.settings())) {
             ensemble.start();
-            Trial trial = new Trial(ensemble, shape + ", " + schedule.name(), schedule.seed());
-            try {
-                trial.play(schedule);
-            } catch (Exception | AssertionError e) {
-                throw new AssertionError("incomplete run of " + trial.verdict(), e);
-            }
-            Verdict verdict = trial.verdict();
-            System.out.println(verdict);
-            return verdict;
+            return run(ensemble, shape + ", " + schedule.name(), schedule.seed(), trial -> trial.suffer(schedule));
         }
     }
 
-    private void play(Schedule schedule) throws Exception {
+    /** Runs a plot with new clients on servers that run already, and prints the verdict. */
+    static Verdict run(Ensemble ensemble, String title, long seed, Plot plot) {
+        Trial trial = new Trial(ensemble, title, seed);
+        try {
+            trial.play(plot);
+        } catch (Exception | AssertionError e) {
+            throw new AssertionError("incomplete run of " + trial.verdict(), e);
+        }
+        Verdict verdict = trial.verdict();
+        System.out.println(verdict);
+        return verdict;
+    }
+
+    private void play(Plot plot) throws Exception {
         createZnodes();
         try (crowd) {
             ensemble.cluster.servers().forEach(server -> startClients(server.id()));
             recover();
-            for (List<FaultEpisode> round : schedule.rounds()) {
-                new FaultRound(ensemble, crowd, random.split()).run(round, this::note);
-                recover();
-            }
+            plot.play(this);
             note("end");
         }
+    }
+
+    /** Causes the faults of a schedule. */
+    void suffer(Schedule schedule) throws IOException {
+        for (List<FaultEpisode> round : schedule.rounds()) {
+            new FaultRound(ensemble, crowd, random.split()).run(round, this::note);
+            recover();
+        }
+    }
+
+    /** Stops a server as an operator does, and starts the release that is installed. */
+    void restart(ServerProcess server, String release) {
+        boolean leads = ensemble.cluster.awaitLeader() == server;
+        note("server " + server.id() + (leads ? ", the leader," : "") + " restarts with " + release);
+        long from = crowd.now();
+        assertThat(server.stop()).as("exit code of server %d", server.id()).isZero();
+        server.start();
+        ensemble.cluster.awaitServing();
+        crowd.history.fault(new Fault(Set.of(server.id()), from, crowd.now(), leads, 0));
+        recover();
     }
 
     private void createZnodes() throws KeeperException, InterruptedException {
@@ -75,7 +108,12 @@ final class Trial {
         ZooKeeper client = Clients.connect(ensemble.cluster.connectString());
         try {
             for (String path : paths) {
-                client.create(path, new byte[Long.BYTES], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                if (client.exists(path, false) == null) {
+                    client.create(path, new byte[Long.BYTES], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                } else {
+                    // The counters of each run begin with 0.
+                    client.setData(path, new byte[Long.BYTES], -1);
+                }
             }
         } finally {
             client.close();
@@ -123,7 +161,7 @@ final class Trial {
     }
 
     /** The time of day leads to the lines in the logs of the servers. */
-    private void note(String event) {
+    void note(String event) {
         log.add(String.format(
                 Locale.ROOT, "%8.3f s, %tT.%<tL: %s", crowd.now() / 1e9, LocalTime.now(ZoneId.systemDefault()), event));
     }

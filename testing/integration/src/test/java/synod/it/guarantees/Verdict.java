@@ -28,7 +28,7 @@ record Verdict(List<String> log, Result result, Map<String, Integer> counts) {
     /** Fails unless the clients have done their work, and the checker has judged these guarantees. */
     void assertJudged(Guarantee... guarantees) {
         assertThat(counts).as("%s", this).containsKeys(WRITES, REFUSED_RIVALS, FREED_ZNODES, CURATOR_LOCKS);
-        assertThat(result.judged()).as("judged guarantees of %s", this).containsKeys(guarantees);
+        assertThat(result.judged().keySet()).as("judged guarantees of %s", this).containsAll(List.of(guarantees));
     }
 
     /** Fails unless Synod has kept each guarantee. */

@@ -18,7 +18,7 @@ import java.util.zip.ZipFile;
  * A released commit. Its server is compiled with javac alone, against the libraries of the tests, and stays in {@code
  * target/releases} for later runs.
  */
-enum Release {
+public enum Release {
     /** Its data folders have format 1. */
     FORMAT_ONE("2c2361142cd4993a165ee81c36b0c13b11b332e4"),
     /** It supports only feature level 1. */
@@ -49,7 +49,7 @@ enum Release {
     }
 
     /** Returns the class path of the server, and builds it if necessary. */
-    String classpath() throws IOException, InterruptedException {
+    public String classpath() throws IOException, InterruptedException {
         Path home = Path.of("target", "releases", commit).toAbsolutePath();
         String libraries = libraries();
         if (!Files.isDirectory(home)) {
