@@ -25,12 +25,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockOptions;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Filling;
+import synod.it.releases.Release;
+import synod.kernel.FeatureLevel;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Ports;
@@ -52,7 +56,7 @@ class FullEnsembleIT {
     @TempDir
     Path folder;
 
-    private Cluster start() {
+    private Cluster prepare() {
         Cluster cluster = Cluster.prepare(
                 new Shape(Product.SYNOD, 3), List.of("maxSessionTimeout=600000", "synod.exactErrorCodes=true"));
         for (ServerProcess server : cluster.servers()) {
@@ -62,36 +66,65 @@ class FullEnsembleIT {
             server.addJavaOptions(Filling.JAVA_OPTIONS);
         }
         Backup.settings(adminPort).forEach(cluster.servers().get(0)::configure);
-        return cluster.startAndWait();
+        return cluster;
     }
 
     @Test
     void restartsTakesABackupFillsAnEmptyVoterAndLocks() throws Exception {
-        try (Cluster cluster = start()) {
-            ZooKeeper zk = Clients.connect(cluster.connectString());
-            int count = Filling.fill(zk, HEAP_BYTES);
-            zk.close();
-            long valueBytes = (long) count * Filling.VALUE_BYTES;
-            assertThat(valueBytes).isGreaterThan(HEAP_BYTES / 100 * 60);
-
-            cluster.servers().forEach(ServerProcess::kill);
-            cluster.startAndWait();
-            assertThat(Files.size(Backup.take(adminPort, folder.resolve("backup"))))
-                    .isGreaterThan(valueBytes);
-
-            ServerProcess emptied = cluster.awaitFollower();
-            emptied.kill();
-            emptied.wipe();
-            emptied.start();
-            cluster.awaitServing();
-            assertHasFullData(emptied, count);
-
-            // The two others are a majority only if the new copy votes.
-            cluster.awaitLeader().kill();
-            cluster.awaitServing();
+        try (Cluster cluster = prepare()) {
+            checkFullData(cluster.startAndWait());
             assertLocks(cluster);
-            assertHasFullData(emptied, count);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LEVEL_ONE, 1", "LEVEL_TWO, 2", "LEVEL_THREE, 3"})
+    void theSameHoldsBeforeTheFinishOfAnUpgrade(Release release, int level) throws Exception {
+        String old = release.classpath();
+        try (Cluster cluster = prepare()) {
+            cluster.servers().forEach(server -> server.useClasspath(old));
+            awaitLevel(cluster.startAndWait(), level);
+            for (ServerProcess server : cluster.servers()) {
+                server.kill();
+                server.install(null);
+            }
+            checkFullData(cluster.startAndWait());
+            // The second level has no reserve for locks.
+            if (level != FeatureLevel.SECOND) {
+                assertLocks(cluster);
+            }
+            awaitLevel(cluster, level);
+        }
+    }
+
+    private static void awaitLevel(Cluster cluster, int level) {
+        for (ServerProcess server : cluster.servers()) {
+            await().until(() -> !server.isAlive() || Filling.figure(server, "synod_feature_level") == level);
+        }
+    }
+
+    private void checkFullData(Cluster cluster) throws Exception {
+        ZooKeeper zk = Clients.connect(cluster.connectString());
+        int count = Filling.fill(zk, HEAP_BYTES);
+        zk.close();
+        long valueBytes = (long) count * Filling.VALUE_BYTES;
+        assertThat(valueBytes).isGreaterThan(HEAP_BYTES / 100 * 60);
+
+        cluster.servers().forEach(ServerProcess::kill);
+        cluster.startAndWait();
+        assertThat(Files.size(Backup.take(adminPort, folder.resolve("backup")))).isGreaterThan(valueBytes);
+
+        ServerProcess emptied = cluster.awaitFollower();
+        emptied.kill();
+        emptied.wipe();
+        emptied.start();
+        cluster.awaitServing();
+        assertHasFullData(emptied, count);
+
+        // The two others are a majority only if the new copy votes.
+        cluster.awaitLeader().kill();
+        cluster.awaitServing();
+        assertHasFullData(emptied, count);
     }
 
     /** The heap has no room for the old and the new state together. */
