@@ -83,12 +83,29 @@ public final class FiguresCommand {
         }
         SavedRun saved = SavedRun.begin(results, origin);
         out.println("This run is " + origin.lines() + ", and saves its results in " + results + ".");
-        new FiguresRun(saved, measurements, FiguresCommand::limit, FiguresCommand::endServers, out).measure(sections);
+        new FiguresRun(
+                        saved,
+                        measurements,
+                        FiguresCommand::limit,
+                        FiguresCommand::endServers,
+                        FiguresCommand::isExiting,
+                        out)
+                .measure(sections);
         return saved;
     }
 
     private static Duration limit(Step step) {
         return Duration.ofSeconds(2L * step.section().seconds).plusMinutes(4);
+    }
+
+    /** A hook of its own could run later than those that end the servers. */
+    private static boolean isExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
     }
 
     private static void endServers() {

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -16,8 +17,15 @@ import java.util.function.Function;
  *
  * @param limit the time after which a step has failed
  * @param endServers ends the processes of such a step, which frees the threads that wait for them
+ * @param isExiting true once a signal ends this program, and with it the servers
  */
-record FiguresRun(SavedRun saved, Meter meter, Function<Step, Duration> limit, Runnable endServers, PrintStream out) {
+record FiguresRun(
+        SavedRun saved,
+        Meter meter,
+        Function<Step, Duration> limit,
+        Runnable endServers,
+        BooleanSupplier isExiting,
+        PrintStream out) {
     private static final Duration GRACE = Duration.ofMinutes(1);
 
     /** The source of the values. */
@@ -31,6 +39,7 @@ record FiguresRun(SavedRun saved, Meter meter, Function<Step, Duration> limit, R
         int secondsLeft =
                 steps.stream().mapToInt(step -> step.section().seconds).sum();
         for (Step step : steps) {
+            checkNotExiting();
             String rest = saved.origin().isQuick() ? "" : "; about " + (secondsLeft + 59) / 60 + " min are left";
             out.println("[" + since(begin) + "] " + step.name() + " begins" + rest);
             long stepBegin = System.nanoTime();
@@ -53,7 +62,9 @@ record FiguresRun(SavedRun saved, Meter meter, Function<Step, Duration> limit, R
     private String await(Step step, FutureTask<Samples> task, Thread thread) throws IOException, InterruptedException {
         Duration time = limit.apply(step);
         try {
-            saved.save(step, task.get(time.toMillis(), TimeUnit.MILLISECONDS));
+            Samples samples = task.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            checkNotExiting();
+            saved.save(step, samples);
             return "saved";
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -65,6 +76,13 @@ record FiguresRun(SavedRun saved, Meter meter, Function<Step, Duration> limit, R
             thread.interrupt();
             endServers.run();
             return "FAILED: its limit is " + time.toSeconds() + " s";
+        }
+    }
+
+    /** A step can take the end of its servers for a result, such as a full heap. */
+    private void checkNotExiting() throws InterruptedException {
+        if (isExiting.getAsBoolean()) {
+            throw new InterruptedException("the program is exiting");
         }
     }
 

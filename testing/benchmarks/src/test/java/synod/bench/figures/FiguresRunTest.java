@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +34,7 @@ final class FiguresRunTest {
     }
 
     private void measure(FiguresRun.Meter meter) throws Exception {
-        new FiguresRun(begin(), meter, step -> Duration.ofHours(1), () -> {}, progress).measure(SECTIONS);
+        new FiguresRun(begin(), meter, step -> Duration.ofHours(1), () -> {}, () -> false, progress).measure(SECTIONS);
     }
 
     private static Samples samples(Step step) {
@@ -78,9 +79,25 @@ final class FiguresRunTest {
                         meter,
                         step -> step.round() == 2 ? Duration.ZERO : Duration.ofHours(1),
                         serversEnded::release,
+                        () -> false,
                         progress)
                 .measure(SECTIONS);
         assertThat(begin().missing(SECTIONS)).containsExactly(new Step(Section.LAGGARD, 2));
+    }
+
+    @Test
+    void stepWhoseServersASignalHasEndedIsNotSaved() throws IOException {
+        AtomicBoolean isExiting = new AtomicBoolean();
+        FiguresRun.Meter meter = step -> {
+            isExiting.set(step.round() == 2);
+            return samples(step);
+        };
+        FiguresRun run =
+                new FiguresRun(begin(), meter, step -> Duration.ofHours(1), () -> {}, isExiting::get, progress);
+        assertThatThrownBy(() -> run.measure(SECTIONS)).isInstanceOf(InterruptedException.class);
+        assertThat(begin().missing(SECTIONS))
+                .extracting(Step::name)
+                .containsExactly("laggard-2", "laggard-3", "idle-1");
     }
 
     @Test
