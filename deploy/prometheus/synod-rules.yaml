@@ -19,6 +19,13 @@ groups:
         annotations:
           summary: The ensemble {{ $labels.job }} has no leader and accepts no writes
           runbook_url: docs/operate/alerts.md#noleader
+      - alert: WritesStopped
+        expr: max by (job) (synod_writes_stopped) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Too few voters of the ensemble {{ $labels.job }} can write to their disks
+          runbook_url: docs/operate/alerts.md#writesstopped
       - alert: NoFailureTolerated
         expr: synod_failures_tolerated == 0 and on (job, instance) quorum_size >= 3
         for: 5m

@@ -132,8 +132,9 @@ public sealed interface Event {
      * The disks of this node have come closer to the log, or have fallen further behind.
      *
      * @param isStalled true if the journal is full, or has completed no write for {@link PaxosSettings#longestSilenceNanos}
+     * @param isOutOfSpace true if a disk has no free space, even if the journal still writes
      */
-    record DiskChanged(DiskPressure pressure, boolean isStalled) implements Event {
+    record DiskChanged(DiskPressure pressure, boolean isStalled, boolean isOutOfSpace) implements Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onDiskChanged(now, this, out);

@@ -143,14 +143,22 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     /** Returns the state of this node and of its peers. */
     public Health health(long now) {
-        PeerState own = disk.canWrite(now) ? learner.state() : PeerState.UNABLE_TO_WRITE;
-        boolean isClose = own == PeerState.FROM_JOURNAL && learner.missingSlots() <= settings.windowSlots();
-        return peers.health(
-                now,
-                own,
-                own == PeerState.REPLICATING || isClose,
-                isVoting(),
-                acceptor.earlyVotes().chosenSlots());
+        // On a thin link, the news of the leader is as late as its values. The reports of the others are not.
+        long missingSlots = Math.max(learner.missingSlots(), peers.highestLearnt(now) - learner.chosenUpTo());
+        boolean isClose = missingSlots <= settings.windowSlots();
+        PeerState own = ownState(now, isClose);
+        boolean isInSync = own == PeerState.REPLICATING || (own == PeerState.FROM_JOURNAL && isClose);
+        return peers.health(now, own, isInSync, isVoting(), leader(), earlyVotes.chosenSlots());
+    }
+
+    private PeerState ownState(long now, boolean isClose) {
+        if (!disk.canWrite(now)) {
+            return PeerState.UNABLE_TO_WRITE;
+        }
+        if (disk.isOutOfSpace()) {
+            return PeerState.OUT_OF_SPACE;
+        }
+        return isClose || learner.isBehind() ? learner.state() : PeerState.FROM_JOURNAL;
     }
 
     /** Returns true if this node leads and is established: all inherited slots and its own first value are chosen. */

@@ -5,6 +5,7 @@ final class OwnDisk {
     private final PaxosSettings settings;
     private DiskPressure pressure = DiskPressure.NONE;
     private boolean isStalled;
+    private boolean isOutOfSpace;
 
     /** The time since which a needed command finds no room; {@link Long#MAX_VALUE} while there is room. */
     private long blockedSince = Long.MAX_VALUE;
@@ -16,6 +17,7 @@ final class OwnDisk {
     void onChanged(Event.DiskChanged event) {
         pressure = event.pressure();
         isStalled = event.isStalled();
+        isOutOfSpace = event.isOutOfSpace();
     }
 
     /** Measures the time without room. Due after each event. */
@@ -31,6 +33,10 @@ final class OwnDisk {
     /** Returns true if the journal completes no write. An election that counted on this replica would then hold up all others. */
     boolean isStalled() {
         return isStalled;
+    }
+
+    boolean isOutOfSpace() {
+        return isOutOfSpace;
     }
 
     boolean canWrite(long now) {

@@ -106,7 +106,8 @@ final class Peers {
      * @param own the state of this node
      * @param isInSync see {@link Health#isInSync}
      */
-    Health health(long now, PeerState own, boolean isInSync, boolean isVoting, long earlySlots) {
+    Health health(
+            long now, PeerState own, boolean isInSync, boolean isVoting, @Nullable NodeId leader, long earlySlots) {
         List<Health.Peer> known = new ArrayList<>();
         List<NodeId> heard = new ArrayList<>();
         List<NodeId> fit = new ArrayList<>();
@@ -126,7 +127,32 @@ final class Peers {
                 fit.add(peer.peer());
             }
         }
-        return new Health(new Health.Report(own, heard), isInSync, known, failuresTolerated(fit), earlySlots);
+        boolean isStopped = leader != null && areWritesStopped(now, own, leader);
+        return new Health(
+                new Health.Report(own, heard), isInSync, known, failuresTolerated(fit), isStopped, earlySlots);
+    }
+
+    /** Returns the last slot that a peer with contact has reported as chosen. */
+    long highestLearnt(long now) {
+        return all.values().stream()
+                .filter(peer -> peer.isHeard(now))
+                .mapToLong(Progress::learnt)
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns true if disks keep the leader from a quorum. Their voters still answer heartbeats, so the leader stays. A follower takes its
+     * word for who is there, because a broken link between two followers stops no write.
+     */
+    private boolean areWritesStopped(long now, PeerState own, NodeId leader) {
+        NodeId self = members.self();
+        long unable = voters(voter ->
+                voter.peer().equals(self) ? own == PeerState.UNABLE_TO_WRITE : voter.isHeard(now) && !voter.canWrite());
+        long present = members.bit(leader)
+                | voters(voter ->
+                        leader.equals(self) ? voter.isHeard(now) : of(leader).hears(voter.peer()));
+        return unable != 0 && !members.quorums().isAcceptQuorum(present & ~unable);
     }
 
     /**

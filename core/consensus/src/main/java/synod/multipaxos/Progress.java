@@ -173,6 +173,9 @@ final class Progress {
         if (!canWrite()) {
             return PeerState.UNABLE_TO_WRITE;
         }
+        if (reported == PeerState.OUT_OF_SPACE) {
+            return reported;
+        }
         if (reported == PeerState.FROM_SNAPSHOT || learnt < snapshotFor) {
             return PeerState.FROM_SNAPSHOT;
         }

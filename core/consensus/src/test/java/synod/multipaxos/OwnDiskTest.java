@@ -13,7 +13,7 @@ final class OwnDiskTest {
     private final TestReplica replica = TestReplica.voter();
 
     private void press(DiskPressure pressure, boolean isStalled) {
-        replica.step(new Event.DiskChanged(pressure, isStalled));
+        replica.step(new Event.DiskChanged(pressure, isStalled, false));
     }
 
     private List<Message.Accepted> accept(long slot, Value value) {

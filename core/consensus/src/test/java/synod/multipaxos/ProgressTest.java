@@ -231,6 +231,30 @@ final class ProgressTest {
     }
 
     @Test
+    void writesAreStoppedIfTooFewOfThePresentVotersCanWrite() {
+        report(TWO, 1, UNABLE_TO_WRITE, 1, 3);
+        enter(PeerState.OUT_OF_SPACE);
+        assertThat(health().areWritesStopped()).as("the third one still writes").isFalse();
+        enter(UNABLE_TO_WRITE);
+        assertThat(health().areWritesStopped()).isTrue();
+        enter(REPLICATING);
+        assertThat(health().areWritesStopped()).isFalse();
+        leader.step(new Event.LinkDown(THREE));
+        assertThat(health().areWritesStopped()).isTrue();
+    }
+
+    @Test
+    void theReportsOfOthersShowThatThisReplicaIsBehind() {
+        enter(REPLICATING);
+        report(TWO, chosen() + SETTINGS.windowSlots(), REPLICATING, 1, 3);
+        assertThat(health().isInSync()).isTrue();
+        leader.at(leader.now + SETTINGS.electionTimeoutNanos());
+        report(TWO, chosen() + SETTINGS.windowSlots() + 1, REPLICATING, 1, 3);
+        assertThat(health().own().state()).isEqualTo(FROM_JOURNAL);
+        assertThat(health().failuresTolerated()).isZero();
+    }
+
+    @Test
     void leadershipGoesToNoVoterThatCannotWrite() {
         report(TWO, 1, UNABLE_TO_WRITE, 1, 3);
         enter(UNABLE_TO_WRITE);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import synod.kernel.Health;
 import synod.replica.catchup.CatchUpNote;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.wire.zookeeper.OpCode;
@@ -64,6 +65,55 @@ final class StalledDiskTest {
         ensemble.runUntilServing();
         assertThat(TestClient.data(TestClient.connect(ensemble, follower, 8_000).get("/n", false)))
                 .isEqualTo("newest");
+    }
+
+    @Test
+    void aFullDiskEndsTheWaitOfItsClientsAtOnce() {
+        follower.diskStalledUntil = Long.MAX_VALUE;
+        fillMemory();
+        follower.replica().onJournalFull();
+        run(1_000, true);
+        assertThat(client.closed).isTrue();
+
+        follower.diskStalledUntil = 0;
+        ensemble.runUntilServing();
+    }
+
+    @Test
+    void withoutFreeSpaceItCannotReplaceAnotherVoter() {
+        run(1_000, true);
+        assertThat(health(ensemble.leader()).failuresTolerated()).isEqualTo(1);
+        follower.replica().onSpace(true);
+        run(1_000, true);
+        assertThat(ensemble.all()).allMatch(node -> health(node).failuresTolerated() == 0);
+        assertThat(client.closed).isFalse();
+
+        follower.replica().onSpace(false);
+        run(1_000, true);
+        assertThat(health(ensemble.leader()).failuresTolerated()).isEqualTo(1);
+    }
+
+    @Test
+    void bothServersKnowThatWritesHaveStoppedWhenTheThirdIsGone() {
+        Ensemble.Node leader = ensemble.leader();
+        follower.diskStalledUntil = Long.MAX_VALUE;
+        run(4_000, true);
+        assertThat(ensemble.all()).noneMatch(node -> health(node).areWritesStopped());
+
+        ensemble.all().stream()
+                .filter(node -> node != leader && node != follower)
+                .forEach(Ensemble.Node::crash);
+        ensemble.run(1_000);
+        assertThat(health(leader).areWritesStopped()).isTrue();
+        assertThat(health(follower).areWritesStopped()).isTrue();
+
+        follower.diskStalledUntil = 0;
+        ensemble.run(1_000);
+        assertThat(health(leader).areWritesStopped()).isFalse();
+    }
+
+    private Health health(Ensemble.Node node) {
+        return node.replica().log().health(ensemble.nanos());
     }
 
     @Test

@@ -10,12 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param isInSync true if this replica can write, and is close enough to take the next proposals
  * @param peers the other replicas, except those whose link is down
  * @param failuresTolerated any that many voters may fail now, if quorums are majorities
+ * @param areWritesStopped true if there is a leader, but too few of its voters have a disk that takes writes
  * @param earlySlots the number of slots that this replica has chosen, as the leader, before a quorum of disks had them
  */
-public record Health(Report own, boolean isInSync, List<Peer> peers, int failuresTolerated, long earlySlots) {
+public record Health(
+        Report own,
+        boolean isInSync,
+        List<Peer> peers,
+        int failuresTolerated,
+        boolean areWritesStopped,
+        long earlySlots) {
     /** The health of a replica that has not started. */
     public static final Health UNKNOWN =
-            new Health(new Report(PeerState.FROM_JOURNAL, List.of()), false, List.of(), 0, 0);
+            new Health(new Report(PeerState.FROM_JOURNAL, List.of()), false, List.of(), 0, false, 0);
 
     /** Copies the list. */
     public Health {
@@ -57,6 +64,6 @@ public record Health(Report own, boolean isInSync, List<Peer> peers, int failure
 
     /** Returns false if the disk of this replica is full or hangs. */
     public boolean canWrite() {
-        return own.state != PeerState.UNABLE_TO_WRITE;
+        return !own.state.hasBadDisk();
     }
 }

@@ -97,7 +97,9 @@ final class MetricsPage {
         for (Status.Role role : Status.Role.values()) {
             text.sample("", role == status.role() ? 1 : 0, "role", role.name().toLowerCase(Locale.ROOT));
         }
-        text.one(MetricNames.of("synod_ready"), status.serving() ? 1 : 0);
+        text.one(
+                MetricNames.of("synod_ready"),
+                status.serving() && !latest.health().areWritesStopped() ? 1 : 0);
         text.one(
                 MetricNames.of("synod_voting"),
                 status.voting() && latest.health().canWrite() ? 1 : 0);

@@ -29,6 +29,9 @@ final class AlertRulesTest extends ApiTestCase {
             NoLeader
             synod_role{role="leader"} 0+0x70
 
+            WritesStopped
+            synod_writes_stopped 1+0x70
+
             NoFailureTolerated
             synod_failures_tolerated 0+0x70
             quorum_size 3+0x70
@@ -184,7 +187,7 @@ final class AlertRulesTest extends ApiTestCase {
 
     /** A server finds these in its links and not in its metrics. A server of another ensemble gets no link. */
     private static final Set<String> OF_MISSING_SERVERS =
-            Set.of("AllServersDown", "ServerDown", "TwoEnsembles", "NoLeader", "NoFailureTolerated");
+            Set.of("AllServersDown", "ServerDown", "TwoEnsembles", "NoLeader", "WritesStopped", "NoFailureTolerated");
 
     /** The series that depend on the machine of the test. */
     private static final Pattern OF_MACHINE = Pattern.compile("^(jvm|synod_disk)_|_bucket|quantile|file_descriptor");

@@ -138,6 +138,7 @@ class DiskFaultsIT {
                                 .toURL()
                                 .openStream())
                         .hasContent("{\"status\":\"pass\"}\n");
+                Await.text(() -> Http.at(port).get("/health/quorum").body(), "\"status\":\"fail\"");
             }
             cluster.servers().forEach(server -> server.inject("room"));
             cluster.awaitServing();

@@ -76,6 +76,10 @@ final class LogJournal {
         isFull = durable < persisted;
     }
 
+    boolean isFull() {
+        return isFull;
+    }
+
     DiskPressure pressure() {
         long bytes = backlog.bytes();
         // A peer's window of chosen values must have room on top of a backlog that is filling.

@@ -55,7 +55,8 @@ public final class PaxosLog implements OrderedLog {
     private final ArrayDeque<Note> reports = new ArrayDeque<>();
     private final CoreEffects effects = new CoreEffects();
     private @Nullable LogDelivery delivery;
-    private Event.DiskChanged disk = new Event.DiskChanged(DiskPressure.NONE, false);
+    private Event.DiskChanged disk = new Event.DiskChanged(DiskPressure.NONE, false, false);
+    private boolean isOutOfSpace;
     private boolean isHeld;
     private boolean wasFull;
     private long memoryWaits;
@@ -145,6 +146,15 @@ public final class PaxosLog implements OrderedLog {
     /** The next record of the journal waits for space. */
     void onJournalFull(long now) {
         journal.onFull();
+        run(now);
+    }
+
+    boolean isJournalFull() {
+        return journal.isFull();
+    }
+
+    void onSpace(long now, boolean isGone) {
+        isOutOfSpace = isGone;
         run(now);
     }
 
@@ -275,8 +285,8 @@ public final class PaxosLog implements OrderedLog {
     private void reportDisk(long now) {
         DiskPressure pressure = isHeld ? DiskPressure.BLOCKED : journal.pressure();
         boolean isStalled = journal.isStalled(now);
-        if (pressure != disk.pressure() || isStalled != disk.isStalled()) {
-            disk = new Event.DiskChanged(pressure, isStalled);
+        if (pressure != disk.pressure() || isStalled != disk.isStalled() || isOutOfSpace != disk.isOutOfSpace()) {
+            disk = new Event.DiskChanged(pressure, isStalled, isOutOfSpace);
             stepCore(now, disk);
         }
     }

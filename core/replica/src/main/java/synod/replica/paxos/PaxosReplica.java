@@ -179,6 +179,12 @@ public final class PaxosReplica implements Node {
         contact.releaseReads();
     }
 
+    /** Takes the last measurement of the disks. Without free space, this server no longer counts among those that can replace another. */
+    public void onSpace(boolean isGone) {
+        log.onSpace(now, isGone);
+        contact.releaseReads();
+    }
+
     @Override
     public void onSnapshotWanted() {
         snapshots.want();

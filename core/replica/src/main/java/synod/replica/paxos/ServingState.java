@@ -46,6 +46,7 @@ final class ServingState {
     private boolean isRemoved;
     private boolean isHandingOver;
     private boolean isHeld;
+    private boolean isStallLong;
     private long checkedAtNanos;
 
     /** The time without a sign of a leader. */
@@ -179,18 +180,23 @@ final class ServingState {
 
     /** Returns true if a stall has ended that has kept clients away. */
     private boolean checkDisk(PaxosLog log, long ranNanos) {
-        boolean wasLong = stall.nanos() >= leaderlessNanos;
         if (waitsForDisk(log)) {
             stall.onWaiting(log.chosenUpTo(), log.core().missingSlots(), ranNanos);
         } else {
             stall.end();
         }
-        if (stall.nanos() < leaderlessNanos) {
+        boolean wasLong = isStallLong;
+        // A disk that hangs may answer at any moment. A full one waits for an operator.
+        isStallLong = stall.nanos() >= (log.isJournalFull() ? Math.min(checkNanos, leaderlessNanos) : leaderlessNanos);
+        if (!isStallLong) {
             return wasLong;
         }
         if (serving) {
             notes.accept(new CatchUpNote.WaitsForDisk(log.core().missingSlots()));
             drain();
+        }
+        if (isDraining && log.isJournalFull()) {
+            stop();
         }
         return false;
     }

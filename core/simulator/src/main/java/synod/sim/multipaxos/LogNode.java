@@ -253,7 +253,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         DiskPressure now = levels[Math.min(unsynced.size() / RECORDS_PER_PRESSURE, levels.length - 1)];
         if (now != pressure) {
             pressure = now;
-            core().step(nowNanos(), new Event.DiskChanged(now, false), this);
+            core().step(nowNanos(), new Event.DiskChanged(now, false, false), this);
         }
     }
 

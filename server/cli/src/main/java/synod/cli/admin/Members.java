@@ -28,8 +28,19 @@ import synod.replica.members.list.ServerList;
  * from a server, so a command must not send a login to them.
  *
  * @param all none for a standalone server
+ * @param mayFail the number of voters that may fail now; null if it is unknown
  */
-public record Members(List<Member> all) {
+public record Members(List<Member> all, @Nullable Long mayFail) {
+    public Members(List<Member> all) {
+        this(all, null);
+    }
+
+    /** Returns true if the voters are enough to survive a failure, and would not survive one now. */
+    public boolean isFragile() {
+        long voters = all.stream().filter(member -> !member.line().isObserver()).count();
+        return voters >= 3 && mayFail != null && mayFail == 0;
+    }
+
     /**
      * One member.
      *
@@ -101,10 +112,13 @@ public record Members(List<Member> all) {
     }
 
     private static Members withStates(AdminClient admin, Duration timeout) throws InterruptedException {
-        return new Members(admin.run("members", Map.of(), timeout).at("servers").list().stream()
-                .filter(server -> server.has("line"))
-                .map(server -> member(server.shown("id"), server.shown("line"), server))
-                .toList());
+        JsonPart answer = admin.run("members", Map.of(), timeout);
+        return new Members(
+                answer.at("servers").list().stream()
+                        .filter(server -> server.has("line"))
+                        .map(server -> member(server.shown("id"), server.shown("line"), server))
+                        .toList(),
+                answer.numberOrNull("may_fail"));
     }
 
     private static Member member(String id, String line, JsonPart state) {

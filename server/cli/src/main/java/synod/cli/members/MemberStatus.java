@@ -120,6 +120,7 @@ record MemberStatus(
                 : switch (state) {
                     case "silent" -> "out of contact";
                     case "unable_to_write" -> "cannot write";
+                    case "out_of_space" -> "out of space";
                     case "from_snapshot" -> "fetches a snapshot";
                     default -> "catches up";
                 };

@@ -23,6 +23,14 @@ final class OtherMembers {
         List<ServerStatus> ask(List<Servers.Address> servers) throws InterruptedException;
     }
 
+    /**
+     * @param rows one for each member that is not named
+     * @param isFragile see {@link Members#isFragile}
+     */
+    record Found(List<StatusRow> rows, boolean isFragile) {
+        static final Found NONE = new Found(List.of(), false);
+    }
+
     private final ConnectionOptions options;
     private final List<ServerStatus> named;
     private final ServerStatus source;
@@ -37,11 +45,11 @@ final class OtherMembers {
     }
 
     /**
-     * Returns a row for each further member.
+     * Asks the further members.
      *
      * @throws AdminException if the members are unknown
      */
-    static List<StatusRow> of(ConnectionOptions options, List<ServerStatus> named, boolean mayOpenSession, Asker asker)
+    static Found of(ConnectionOptions options, List<ServerStatus> named, boolean mayOpenSession, Asker asker)
             throws InterruptedException {
         // Only the leader has a link to each observer.
         ServerStatus source = named.stream()
@@ -50,8 +58,8 @@ final class OtherMembers {
                         .thenComparing(each -> !"leader".equals(each.role())))
                 .orElse(null);
         return source == null || "standalone".equals(source.role())
-                ? List.of()
-                : new OtherMembers(options, named, source, mayOpenSession).rows(asker);
+                ? Found.NONE
+                : new OtherMembers(options, named, source, mayOpenSession).find(asker);
     }
 
     private Members members() throws InterruptedException {
@@ -64,7 +72,7 @@ final class OtherMembers {
         return Members.findWithoutSession(options, source.server());
     }
 
-    private List<StatusRow> rows(Asker asker) throws InterruptedException {
+    private Found find(Asker asker) throws InterruptedException {
         Members members = members();
         Map<Servers.Address, @Nullable Integer> ids = new HashMap<>();
         named.forEach(each -> ids.put(each.server(), each.id()));
@@ -86,10 +94,11 @@ final class OtherMembers {
         boolean hasStates = others.stream().anyMatch(member -> member.state().has("id"));
         Members present =
                 hasStates && answers.values().stream().anyMatch(answer -> !answer.hasAnswered()) ? members() : members;
-        return present.all().stream()
+        List<StatusRow> rows = present.all().stream()
                 .filter(member -> others.stream().anyMatch(other -> other.id() == member.id()))
                 .map(member -> row(member, answers.get(addresses.get(member.id()))))
                 .toList();
+        return new Found(rows, present.isFragile());
     }
 
     private StatusRow row(Members.Member member, @Nullable ServerStatus answer) {

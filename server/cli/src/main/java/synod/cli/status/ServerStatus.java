@@ -111,6 +111,10 @@ public record ServerStatus(
         return Boolean.FALSE.equals(votes()) && !"observer".equals(role());
     }
 
+    boolean areWritesStopped() {
+        return "stopped".equals(figures.get("Writes"));
+    }
+
     /** Returns the reason why the server does not serve clients, or refuses writes; empty if there is none. */
     String remark() {
         if (error != null) {
@@ -118,6 +122,9 @@ public record ServerStatus(
         }
         if (figures.getOrDefault("Votes", "").contains("cannot write")) {
             return "cannot write: its disk is full or does not respond";
+        }
+        if (areWritesStopped()) {
+            return "writes have stopped: too few voters can write";
         }
         return "full".equals(figures.get("Data")) ? "the data is full: synod doctor names the cause" : "";
     }
@@ -133,12 +140,12 @@ public record ServerStatus(
      * Returns the number of changes that the server has not applied yet. Returns null if it is unknown, for example because
      * the last change of the server is older than the last election.
      *
-     * @param newest highest zxid of all servers
+     * @param newest the zxid of the leader, or else the highest one
      */
     @Nullable
     Long lag(long newest) {
         Long own = zxid();
-        return own == null || own >>> 32 != newest >>> 32 ? null : newest - own;
+        return own == null || own >>> 32 != newest >>> 32 ? null : Math.max(0, newest - own);
     }
 
     /** Returns the number of connected clients, or null if it is unknown. */

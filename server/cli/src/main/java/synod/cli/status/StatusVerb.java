@@ -1,6 +1,7 @@
 package synod.cli.status;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -8,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,7 +37,7 @@ import synod.kernel.Json;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every server serves clients",
-            "1:a server does not serve clients, does not answer, or does not vote yet",
+            "1:a server does not serve clients, does not answer, or does not vote",
             "2:invalid command line",
             "3:no server serves clients"
         },
@@ -54,6 +56,11 @@ public final class StatusVerb implements Callable<Integer> {
 
     private static final int MAX_THREADS = 16;
 
+    /** A voter that has just begun to serve counts only when the reports about its links have gone round. */
+    private static final int REPORT_ATTEMPTS = 5;
+
+    private static final long REPORT_PAUSE_MILLIS = 300;
+
     private final VerbContext context;
 
     @Parameters(arity = "0..1", paramLabel = "HOST:PORT[,...]", description = "Servers; the same as --server.")
@@ -64,7 +71,9 @@ public final class StatusVerb implements Callable<Integer> {
 
     @Option(
             names = "--ensemble",
-            description = "Fails unless all members serve clients, also those that are not named.")
+            description =
+                    "Fails unless all members serve clients, also those that are not named. With three or more voters, it also fails"
+                            + " if none of them may fail now.")
     private boolean isEnsemble;
 
     @Option(names = "--json", description = "Prints one JSON object for each server, on a line of its own.")
@@ -76,16 +85,19 @@ public final class StatusVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<ServerStatus> asked = ask((named == null ? context.servers() : ConnectionOptions.parse(named)).all());
-        List<StatusRow> rows = new ArrayList<>(asked.stream().map(StatusRow::of).toList());
+        List<ServerStatus> asked =
+                new ArrayList<>(ask((named == null ? context.servers() : ConnectionOptions.parse(named)).all()));
+        OtherMembers.Found others = OtherMembers.Found.NONE;
         String unknown = null;
         try {
             if (isEnsemble || !isJson) {
-                rows.addAll(OtherMembers.of(context.options(), asked, isEnsemble, this::ask));
+                others = findOthers(asked);
             }
         } catch (AdminException e) {
             unknown = "synod: the other members are unknown: " + HumanText.inline(String.valueOf(e.getMessage()));
         }
+        List<StatusRow> rows = new ArrayList<>(asked.stream().map(StatusRow::of).toList());
+        rows.addAll(others.rows());
         print(rows);
         // A user who names several servers has probably named all.
         if (unknown != null && (isEnsemble || asked.size() == 1)) {
@@ -95,15 +107,63 @@ public final class StatusVerb implements Callable<Integer> {
         if (!isEnsemble) {
             return exitCode(asked);
         }
-        return Math.max(exitCode(rows.stream().map(StatusRow::status).toList()), unknown == null ? 0 : DEGRADED);
+        int code = exitCode(rows.stream().map(StatusRow::status).toList());
+        if (code == 0 && others.isFragile()) {
+            context.out().flush();
+            context.err()
+                    .line(
+                            "synod: no voter may fail now: one is behind, or two do not reach each other. See synod member list");
+        }
+        return Math.max(code, unknown != null || others.isFragile() ? DEGRADED : 0);
+    }
+
+    /** Replaces the answers of the named servers with newer ones. */
+    private OtherMembers.Found findOthers(List<ServerStatus> asked) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            OtherMembers.Found found = OtherMembers.of(
+                    context.options(), List.copyOf(asked), isEnsemble, others -> askAlso(others, asked));
+            boolean isWell =
+                    exitCode(Stream.concat(asked.stream(), found.rows().stream().map(StatusRow::status))
+                                    .toList())
+                            == 0;
+            if (!isEnsemble || !found.isFragile() || !isWell || attempt == REPORT_ATTEMPTS) {
+                return found;
+            }
+            Thread.sleep(REPORT_PAUSE_MILLIS);
+        }
+    }
+
+    /** Asks the named servers once more, together with the others. Otherwise they would seem to lag. */
+    private List<ServerStatus> askAlso(List<Servers.Address> others, List<ServerStatus> asked)
+            throws InterruptedException {
+        if (others.isEmpty()) {
+            return List.of();
+        }
+        List<Servers.Address> all = new ArrayList<>(others);
+        asked.stream().filter(ServerStatus::hasAnswered).forEach(each -> all.add(each.server()));
+        List<ServerStatus> answers = ask(all);
+        Iterator<ServerStatus> newer = answers.listIterator(others.size());
+        asked.replaceAll(each -> each.hasAnswered() ? newer.next() : each);
+        return answers.subList(0, others.size());
+    }
+
+    /** Returns the zxid from which the lags count. A follower can seem ahead of its leader, if it has answered a moment later. */
+    private static long newestZxid(List<StatusRow> rows) {
+        long highest = 0;
+        long ofLeader = 0;
+        for (StatusRow row : rows) {
+            Long zxid = row.status().zxid();
+            if (zxid != null) {
+                highest = Long.compareUnsigned(zxid, highest) > 0 ? zxid : highest;
+                boolean leads = "leader".equals(row.status().role());
+                ofLeader = leads && Long.compareUnsigned(zxid, ofLeader) > 0 ? zxid : ofLeader;
+            }
+        }
+        return ofLeader != 0 && ofLeader >>> 32 == highest >>> 32 ? ofLeader : highest;
     }
 
     private void print(List<StatusRow> rows) {
-        long newest = 0;
-        for (StatusRow row : rows) {
-            Long zxid = row.status().zxid();
-            newest = zxid == null || Long.compareUnsigned(zxid, newest) < 0 ? newest : zxid;
-        }
+        long newest = newestZxid(rows);
         if (!isJson) {
             printTable(rows, newest);
             return;
@@ -122,7 +182,9 @@ public final class StatusVerb implements Callable<Integer> {
         if (all.stream().allMatch(each -> each.error() != null)) {
             return FailureHandler.NOT_CONNECTED;
         }
-        return all.stream().anyMatch(each -> each.error() != null || each.isRecovering()) ? DEGRADED : 0;
+        return all.stream().anyMatch(each -> each.error() != null || each.isRecovering() || each.areWritesStopped())
+                ? DEGRADED
+                : 0;
     }
 
     /** Asks all servers at the same time. So their zxids are comparable, and a stopped server does not delay the others. */

@@ -113,6 +113,24 @@ final class StatusVerbTest {
     }
 
     @Test
+    void aLeaderNeverLagsBehindAFollowerThatHasAnsweredLater() throws IOException {
+        String leader = server(srvr("leader", "0x100000005", 1), NOT_ALLOWED);
+        String follower = server(srvr("follower", "0x100000009", 1), NOT_ALLOWED);
+        assertThat(run(leader + "," + follower)).isZero();
+        assertThat(lines())
+                .contains(
+                        "HOST leader yes 0x100000005 0 0 zookeeper-3.9.5",
+                        "HOST follower yes 0x100000009 0 0 zookeeper-3.9.5");
+    }
+
+    @Test
+    void failsIfWritesHaveStopped() throws IOException {
+        assertThat(run(server(srvr("leader", "0x1", 1) + "Writes: stopped\n", NOT_ALLOWED)))
+                .isEqualTo(1);
+        assertThat(lines().get(1)).endsWith("writes have stopped: too few voters can write");
+    }
+
+    @Test
     void showsFullData() throws IOException {
         assertThat(run(server(srvr("leader", "0x1", 1) + "Data: full\n", NOT_ALLOWED)))
                 .isZero();

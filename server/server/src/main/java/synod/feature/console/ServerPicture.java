@@ -200,15 +200,7 @@ final class ServerPicture {
     private List<JsonObject> attention(PublishedState state, HealthPages.@Nullable Problem problem) {
         List<JsonObject> all = new ArrayList<>();
         if (problem != null) {
-            boolean isLeaderless = problem.reason().equals("no-quorum");
-            String advice = isLeaderless
-                    ? "Start the silent voters, and check the network between the servers."
-                    : "See the log of this server.";
-            all.add(item(
-                    isLeaderless ? "NoLeader" : null,
-                    true,
-                    "This server is not ready: " + problem.text() + ".",
-                    advice));
+            all.add(notReady(problem));
         }
         all.addAll(missingVoters(state, node.self()));
         Status status = state.status();
@@ -230,6 +222,21 @@ final class ServerPicture {
         return all;
     }
 
+    private static JsonObject notReady(HealthPages.Problem problem) {
+        String text = "This server is not ready: " + problem.text() + ".";
+        return switch (problem.reason()) {
+            case "no-quorum" ->
+                item("NoLeader", true, text, "Start the silent voters, and check the network between the servers.");
+            case "writes-stopped" ->
+                item(
+                        "WritesStopped",
+                        true,
+                        "Writes have stopped: " + problem.text() + ".",
+                        "Free or repair these disks, and start the missing voters.");
+            default -> item(null, true, text, "See the log of this server.");
+        };
+    }
+
     /** Returns an item for each voter that {@code synod_failures_tolerated} counts as failed. */
     static List<JsonObject> missingVoters(PublishedState state, NodeId self) {
         Status status = state.status();
@@ -247,9 +254,8 @@ final class ServerPicture {
                 .forEach((voter, reason) -> all.add(item(
                         isLast ? "NoFailureTolerated" : null,
                         isLast,
-                        "Server " + voter.value()
-                                + (reason == PeerState.UNABLE_TO_WRITE ? " cannot write." : " is far behind."),
-                        (reason == PeerState.UNABLE_TO_WRITE ? "Check its disk. " : "")
+                        "Server " + voter.value() + troubleOf(reason),
+                        (reason.hasBadDisk() ? "Check its disk. " : "")
                                 + "Stop no other voter until it has caught up.")));
         if (isLast
                 && all.isEmpty()
@@ -265,6 +271,13 @@ final class ServerPicture {
         return all;
     }
 
+    private static String troubleOf(PeerState state) {
+        if (state == PeerState.OUT_OF_SPACE) {
+            return " is out of space.";
+        }
+        return state == PeerState.UNABLE_TO_WRITE ? " cannot write." : " is far behind.";
+    }
+
     /** Returns the connected voters that do not recover and still cannot vote in time, with their states. */
     private static SortedMap<NodeId, PeerState> unfitVoters(PublishedState state, NodeId self) {
         SortedMap<NodeId, PeerState> all = new TreeMap<>();
@@ -272,7 +285,7 @@ final class ServerPicture {
                 .filter(peer -> peer.isVoting() && !peer.isInSync())
                 .forEach(peer -> all.put(peer.id(), peer.state()));
         if (!state.health().canWrite() && !state.recoversItself()) {
-            all.put(self, PeerState.UNABLE_TO_WRITE);
+            all.put(self, state.health().own().state());
         }
         all.keySet().retainAll(state.servers().voters());
         return all;

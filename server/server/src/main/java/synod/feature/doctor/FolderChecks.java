@@ -145,7 +145,8 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
         }
         long low = setup.storage().lowBytes().applyAsLong(folder.sizeBytes());
         if (folder.sizeBytes() > 0 && folder.freeBytes() < low) {
-            boolean isFull = folder.freeBytes() < setup.storage().reserveBytes();
+            boolean isFull =
+                    folder.freeBytes() < Math.max(1 << 20, setup.storage().reserveBytes());
             findings.add((isFull ? FindingKind.NO_SPACE : FindingKind.LOW_SPACE)
                     .of(
                             key + " " + path + " has " + (folder.freeBytes() >> 20) + " MiB free, and should have "

@@ -210,7 +210,9 @@ final class MemberCommands {
             fields.put("is_in_sync", health == null ? null : health.isInSync());
         } else {
             fields.put("behind", peer == null ? null : peer.behindSlots());
-            fields.put("is_voting", peer != null && peer.isVoting() && peer.state() != PeerState.UNABLE_TO_WRITE);
+            fields.put(
+                    "is_voting",
+                    peer != null && peer.isVoting() && !peer.state().hasBadDisk());
             fields.put("state", health == null ? null : word(peer == null ? PeerState.SILENT : peer.state()));
             fields.put("is_in_sync", health == null ? null : peer != null && peer.isInSync());
         }

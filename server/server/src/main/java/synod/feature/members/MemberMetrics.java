@@ -15,6 +15,8 @@ import synod.server.state.PublishedState;
 final class MemberMetrics {
     private static final Metric FAILURES_TOLERATED =
             Metric.of("synod_failures_tolerated", "Number of further voters that may fail now; only on the leader");
+    private static final Metric WRITES_STOPPED = Metric.of(
+            "synod_writes_stopped", "1 if there is a leader, but too few voters have a disk that takes writes");
     private static final Metric EARLY_SLOTS = Metric.of(
             "synod_early_slots_total",
             "Slots that this server has chosen as the leader before a quorum of disks had them");
@@ -33,6 +35,7 @@ final class MemberMetrics {
 
     static final List<Metric> ALL = List.of(
             FAILURES_TOLERATED,
+            WRITES_STOPPED,
             EARLY_SLOTS,
             PEER_LINKED,
             PEER_BEHIND_SLOTS,
@@ -53,6 +56,7 @@ final class MemberMetrics {
         text.begin(MEMBERSHIP_CHANGE_AGE_SECONDS);
         text.sample("", members.changeNanos() / 1e9);
         text.one(MEMBER_LIST_DIFFERS, members.hasNewFile() ? 1 : 0);
+        text.one(WRITES_STOPPED, latest.health().areWritesStopped() ? 1 : 0);
         text.one(EARLY_SLOTS, latest.health().earlySlots());
         ServerList servers = latest.servers();
         if (servers.servers().size() < 2) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.feature.Overview;
 import synod.kernel.Bytes;
+import synod.kernel.Health;
 import synod.kernel.HostPort;
 import synod.kernel.Json;
 import synod.kernel.NodeId;
@@ -135,11 +136,13 @@ public final class ServerFourLetterData implements FourLetterData {
         Status status = node.status();
         if (status == null) {
             String peerState = configuration.ensemble() == null ? "" : NOT_SERVING;
-            return new Node(NOT_SERVING, peerState, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, -1, false, true);
+            return new Node(
+                    NOT_SERVING, peerState, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, -1, false, true, false);
         }
         boolean isLeader = role(configuration, status) == Status.Role.LEADER;
         synod.replica.Node replica = isLeader ? node.replica() : null;
         ReplicaStats figures = replica == null ? null : replica.figures();
+        Health health = node.health();
         return new Node(
                 mode(status),
                 peerState(status),
@@ -159,7 +162,8 @@ public final class ServerFourLetterData implements FourLetterData {
                 figures == null ? -1 : figures.proposalSizes().least(),
                 figures == null ? -1 : figures.proposalSizes().most(),
                 status.role() == Status.Role.FOLLOWER && !status.voting(),
-                node.health().canWrite());
+                health.canWrite(),
+                health.areWritesStopped());
     }
 
     /** Returns the role that ZooKeeper would report. The only voter of an ensemble is its leader, and not standalone. */

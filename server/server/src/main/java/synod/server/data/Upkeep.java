@@ -54,6 +54,7 @@ public final class Upkeep implements AutoCloseable {
     private volatile DiskState state = DiskState.OK;
     private volatile long lastBackupMillis;
     private boolean isRefusing;
+    private boolean areWritesStopped;
     private long replacedSlot;
     private int replacements;
     private @Nullable ScheduledFuture<?> task;
@@ -93,6 +94,7 @@ public final class Upkeep implements AutoCloseable {
         }
         updateState();
         reportToOthers();
+        reportOutage();
         if (backups != null) {
             backups.tick(System.currentTimeMillis(), lastBackupMillis);
         }
@@ -129,12 +131,24 @@ public final class Upkeep implements AutoCloseable {
         }
     }
 
+    private void reportOutage() {
+        boolean wereStopped = areWritesStopped;
+        areWritesStopped = node.health().areWritesStopped();
+        if (areWritesStopped && !wereStopped) {
+            log.warn(
+                    "writes and new sessions wait: too few voters can write. Free or repair the disks that bin/synod member list"
+                            + " names, and start the missing voters");
+        } else if (wereStopped && !areWritesStopped) {
+            log.info("writes no longer wait for the disks of the voters");
+        }
+    }
+
     private boolean isShort() {
         return state.compareTo(DiskState.RESERVE) >= 0;
     }
 
     private void reportToOthers() {
-        lastBackupMillis = node.report(isShort(), backups == null ? 0 : backups.lastMillis());
+        lastBackupMillis = node.report(isShort(), state == DiskState.FULL, backups == null ? 0 : backups.lastMillis());
         // Servers with ZAB exchange no reports, so each one decides for its own clients.
         boolean refuses = isShort() && !node.can(Capability.DISK_REPORTS);
         if (refuses != isRefusing) {

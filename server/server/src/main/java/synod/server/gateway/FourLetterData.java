@@ -34,6 +34,7 @@ public interface FourLetterData {
      * @param maxProposalBytes the size of the largest proposal
      * @param isRecovering true if this voter lost its disk and does not vote yet
      * @param canWrite false while the disk of this server is full or hangs
+     * @param areWritesStopped true if too few voters can write
      */
     record Node(
             String mode,
@@ -54,7 +55,8 @@ public interface FourLetterData {
             long minProposalBytes,
             long maxProposalBytes,
             boolean isRecovering,
-            boolean canWrite) {}
+            boolean canWrite,
+            boolean areWritesStopped) {}
 
     /** Returns the version in ZooKeeper's format, as in {@code 3.9.5-...}. */
     String version();

@@ -226,6 +226,9 @@ final class FourLetterWords {
         } else if (!node.canWrite()) {
             out.append("Votes: no, cannot write\n");
         }
+        if (node.areWritesStopped()) {
+            out.append("Writes: stopped\n");
+        }
         if (data.isDataFull()) {
             out.append("Data: full\n");
         }

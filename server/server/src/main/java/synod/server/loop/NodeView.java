@@ -181,16 +181,20 @@ public final class NodeView {
      * Reports the state of the disks to the other servers, which may change the leader. To be called every second.
      *
      * @param isShort true if a disk is almost full
+     * @param isFull true if a disk has no free space
      * @param backupMillis the time of the last backup that this server made; 0 for none
      * @return the time of the last backup that any server made, in milliseconds since 1970; 0 for none
      */
-    public long report(boolean isShort, long backupMillis) {
+    public long report(boolean isShort, boolean isFull, long backupMillis) {
         long now = System.nanoTime();
         JournalThread writer = journal();
         long running = writer == null ? 0 : writer.runningFsyncNanos(now);
         long fsyncMicros = Math.max(running, journalTimes.takeAverageNanos()) / 1_000;
         long[] last = {ServerReports.believed(backupMillis, System.currentTimeMillis())};
         loop().take("report", fsyncMicros, node -> {
+            if (node instanceof PaxosReplica paxos) {
+                paxos.onSpace(isFull);
+            }
             if (node.supports(Capability.DISK_REPORTS)) {
                 ServerReports reports = node.reports();
                 reports.onOwn(loop().now(), isShort, fsyncMicros, backupMillis, loop().wallMillis());

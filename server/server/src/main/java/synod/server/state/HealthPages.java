@@ -139,6 +139,9 @@ public final class HealthPages {
         if (live(latest) != null) {
             return HANGS;
         }
+        if (latest.health().areWritesStopped()) {
+            return new Problem("writes-stopped", "too few voters can write, because disks are full or do not respond");
+        }
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
         // A leader gives up only after a timeout, but closed connections show the loss at once.
         // With ZAB, these are the connections for elections, which a leader does not need.

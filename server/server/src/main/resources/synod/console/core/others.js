@@ -46,7 +46,7 @@ function keyOf({alert, kind, text}) {
 export function attentionOf(now, answers) {
     const ids = idsOf(now);
     // The shown server has newer news of missing voters.
-    const isNews = item => !['NoLeader', 'NoFailureTolerated'].includes(item.alert)
+    const isNews = item => !['NoLeader', 'WritesStopped', 'NoFailureTolerated'].includes(item.alert)
         && !(item.alert === 'ServerDown' && now.ensemble.ids.length === now.ensemble.voters);
     const items = new Map();
     for (const [id, attention] of [[now.server.id, now.attention], ...ids.map(id => [id, answers[id]?.attention?.filter(isNews)])]) {

@@ -5,7 +5,10 @@ const quorum = voters => Math.floor(voters.length / 2) + 1;
 const find = (servers, id) => servers.find(server => server.id === id);
 const peerAddress = line => line.replace(/:\d+(:(participant|observer))?(;.*)?$/, '');
 
-const TROUBLES = {silent: 'out of contact', unable_to_write: 'cannot write', from_snapshot: 'fetches a snapshot', from_journal: 'catches up'};
+const TROUBLES = {
+    silent: 'out of contact', unable_to_write: 'cannot write', out_of_space: 'out of space', from_snapshot: 'fetches a snapshot',
+    from_journal: 'catches up',
+};
 
 export function stateOf(server) {
     if (!server.is_connected) {

@@ -17,7 +17,9 @@ export const serversOf = ({members, ensemble, server}) => members?.servers ?? en
 export function MemberState({server}) {
     const isAlone = live.value.now.server.leader == null && stateOf(server) === 'follows';
     const state = isAlone ? 'seeks a leader' : stateOf(server);
-    const level = !server.is_connected ? 'critical' : isAlone || state === 'recovering' ? 'warning' : server.role === 'none' ? 'info' : 'ok';
+    const isFailed = !server.is_connected || ['out of contact', 'cannot write', 'out of space'].includes(state);
+    const isWaiting = isAlone || state === 'recovering' || server.is_in_sync === false;
+    const level = isFailed ? 'critical' : server.role === 'none' ? 'info' : isWaiting ? 'warning' : 'ok';
     return h(Badge, {level}, state);
 }
 

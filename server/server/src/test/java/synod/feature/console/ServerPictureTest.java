@@ -100,7 +100,7 @@ class ServerPictureTest {
                 new MemberFigures(0, 0, false, false, false),
                 lags.stream().map(Health.Peer::id).toList(),
                 List.of(),
-                new Health(new Health.Report(PeerState.REPLICATING, List.of()), true, lags, mayFail, 0),
+                new Health(new Health.Report(PeerState.REPLICATING, List.of()), true, lags, mayFail, false, 0),
                 null,
                 LimitNames.NONE,
                 0);

@@ -182,7 +182,8 @@ final class EchoNode implements ClientEvents, FourLetterData {
                 -1,
                 -1,
                 isRecovering,
-                true);
+                true,
+                false);
     }
 
     @Override

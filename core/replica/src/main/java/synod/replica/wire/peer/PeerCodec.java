@@ -40,8 +40,12 @@ public final class PeerCodec {
     private static final int PROGRESS_WITH_HEALTH = 123;
 
     /** The index is the number on the wire. */
-    private static final List<PeerState> STATES =
-            List.of(PeerState.REPLICATING, PeerState.FROM_JOURNAL, PeerState.FROM_SNAPSHOT, PeerState.UNABLE_TO_WRITE);
+    private static final List<PeerState> STATES = List.of(
+            PeerState.REPLICATING,
+            PeerState.FROM_JOURNAL,
+            PeerState.FROM_SNAPSHOT,
+            PeerState.UNABLE_TO_WRITE,
+            PeerState.OUT_OF_SPACE);
 
     /** The position is the code. */
     private static final List<ChangeMode> CHANGE_MODES =
