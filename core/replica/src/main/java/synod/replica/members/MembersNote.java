@@ -7,28 +7,8 @@ import synod.kernel.Note;
 
 /** Facts about changes of the members that this server has begun by itself. */
 public sealed interface MembersNote extends Note {
-    /** One constant for each record, so that a switch without a default covers every note. */
-    enum Kind {
-        FILES_AGREE,
-        FILES_REFUSED,
-        FILE_WAITS,
-        FILE_IGNORED,
-        FILE_OF_GUEST,
-        LIST_UNREADABLE,
-        GUESTS_ADMITTED,
-        GUESTS_REFUSED
-    }
-
-    /** Returns the constant of this record. */
-    Kind kind();
-
     /** The configuration files of all voters list other servers, so this leader changes the members. */
     record FilesAgree(String servers) implements MembersNote {
-        @Override
-        public Kind kind() {
-            return Kind.FILES_AGREE;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info(
@@ -38,11 +18,6 @@ public sealed interface MembersNote extends Note {
 
     /** The change to the servers in the configuration files has failed. It is tried again. */
     record FilesRefused(String servers, MemberChanges.Outcome outcome) implements MembersNote {
-        @Override
-        public Kind kind() {
-            return Kind.FILES_REFUSED;
-        }
-
         @Override
         public LogLine logLine() {
             String text = switch (outcome) {
@@ -69,11 +44,6 @@ public sealed interface MembersNote extends Note {
      */
     record FileWaits(List<NodeId> others, boolean isLate) implements MembersNote {
         @Override
-        public Kind kind() {
-            return Kind.FILE_WAITS;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.of(
                     isLate ? LogLine.Level.WARN : LogLine.Level.INFO,
@@ -96,11 +66,6 @@ public sealed interface MembersNote extends Note {
     /** The configuration file of this server differs from the members, and has no effect on them. */
     record FileIgnored(IgnoreReason reason) implements MembersNote {
         @Override
-        public Kind kind() {
-            return Kind.FILE_IGNORED;
-        }
-
-        @Override
         public LogLine logLine() {
             String text = switch (reason) {
                 case OUTDATED -> "the members have changed since their last edit";
@@ -118,11 +83,6 @@ public sealed interface MembersNote extends Note {
     /** This server is no member, and its edited file lacks a quorum of these voters. ZooKeeper would begin a second ensemble. */
     record FileOfGuest(List<NodeId> voters) implements MembersNote {
         @Override
-        public Kind kind() {
-            return Kind.FILE_OF_GUEST;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn(
                     "the edited server lines make no new ensemble: this server has no vote, and depends on the voters {}. Keep"
@@ -133,11 +93,6 @@ public sealed interface MembersNote extends Note {
 
     /** This leader has proposed servers that are no members as guests. */
     record GuestsAdmitted(List<NodeId> servers) implements MembersNote {
-        @Override
-        public Kind kind() {
-            return Kind.GUESTS_ADMITTED;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.info(
@@ -150,11 +105,6 @@ public sealed interface MembersNote extends Note {
     /** This leader has no room for more guests. */
     record GuestsRefused(List<NodeId> servers) implements MembersNote {
         @Override
-        public Kind kind() {
-            return Kind.GUESTS_REFUSED;
-        }
-
-        @Override
         public LogLine logLine() {
             return LogLine.warn(
                             "the servers {} are no members and must wait: at most {} such servers serve clients. Add or stop some of them",
@@ -166,11 +116,6 @@ public sealed interface MembersNote extends Note {
 
     /** The configuration file of a server has a list that cannot be read, or that is no valid ensemble. */
     record ListUnreadable(NodeId from, String reason) implements MembersNote {
-        @Override
-        public Kind kind() {
-            return Kind.LIST_UNREADABLE;
-        }
-
         @Override
         public LogLine logLine() {
             return LogLine.warn(
