@@ -103,6 +103,11 @@ final class EmptyVoters extends PeerVisit {
     }
 
     @Override
+    public boolean hasInventedEnsemble() {
+        return true;
+    }
+
+    @Override
     public void onAnswer(NodeId peer, long ensembleId, boolean isKnown) {
         if (ensembleId != 0 && missing.contains(peer.value())) {
             hasRival = true;

@@ -377,6 +377,14 @@ public final class Server implements AutoCloseable {
         return sockets.loop().submit(node::status).syncUninterruptibly().getNow();
     }
 
+    /** Asks the event loop whether this server knows of an open change of the members. */
+    boolean isChangingMembers() {
+        return sockets.loop()
+                .submit(() -> node.replica() != null && node.replica().members().openChange(System.nanoTime()) != null)
+                .syncUninterruptibly()
+                .getNow();
+    }
+
     /** Returns true if this server leads an ensemble. */
     boolean isLeading() {
         Status status = status();

@@ -1,5 +1,7 @@
 package synod.replica.log;
 
+import java.util.SortedMap;
+import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.wire.peer.PeerMessage;
 
@@ -13,4 +15,12 @@ public interface PeerPort {
 
     /** Closes the link to a peer, if there is one. A new one is made at once. */
     void relink(NodeId peer);
+
+    /** Names the servers that this one is adding, in the place of those of the last call. It gives the node no input. */
+    default void expect(SortedMap<NodeId, HostPort> newcomers) {}
+
+    /** Returns false if the links know addresses, and have not found an {@linkplain #expect expected} server at its own. */
+    default boolean isPlaced(NodeId peer) {
+        return true;
+    }
 }

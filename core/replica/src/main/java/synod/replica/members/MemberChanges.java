@@ -100,6 +100,7 @@ public final class MemberChanges {
     private final TreeMap<NodeId, Report> reports = new TreeMap<>();
     private final QuestionTokens tokens = new QuestionTokens();
     private final FileNotes fileNotes;
+    private final Newcomers newcomers;
     private final long versionAtStart;
     private final ServerList serversAtStart;
     private @Nullable MemberRequest request;
@@ -135,6 +136,7 @@ public final class MemberChanges {
         this.notes = notes;
         this.pauseNanos = pauseNanos;
         this.fileNotes = new FileNotes(notes, now);
+        this.newcomers = new Newcomers(self, peers);
         this.versionAtStart = newestVersion();
         this.serversAtStart = ServerList.of(log.membership());
         this.reviewAt = now;
@@ -245,9 +247,7 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void begin(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false, true), then)
-                .start(log.deliveredMembership());
-        run(now);
+        start(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false, true), then);
     }
 
     /**
@@ -257,9 +257,7 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void beginWithQuorum(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), true, true), then)
-                .start(log.deliveredMembership());
-        run(now);
+        start(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), true, true), then);
     }
 
     /**
@@ -270,14 +268,18 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void beginSteadily(long now, ServerList wanted, long patienceNanos, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos, false, false), then)
-                .start(log.deliveredMembership());
-        run(now);
+        start(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos, false, false), then);
     }
 
     /** Asks the leader whether a change could begin. Nothing changes. Only for a server without another change. */
     public void check(long now, ServerList wanted, Consumer<Outcome> then) {
         open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false, true), then);
+        run(now);
+    }
+
+    private void start(long now, ServerList wanted, MemberRequest.Limits limits, Consumer<Outcome> then) {
+        open(now, wanted, limits, then).start(log.deliveredMembership());
+        newcomers.begin(now, log.deliveredMembership(), wanted, linked.keySet());
         run(now);
     }
 
@@ -346,22 +348,31 @@ public final class MemberChanges {
         NodeId leader = log.leader();
         if (now >= askAt) {
             askAt = now + pauseNanos;
-            if (leader != null && open.outcome(now) == null && open.hasQuestion(now)) {
+            if (leader != null && open.outcome(now) == null && open.hasQuestion(now) && !newcomers.isSearching(now)) {
                 ask(now, leader, open);
             }
         }
         Outcome outcome = open.outcome(now);
         if (outcome != null) {
             request = null;
+            newcomers.end();
             reviewAt = now;
             open.end(outcome);
         }
     }
 
     private void ask(long now, NodeId leader, MemberRequest open) {
-        PeerMessage.ChangeMembers question =
-                open.question(now, tokens.next(), log.membershipSlot(), log.deliveredMembership(), this::isHere);
-        if (self.equals(leader)) {
+        Membership current = log.deliveredMembership();
+        PeerMessage.ChangeMembers question = open.question(
+                now,
+                tokens.next(),
+                log.membershipSlot(),
+                current,
+                server -> isHere(server) && !newcomers.isMissing(server));
+        if (newcomers.isAnyMissingIn(question.members(), current)) {
+            // The leader may be connected to another process with that number.
+            open.onAnswer(now, new PeerMessage.MembersAnswer(question.token(), Verdict.VOTER_BEHIND));
+        } else if (self.equals(leader)) {
             open.onAnswer(now, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
         } else {
             peers.send(leader, question);
@@ -630,6 +641,26 @@ public final class MemberChanges {
         }
     }
 
+    /**
+     * Returns true for a learner without a line that neither joins nor may be a guest. A new connection must not inherit its place. Only a
+     * server that follows a leader can tell, because that learner may be a voter by now.
+     */
+    public boolean isLeftover(long now, NodeId server) {
+        Membership current = log.deliveredMembership();
+        NodeId leader = log.leader();
+        if (settings.isLenient() || !current.observers().contains(server) || leader == null || leader.equals(server)) {
+            return false;
+        }
+        ServerList names = ServerList.of(current);
+        // The report of an open change can be later than the learner that it has added.
+        boolean isSettled = version() == log.membershipSlot() || now - changedAt >= RETRY_PAUSES * pauseNanos;
+        return !names.servers().isEmpty()
+                && names.find(server) == null
+                && log.membershipSlot() == log.newestMembershipSlot()
+                && isSettled
+                && openChange(now) == null;
+    }
+
     /** Returns true if the members have addresses, and this server is neither among them nor their guest. */
     public boolean isRemoved() {
         return hasLeft()
@@ -662,7 +693,10 @@ public final class MemberChanges {
                         reports.containsKey(peer) && reports.get(peer).progress.isVoting())
                 .flatMap(peer -> Stream.ofNullable(listed.of(peer)))
                 .toList();
-        boolean isChosen = log.newestMembershipSlot() > 0 && log.membership().contains(self);
+        // A guest that has lost its place only notices that the leader is gone.
+        boolean isChosen = log.newestMembershipSlot() > 0
+                && log.membership().contains(self)
+                && (isMember() || log.leader() != null);
         return !isChosen
                 && !log.isVoting()
                 && !files.isEmpty()

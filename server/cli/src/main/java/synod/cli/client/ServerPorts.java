@@ -23,7 +23,7 @@ import synod.server.http.ClientAtHttpPort;
  * @param adminTls none, optional or required
  * @param allowsMonitor true if the whitelist has {@code mntr}
  * @param serverId the number of the server; null if it is standalone, or has an earlier release
- * @param isStoppedByRivals true if the server serves no clients because its lines name voters of another ensemble
+ * @param stoppedBy a reason why the server has no clients: other-ensemble, no-member, or null
  */
 public record ServerPorts(
         int clientPort,
@@ -32,7 +32,7 @@ public record ServerPorts(
         int lockPort,
         boolean allowsMonitor,
         @Nullable Integer serverId,
-        boolean isStoppedByRivals) {
+        @Nullable String stoppedBy) {
     /** Value for a port that is not open. */
     public static final int NONE = -1;
 
@@ -69,7 +69,7 @@ public record ServerPorts(
                         port(fields, "lockPort"),
                         "true".equals(fields.get("mntr")),
                         id.matches("[0-9]{1,9}") ? Integer.valueOf(id) : null,
-                        "other-ensemble".equals(fields.get("stoppedBy")));
+                        fields.get("stoppedBy"));
     }
 
     /**

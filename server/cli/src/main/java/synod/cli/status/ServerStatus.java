@@ -50,9 +50,11 @@ public record ServerStatus(
             if (version == null || version.contains("-synod-")) {
                 ports = ServerPorts.ask(server, transport, timeoutMillis);
             }
-            if (ports != null && ports.isStoppedByRivals()) {
+            if (ports != null && "other-ensemble".equals(ports.stoppedBy())) {
                 error =
                         "not serving clients: its server lines name voters of another ensemble. synod doctor names the cure";
+            } else if (ports != null && error != null && "no-member".equals(ports.stoppedBy())) {
+                error = "not serving clients: it was removed, or has not been added yet. See synod member list";
             }
             if (ports == null || ports.allowsMonitor()) {
                 String more = FourLetterCommand.send(server, transport, "mntr", timeoutMillis);

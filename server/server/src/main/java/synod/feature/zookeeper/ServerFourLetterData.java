@@ -439,6 +439,8 @@ public final class ServerFourLetterData implements FourLetterData {
         Rivalry rivalry = node.rivalry();
         if (rivalry != null && rivalry.stopsClients()) {
             lines.add("stoppedBy=other-ensemble");
+        } else if (node.isNoMember()) {
+            lines.add("stoppedBy=no-member");
         }
         return lines;
     }

@@ -1,10 +1,12 @@
 package synod.server.loop;
 
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
+import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.catchup.JournalRead;
@@ -317,6 +319,18 @@ final class NodeOrders implements Ports, ZabPorts {
         if (peers != null) {
             peers.close(peer);
         }
+    }
+
+    @Override
+    public void expect(SortedMap<NodeId, HostPort> newcomers) {
+        if (peers != null) {
+            peers.expect(newcomers);
+        }
+    }
+
+    @Override
+    public boolean isPlaced(NodeId peer) {
+        return peers != null && peers.isPlaced(peer);
     }
 
     /** Returns only the class of a message, because the ring would keep its data in memory. */

@@ -247,6 +247,12 @@ public final class NodeView {
         return replica() instanceof PaxosReplica paxos ? paxos.log().health(System.nanoTime()) : Health.UNKNOWN;
     }
 
+    /** Returns true if this server was removed, or waits to be added. */
+    public boolean isNoMember() {
+        return replica() instanceof PaxosReplica paxos
+                && (paxos.members().isRemoved() || paxos.members().isUnlisted());
+    }
+
     /** Returns true if this server votes, and its disk takes the votes. */
     public boolean votes() {
         Status status = status();

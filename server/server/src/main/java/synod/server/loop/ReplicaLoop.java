@@ -1,6 +1,7 @@
 package synod.server.loop;
 
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
@@ -57,6 +58,8 @@ final class ReplicaLoop extends NodeLoop<PaxosReplica> implements PeerEvents {
     void onInstalled() {
         PeerLinks links = peers;
         if (links != null) {
+            // A request of the last replica has ended with it.
+            links.expect(new TreeMap<>());
             links.forEachLinked(this::onLinkUp);
         }
         PaxosReplica node = current();
@@ -106,6 +109,12 @@ final class ReplicaLoop extends NodeLoop<PaxosReplica> implements PeerEvents {
                 && node.membership().contains(server)
                 && node.lineOf(server) == null
                 && (admitsGuests() || node.members().openChange(System.nanoTime()) != null);
+    }
+
+    @Override
+    public boolean isLeftover(NodeId server) {
+        PaxosReplica node = current();
+        return node != null && node.members().isLeftover(System.nanoTime(), server);
     }
 
     @Override

@@ -87,6 +87,11 @@ final class MemberPlace {
         unresolvedName = addresses.isEmpty() ? nameOf(named) : 0;
     }
 
+    /** Takes the result of a lookup of a new address. */
+    void onFound(List<InetSocketAddress> found) {
+        addresses = found;
+    }
+
     /** Trusts a process from now on, also if the address of the member changes while it runs. */
     void onProved(long incarnation) {
         provedIncarnation = incarnation;

@@ -73,6 +73,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     private boolean isFlushPending;
     private boolean hasReceivedMessages;
     private PeerHello.Start start = PeerHello.Start.NONE;
+    private @Nullable PeerHello accepted;
     private long heardAtNanos;
     private long reportedAtNanos;
     private long partialBytes;
@@ -116,6 +117,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     @Nullable
     Substitute substitute() {
         return substitute;
+    }
+
+    /** Returns the greeting of the peer; null until it is accepted. */
+    @Nullable
+    PeerHello said() {
+        return accepted;
     }
 
     boolean isOpen() {
@@ -286,6 +293,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
         }
         peer = said.from();
         start = said.start();
+        accepted = said;
         ensembleOfPeer = said.ensembleId();
         isOpen = true;
         wasOpen = true;
@@ -298,6 +306,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     public boolean onFrame(int expected, Bytes body) {
         NodeId from = peer;
         if (!isOpen || from == null || isForeign()) {
+            return false;
+        }
+        if (links.isLeftover(from)) {
+            drop();
             return false;
         }
         partialBytes = 0;

@@ -21,6 +21,16 @@ public interface PeerEvents {
         return false;
     }
 
+    /** Returns true if a number still learns the log without a server line, although no change and no policy needs that. */
+    default boolean isLeftover(NodeId server) {
+        return false;
+    }
+
+    /** Returns true if this server greets with an invented ensemble, to find the servers that have none. The others are meant to be refused. */
+    default boolean hasInventedEnsemble() {
+        return false;
+    }
+
     /** Returns true if this server has a vote. Right after it has got its ensemble, only a founder has one. */
     default boolean votes() {
         return false;

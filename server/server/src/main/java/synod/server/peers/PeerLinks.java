@@ -4,7 +4,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -76,78 +75,6 @@ public final class PeerLinks implements ServerLinks {
     private static final String TWO_PROCESSES =
             "stop one of the two, or correct its myid. If one belongs to another ensemble, correct its server lines";
 
-    /** State of the connection to one peer. */
-    private static final class Link {
-        /** Null for a server that is no member. */
-        @Nullable
-        HostPort address;
-
-        /** The address in the file at the start, until the first connection. The members may have missed an edit. */
-        @Nullable
-        HostPort listed;
-
-        /** The address in the file, for a voter there that is no member. */
-        @Nullable
-        HostPort sought;
-
-        /** True if the last attempt to connect went to {@link #address}. */
-        boolean hasTriedAddress;
-
-        /** True if the next greeting names the address of its connection, see {@link #listenerIn}. */
-        boolean namesSource;
-
-        @Nullable
-        PeerConnection connection;
-
-        /** The feature levels that the peer supported when it connected last. */
-        LevelRange supported = FeatureLevel.SUPPORTED;
-
-        final RedialDelay delay = new RedialDelay();
-        final MemberPlace place = new MemberPlace();
-
-        /** The last pause before an attempt to connect. */
-        @Nullable
-        ScheduledFuture<?> pause;
-
-        /** True during an attempt to connect, and during the pause before it. */
-        boolean isDialling;
-
-        long openSince;
-        long incarnation;
-
-        Link(@Nullable HostPort address) {
-            this.address = address;
-        }
-
-        /** Returns the process at the other end if it only stands in for the member, or null. */
-        @Nullable
-        Substitute substitute() {
-            return connection == null ? null : connection.substitute();
-        }
-
-        /** Returns true if the peer itself is connected. It displaces a substitute. */
-        boolean isTaken() {
-            return connection != null && connection.substitute() == null;
-        }
-
-        boolean isUnused() {
-            return address == null && sought == null && connection == null;
-        }
-
-        /** Returns the address for the next attempt to connect. Two different ones take turns. */
-        @Nullable
-        HostPort nextTarget() {
-            if (address == null) {
-                return sought;
-            }
-            hasTriedAddress = !hasTriedAddress || listed == null || listed.equals(address);
-            if (hasTriedAddress) {
-                place.onDialBegun();
-            }
-            return hasTriedAddress ? address : listed;
-        }
-    }
-
     private final Sockets sockets;
     private final PeerSettings settings;
     private final Membership configured;
@@ -160,12 +87,14 @@ public final class PeerLinks implements ServerLinks {
     private final StartHistory starts;
     private final PeerBuffers buffers;
     private final PeerGuard guard;
-    private final SortedMap<NodeId, Link> links = new TreeMap<>();
+    private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
     private final MessageEncoder encoder = new MessageEncoder();
     private List<PeerConnection> unflushed = new ArrayList<>();
     private List<PeerConnection> flushing = new ArrayList<>();
+    private SortedMap<NodeId, HostPort> memberAddresses;
+    private SortedMap<NodeId, HostPort> newAddresses = new TreeMap<>();
     private int unidentified;
     private long knownEnsembleId;
     private boolean isStopped;
@@ -199,7 +128,8 @@ public final class PeerLinks implements ServerLinks {
         this.background = background;
         this.names = names;
         this.listener = new PeerListener(sockets, names, settings.listen(), new Acceptor(), this::memberHosts);
-        settings.peers().forEach((peer, address) -> links.put(peer, new Link(address)));
+        this.memberAddresses = new TreeMap<>(settings.peers());
+        settings.peers().forEach((peer, address) -> links.put(peer, new PeerLink(address)));
         links.values().forEach(link -> link.listed = link.address);
     }
 
@@ -246,7 +176,7 @@ public final class PeerLinks implements ServerLinks {
     /** Closes all connections. They are opened again unless {@link #stop} was called. */
     @Override
     public void closeAll() {
-        for (Link link : links.values()) {
+        for (PeerLink link : links.values()) {
             PeerConnection connection = link.connection;
             if (connection != null) {
                 connection.channel().close();
@@ -256,7 +186,7 @@ public final class PeerLinks implements ServerLinks {
 
     /** Closes the connection to a peer. It is opened again. */
     public void close(NodeId peer) {
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         PeerConnection connection = link == null ? null : link.connection;
         if (connection != null) {
             connection.channel().close();
@@ -269,11 +199,31 @@ public final class PeerLinks implements ServerLinks {
      * @param members the addresses of all other servers, voters and observers
      */
     public void setMembers(SortedMap<NodeId, HostPort> members) {
+        memberAddresses = new TreeMap<>(members);
+        applyAddresses();
+    }
+
+    /** Sets the addresses of the servers that this one is adding. They must be found there, like members. */
+    public void expect(SortedMap<NodeId, HostPort> newcomers) {
+        newAddresses = new TreeMap<>(newcomers);
+        applyAddresses();
+    }
+
+    /** Returns true if a peer is connected, and is not known to be elsewhere than at its address. */
+    public boolean isPlaced(NodeId peer) {
+        PeerLink link = links.get(peer);
+        return link != null && link.isTaken() && !link.isUnplaced;
+    }
+
+    private void applyAddresses() {
+        SortedMap<NodeId, HostPort> members = new TreeMap<>(newAddresses);
+        members.putAll(memberAddresses);
         links.forEach((peer, link) -> link.address = members.get(peer));
-        links.values().removeIf(Link::isUnused);
+        links.values().removeIf(PeerLink::isUnused);
+        links.forEach(this::place);
         members.forEach((peer, address) -> {
             if (!links.containsKey(peer)) {
-                Link link = new Link(address);
+                PeerLink link = new PeerLink(address);
                 links.put(peer, link);
                 begin(peer, link);
             }
@@ -284,20 +234,52 @@ public final class PeerLinks implements ServerLinks {
         });
     }
 
+    /**
+     * Compares a process with the address that its number has got since it connected. If they differ, the connection ends, and the next one
+     * is judged like that of any member. A name that does not resolve yet proves nothing.
+     */
+    private void place(NodeId peer, PeerLink link) {
+        PeerConnection connection = link.connection;
+        HostPort address = link.address;
+        PeerHello said = connection == null ? null : connection.said();
+        if (connection == null || said == null || address == null || !link.isUnplaced) {
+            return;
+        }
+        lookUp(address, (outcome, found) -> {
+            if (link.connection != connection || !address.equals(link.address)) {
+                return;
+            }
+            link.place.onFound(found);
+            if (found.isEmpty() || link.place.isMember(said, connection.remoteHost(), connection.localHost())) {
+                link.isUnplaced = false;
+                link.place.onProved(said.incarnation());
+            } else {
+                // Not during this call: the node may be running, and must not hear of the end meanwhile.
+                sockets.loop().execute(connection::drop);
+            }
+        });
+    }
+
+    /** Returns true if a connection must end, because it could only use the place that another one has left among the learners. */
+    boolean isLeftover(NodeId peer) {
+        PeerLink link = links.get(peer);
+        return link != null && link.isUnplaced && link.address == null && events.isLeftover(peer);
+    }
+
     /** Sets the servers that this one dials although they are no members, to learn their ensembles. */
     public void seek(SortedMap<NodeId, HostPort> servers) {
-        servers.keySet().forEach(peer -> links.computeIfAbsent(peer, absent -> new Link(null)));
+        servers.keySet().forEach(peer -> links.computeIfAbsent(peer, absent -> new PeerLink(null)));
         links.forEach((peer, link) -> {
             link.sought = servers.get(peer);
             if (link.sought != null && link.connection == null && listener.address() != null) {
                 dialAfter(firstPauseMillis(peer), peer, link);
             }
         });
-        links.values().removeIf(Link::isUnused);
+        links.values().removeIf(PeerLink::isUnused);
     }
 
     /** Dials a peer, or gives it time to dial. */
-    private void begin(NodeId peer, Link link) {
+    private void begin(NodeId peer, PeerLink link) {
         dialAfter(isDialledByUs(peer) ? 0 : LOWER_DIALS_MILLIS, peer, link);
     }
 
@@ -306,7 +288,7 @@ public final class PeerLinks implements ServerLinks {
         return isDialledByUs(peer) ? 0 : LOWER_STARTS_MILLIS;
     }
 
-    private void dialAfter(long millis, NodeId peer, Link link) {
+    private void dialAfter(long millis, NodeId peer, PeerLink link) {
         if (!isStopped && !link.isDialling) {
             link.isDialling = true;
             link.pause = sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
@@ -319,13 +301,13 @@ public final class PeerLinks implements ServerLinks {
 
     /** Returns true if the lower server of a pair has dialled although there is a connection. */
     boolean isSurplus(NodeId peer, PeerConnection connection) {
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         return link != null && link.isTaken() && connection.isDialled() != isDialledByUs(peer);
     }
 
     /** Adds a message to the next flush. Drops it if there is no connection. */
     public void send(NodeId to, PeerMessage message) {
-        Link link = links.get(to);
+        PeerLink link = links.get(to);
         PeerConnection connection = link == null ? null : link.connection;
         if (connection == null) {
             return;
@@ -400,7 +382,7 @@ public final class PeerLinks implements ServerLinks {
         }
     }
 
-    private void dial(NodeId peer, Link link) {
+    private void dial(NodeId peer, PeerLink link) {
         HostPort named = isStopped || link.isTaken() ? null : link.nextTarget();
         if (named == null) {
             link.isDialling = false;
@@ -411,7 +393,7 @@ public final class PeerLinks implements ServerLinks {
                 answer -> dial(peer, link, named, AllAddresses.inOrder(answer.addresses(), named.port())));
     }
 
-    private void dial(NodeId peer, Link link, HostPort named, List<InetSocketAddress> addresses) {
+    private void dial(NodeId peer, PeerLink link, HostPort named, List<InetSocketAddress> addresses) {
         if (isStopped || link.isTaken()) {
             link.isDialling = false;
             return;
@@ -441,7 +423,7 @@ public final class PeerLinks implements ServerLinks {
         });
     }
 
-    private void onDialFailed(NodeId peer, Link link) {
+    private void onDialFailed(NodeId peer, PeerLink link) {
         link.place.onDialFailed();
         link.isDialling = false;
         events.onDialFailed(peer);
@@ -454,14 +436,14 @@ public final class PeerLinks implements ServerLinks {
         }
     }
 
-    private void dialLater(NodeId peer, Link link) {
+    private void dialLater(NodeId peer, PeerLink link) {
         dialAfter(link.delay.nextMillis(ThreadLocalRandom.current()), peer, link);
     }
 
     /** Returns true if a process names the number of a member, and has not shown that it is at the address of that member. */
     boolean doubts(PeerHello said, PeerConnection connection) {
         NodeId peer = said.from();
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         if (link == null || link.address == null) {
             return false;
         }
@@ -476,7 +458,7 @@ public final class PeerLinks implements ServerLinks {
 
     /** Returns true if a doubted process may serve without a vote. A copy of the member's data has the folder of the member. */
     boolean admitsSubstitute(PeerHello said, PeerConnection connection) {
-        Link link = links.get(said.from());
+        PeerLink link = links.get(said.from());
         if (link == null || link.connection != null || connection.isDialled() || !events.admitsGuests()) {
             return false;
         }
@@ -488,7 +470,7 @@ public final class PeerLinks implements ServerLinks {
 
     void onSubstituteMessage(PeerConnection connection, Substitute substitute, PeerMessage message) {
         PeerHello said = substitute.said();
-        Link link = links.get(said.from());
+        PeerLink link = links.get(said.from());
         PeerMessage admitted = SubstituteMessages.admitted(message);
         if (link != null && SubstituteMessages.showsVote(message)) {
             link.place.onCopyFound(said.incarnation());
@@ -499,7 +481,7 @@ public final class PeerLinks implements ServerLinks {
     }
 
     /** Ends the connection of a substitute whose address has become that of the member. The next one is judged again. */
-    private void reviewSubstitute(NodeId peer, Link link) {
+    private void reviewSubstitute(NodeId peer, PeerLink link) {
         if (link.substitute() != null) {
             lookUp(peer, link, serverLines, () -> {
                 Substitute other = link.substitute();
@@ -518,7 +500,7 @@ public final class PeerLinks implements ServerLinks {
     /** Looks for a member after its connection was refused: first by its names, then by dialling it. */
     void onDoubted(PeerHello said, PeerConnection connection) {
         NodeId peer = said.from();
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         if (link == null) {
             return;
         }
@@ -556,7 +538,7 @@ public final class PeerLinks implements ServerLinks {
     }
 
     /** Finds the addresses that the members and the configuration have for a peer. */
-    private void lookUp(NodeId peer, Link link, Supplier<@Nullable String> lines, Runnable then) {
+    private void lookUp(NodeId peer, PeerLink link, Supplier<@Nullable String> lines, Runnable then) {
         HostPort ofMembers = link.address;
         if (isStopped || !link.place.beginLookup()) {
             return;
@@ -590,7 +572,7 @@ public final class PeerLinks implements ServerLinks {
                 answer -> then.accept(answer.outcome(), AllAddresses.inOrder(answer.addresses(), named.port())));
     }
 
-    private static boolean isAheadOfItsName(Link link, PeerHello said, PeerConnection connection) {
+    private static boolean isAheadOfItsName(PeerLink link, PeerHello said, PeerConnection connection) {
         return !connection.isDialled()
                 && link.place.isAheadOfItsName(said, connection.remoteHost(), connection.localHost());
     }
@@ -607,7 +589,7 @@ public final class PeerLinks implements ServerLinks {
 
     /** Returns true if a server with this number takes part in the ensemble, or is being added. */
     boolean isExpected(NodeId peer) {
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         return (link != null && link.address != null) || events.isJoining(peer);
     }
 
@@ -651,7 +633,10 @@ public final class PeerLinks implements ServerLinks {
             return "belongs to another ensemble (" + Long.toHexString(said.ensembleId()) + ", not "
                     + Long.toHexString(own) + "): correct the dataDir of one of the two";
         }
-
+        if (!isExpected(said.from()) && events.isLeftover(said.from())) {
+            return "is no member, and the number " + said.from().value()
+                    + " was in use a moment ago. It can connect again in some seconds";
+        }
         if (!links.containsKey(said.from()) && guests() >= MAX_GUESTS) {
             return "is no member, and " + MAX_GUESTS + " other servers without membership are connected";
         }
@@ -664,7 +649,7 @@ public final class PeerLinks implements ServerLinks {
      */
     @Nullable
     String objectionToStart(PeerHello said, PeerConnection connection) {
-        Link link = links.get(said.from());
+        PeerLink link = links.get(said.from());
         boolean agrees = starts.contains(said.known());
         if (link != null && link.address != null && (agrees || !isAheadOfItsName(link, said, connection))) {
             agrees = starts.check(said.from(), said.known());
@@ -708,7 +693,7 @@ public final class PeerLinks implements ServerLinks {
      * Returns the checksum of the address at which this server listens. If that is everywhere and the peer has doubts, every other greeting
      * names the address of its connection instead, provided that this machine resolves the own name to it.
      */
-    private int listenerIn(PeerConnection connection, @Nullable Link link) {
+    private int listenerIn(PeerConnection connection, @Nullable PeerLink link) {
         InetSocketAddress bound = listener.address();
         HostPort own = ownLine();
         if (bound == null) {
@@ -743,6 +728,9 @@ public final class PeerLinks implements ServerLinks {
     }
 
     void onRefused(PeerConnection connection, PeerHello said, String objection) {
+        if (said.ensembleId() != 0 && events.hasInventedEnsemble()) {
+            return;
+        }
         warn("refused " + said.from(), "refused a connection from the server at {}: it {}", connection, objection);
     }
 
@@ -751,7 +739,7 @@ public final class PeerLinks implements ServerLinks {
             connection.channel().close();
         }
         NodeId peer = said.from();
-        Link link = links.computeIfAbsent(peer, guest -> new Link(null));
+        PeerLink link = links.computeIfAbsent(peer, guest -> new PeerLink(null));
         if (connection.isDialled()) {
             link.isDialling = false;
         } else {
@@ -780,9 +768,12 @@ public final class PeerLinks implements ServerLinks {
         link.connection = connection;
         link.supported = said.supported();
         link.incarnation = said.incarnation();
+        link.isUnplaced = link.address == null;
         if (link.isTaken()) {
             link.listed = null;
-            link.place.onProved(said.incarnation());
+            if (!link.isUnplaced) {
+                link.place.onProved(said.incarnation());
+            }
         }
         link.openSince = System.nanoTime();
         log.debug("connected to server {} at {}", peer.value(), connection);
@@ -791,7 +782,7 @@ public final class PeerLinks implements ServerLinks {
 
     /** Returns the incarnation of the process from which this server gets messages under a number; 0 for none. */
     private long linkedIncarnation(NodeId peer) {
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         if (link == null || link.connection == null || !link.isTaken()) {
             return 0;
         }
@@ -804,7 +795,7 @@ public final class PeerLinks implements ServerLinks {
             unidentified--;
             return;
         }
-        Link link = links.get(peer);
+        PeerLink link = links.get(peer);
         if (link == null) {
             return;
         }
