@@ -248,6 +248,9 @@ final class Ensemble {
         /** Peers for which this node asked for a new connection. */
         final List<NodeId> relinked = new ArrayList<>();
 
+        /** Peers that the links of this node have not found at their addresses. */
+        final List<NodeId> unplaced = new ArrayList<>();
+
         /** The work of the longest turn. */
         long longestTurnSteps;
 
@@ -429,6 +432,11 @@ final class Ensemble {
                 linkFreeAt.put(to, endAt);
             }
             (nanosPerStep == 0 ? network : unflushed).add(new InFlight(beginAt, endAt, id, to, message));
+        }
+
+        @Override
+        public boolean isPlaced(NodeId peer) {
+            return !unplaced.contains(peer);
         }
 
         @Override

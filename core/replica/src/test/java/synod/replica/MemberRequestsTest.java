@@ -395,6 +395,28 @@ final class MemberRequestsTest {
                 .isZero();
     }
 
+    /** The links refuse a restarted server whose number still learns, until a change names it. It looks as if it were down. */
+    @Test
+    void removedServerThatHasRestartedGetsTimeToConnectIfAQuorumNeedsIt() {
+        ensemble.runUntilServing();
+        Ensemble.Node first = ensemble.node(1);
+        Ensemble.Node second = ensemble.node(2);
+        change(list(1));
+        awaitVoters(1);
+        second.crash();
+        first.unplaced.add(second.id);
+        ensemble.run(100);
+        assertThat(first.replica().membership().observers()).contains(second.id);
+
+        List<Outcome> outcomes = new ArrayList<>();
+        first.replica().members().beginWithQuorum(ensemble.now(), list(1, 2), outcomes::add);
+        ensemble.run(500);
+        second.start();
+        first.unplaced.clear();
+        ensemble.runUntil("an outcome", () -> !outcomes.isEmpty());
+        assertThat(outcomes).containsExactly(Outcome.DONE);
+    }
+
     @Test
     void removedServerReturnsTenTimes() {
         ensemble.runUntilServing();

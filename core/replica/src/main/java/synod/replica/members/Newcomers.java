@@ -21,7 +21,7 @@ final class Newcomers {
     private final NodeId self;
     private final PeerPort peers;
     private final SortedMap<NodeId, HostPort> addresses = new TreeMap<>();
-    private List<NodeId> connected = List.of();
+    private List<NodeId> sought = List.of();
     private long begun;
 
     Newcomers(NodeId self, PeerPort peers) {
@@ -35,14 +35,19 @@ final class Newcomers {
                 .filter(line ->
                         !line.id().equals(self) && current.indexOf(line.id()) < 0 && present.find(line.id()) == null)
                 .forEach(line -> addresses.put(line.id(), line.peerAddress()));
-        connected = addresses.keySet().stream().filter(linked::contains).toList();
+        // A learner that has restarted was refused until now, and the leader would end the request at once if a quorum
+        // needs it.
+        boolean hasQuorum = wanted.membership().isQuorum(voter -> voter.equals(self) || linked.contains(voter));
+        sought = addresses.keySet().stream()
+                .filter(server -> linked.contains(server) || (!hasQuorum && current.contains(server)))
+                .toList();
         begun = now;
         peers.expect(addresses);
     }
 
     void end() {
         addresses.clear();
-        connected = List.of();
+        sought = List.of();
         peers.expect(addresses);
     }
 
@@ -52,7 +57,7 @@ final class Newcomers {
 
     /** Returns true while the request should wait, because it would take a running server for an absent one. */
     boolean isSearching(long now) {
-        return now - begun < SEARCH_NANOS && connected.stream().anyMatch(this::isMissing);
+        return now - begun < SEARCH_NANOS && sought.stream().anyMatch(this::isMissing);
     }
 
     /** Returns true if the next members would let a missing server copy the data. */
