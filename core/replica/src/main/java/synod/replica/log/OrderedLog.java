@@ -94,6 +94,21 @@ public interface OrderedLog {
     /** Returns the memory that the values of the log occupy. */
     LogMemory memory();
 
+    /** Returns true if the log needs a snapshot to shorten its journal. Without one it soon takes no more commands. */
+    default boolean needsSnapshot() {
+        return memory().needsSnapshot();
+    }
+
+    /** Returns the bytes that the log can take from {@link #needsSnapshot} on. */
+    default long snapshotRoomBytes() {
+        return memory().snapshotRoomBytes();
+    }
+
+    /** Returns the sum of the heap of all values that the log has delivered. */
+    default long deliveredBytes() {
+        return memory().deliveredBytes();
+    }
+
     /** Returns the state of this server and of its peers. */
     Health health(long now);
 }

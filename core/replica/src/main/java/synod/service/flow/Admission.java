@@ -64,7 +64,7 @@ public final class Admission implements ClientSide {
         this.limits = new OperatorLimits(control, host, now);
         this.work = new TurnWork(settings);
         this.events = new EventPace(settings, work);
-        this.pace = new WritePace(log.memory().snapshotRoomBytes());
+        this.pace = new WritePace(log.snapshotRoomBytes());
         this.writes = new WriteWindow(settings, host.outgoing(), pace, now);
         ServerLoad load = new ServerLoad(log, host.applier(), work, writes, now);
         this.overload = new OverloadControl(log, host.port(), load, now);
@@ -104,10 +104,7 @@ public final class Admission implements ClientSide {
         if (!isTurnOpen) {
             isTurnOpen = true;
             work.begin(newNow);
-            pace.update(
-                    newNow,
-                    log.memory().deliveredBytes(),
-                    settings.isOn() && log.memory().needsSnapshot());
+            pace.update(newNow, log.deliveredBytes(), settings.isOn() && log.needsSnapshot());
         }
     }
 
