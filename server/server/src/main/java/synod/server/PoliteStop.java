@@ -84,7 +84,8 @@ final class PoliteStop {
                         TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline - System.nanoTime())));
             }
             if (System.nanoTime() - deadline >= 0) {
-                log.warn("stopping although the other voters have no quorum: start the missing servers");
+                log.warn(
+                        "stopping although the other voters have no quorum: start the missing servers, or free their disks");
                 return false;
             }
             LockSupport.parkNanos(STEP_NANOS);
@@ -106,7 +107,10 @@ final class PoliteStop {
     }
 
     private boolean isNeeded() {
-        return node.votes() && isNeededBy(node.membership(), node.self(), node.askProgress());
+        Status status = node.status();
+        // A voter without free space still writes for a while.
+        boolean votes = status != null && status.voting() && node.health().own().state() != PeerState.UNABLE_TO_WRITE;
+        return votes && isNeededBy(node.membership(), node.self(), node.askProgress());
     }
 
     /** Without clients, a missing voter costs nothing. But one that is catching up may lack data that only this server can give it. */
