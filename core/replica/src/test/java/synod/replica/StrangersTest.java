@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.MemoryDisk;
 import synod.kernel.NodeId;
 import synod.multipaxos.Message;
+import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerMessage;
 import synod.tree.Identity;
@@ -151,6 +152,40 @@ final class StrangersTest {
                 "a new leader",
                 () -> others.stream().anyMatch(node -> node.status().role() == Status.Role.LEADER));
         awaitRemoval(removed);
+    }
+
+    @Test
+    void followersRefuseOnlyALearnerThatTheLeaderDoesNotHear() {
+        assertThat(root().reconfig(null, "4", null, -1).error()).isZero();
+        ensemble.run(TIMEOUT);
+        Ensemble.Node follower = ensemble.all().stream()
+                .filter(node -> node.status().role() == Status.Role.FOLLOWER)
+                .findFirst()
+                .orElseThrow();
+        assertThat(isLeftover(follower, 4)).isFalse();
+
+        ensemble.node(4).crash();
+        ensemble.run(TIMEOUT / 4);
+        assertThat(isLeftover(follower, 4)).isTrue();
+    }
+
+    @Test
+    void aNewServerKeepsItsPlaceWhenItsChangeGivesUp() {
+        Ensemble.Node joiner = ensemble.join(5, list(1, 2, 3, 4, 5).membership());
+        ensemble.lost = StrangersTest::hasData;
+        List<MemberChanges.Outcome> outcomes = new ArrayList<>();
+        ensemble.follower().replica().members().begin(ensemble.nanos(), list(1, 2, 3, 4, 5), outcomes::add);
+        ensemble.runUntil("an outcome", () -> !outcomes.isEmpty());
+        ensemble.lost = message -> false;
+        ensemble.run(4 * TIMEOUT);
+
+        assertThat(outcomes).containsExactly(MemberChanges.Outcome.NO_QUORUM);
+        assertThat(joiner.status().appliedSlot()).isPositive();
+        assertThat(ensemble.all().subList(0, 4)).noneMatch(node -> isLeftover(node, 5));
+    }
+
+    private boolean isLeftover(Ensemble.Node judge, int server) {
+        return judge.replica().members().isLeftover(ensemble.nanos(), NodeId.of(server));
     }
 
     /** An earlier release asks although it is no member. */

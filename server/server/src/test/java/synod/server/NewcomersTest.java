@@ -110,6 +110,20 @@ final class NewcomersTest {
     }
 
     @Test
+    void aRemovedServerDoesNotBecomeTheVoterThatIsAddedWithItsNumberElsewhere() throws IOException {
+        startMembers();
+        fourth.start();
+        addTheFourth();
+        Await.until(fourth::votes);
+        Reconfig.remove(members.get(0).server(), 4);
+        Await.until(() -> !fourth.votes());
+
+        Reconfig.add(members.get(0).server(), "server.4=127.0.0.1:" + Ports.free() + ":4;" + Ports.free());
+        members.get(0).write("/after", 30, 1);
+        assertThat(fourth.votes()).isFalse();
+    }
+
+    @Test
     void aGuestLosesItsPlaceWithThePolicy() throws IOException {
         machines.forEach(machine -> machine.keys.put(POLICY, "zookeeper"));
         List<String> written = startMembers();

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -98,6 +99,7 @@ public final class MemberChanges {
     private final long pauseNanos;
     private final ListedServers listed = new ListedServers();
     private final TreeMap<NodeId, Report> reports = new TreeMap<>();
+    private final TreeSet<NodeId> invited = new TreeSet<>();
     private final QuestionTokens tokens = new QuestionTokens();
     private final FileNotes fileNotes;
     private final Newcomers newcomers;
@@ -493,6 +495,7 @@ public final class MemberChanges {
     public void onLinkDown(NodeId peer) {
         tokens.forget(peer);
         listed.remove(peer);
+        invited.remove(peer);
     }
 
     /** While it is held, this server neither follows files nor admits guests. */
@@ -506,6 +509,7 @@ public final class MemberChanges {
         if (now >= reviewAt) {
             reviewAt = now + 2 * pauseNanos;
             report(now);
+            invite(now);
             if (isHeld) {
                 return;
             }
@@ -642,13 +646,12 @@ public final class MemberChanges {
     }
 
     /**
-     * Returns true for a learner without a line that neither joins nor may be a guest. A new connection must not inherit its place. Only a
-     * server that follows a leader can tell, because that learner may be a voter by now.
+     * Returns true for a learner without a line that neither joins nor may be a guest. A new connection must not inherit its place. The
+     * leader decides, and a server without a leader cannot tell: that learner may be a voter by now.
      */
     public boolean isLeftover(long now, NodeId server) {
         Membership current = log.deliveredMembership();
-        NodeId leader = log.leader();
-        if (settings.isLenient() || !current.observers().contains(server) || leader == null || leader.equals(server)) {
+        if (settings.isLenient() || !current.observers().contains(server) || invited.contains(server)) {
             return false;
         }
         ServerList names = ServerList.of(current);
@@ -658,7 +661,23 @@ public final class MemberChanges {
                 && names.find(server) == null
                 && log.membershipSlot() == log.newestMembershipSlot()
                 && isSettled
-                && openChange(now) == null;
+                && openChange(now) == null
+                && (log.isLeading() || isUnheardByLeader(server));
+    }
+
+    private boolean isUnheardByLeader(NodeId server) {
+        NodeId leader = log.leader();
+        Report report = leader == null || leader.equals(server) ? null : reports.get(leader);
+        Health.Report health = report == null ? null : report.progress.health();
+        return health != null && !health.heard().contains(server);
+    }
+
+    /** Notes the servers that learn while a request is open. They go on if it gives up, so that its repetition finds them further. */
+    private void invite(long now) {
+        OpenChange open = openChange(now);
+        if (open != null && open.awaited != Awaited.COMPLETION) {
+            log.deliveredMembership().observers().stream().filter(this::isHere).forEach(invited::add);
+        }
     }
 
     /** Returns true if the members have addresses, and this server is neither among them nor their guest. */

@@ -92,6 +92,12 @@ final class MemberPlace {
         addresses = found;
     }
 
+    /** Ends the trust in the last process. */
+    void forget() {
+        provedIncarnation = 0;
+        addresses = List.of();
+    }
+
     /** Trusts a process from now on, also if the address of the member changes while it runs. */
     void onProved(long incarnation) {
         provedIncarnation = incarnation;

@@ -45,6 +45,10 @@ final class PeerLink {
     /** True if the present connection began without an address for the peer, and has not been compared with one since. */
     boolean isUnplaced;
 
+    /** The address with which the present connection was compared. */
+    @Nullable
+    HostPort placedAt;
+
     long openSince;
     long incarnation;
 
@@ -61,6 +65,14 @@ final class PeerLink {
     /** Returns true if the peer itself is connected. It displaces a substitute. */
     boolean isTaken() {
         return connection != null && connection.substitute() == null;
+    }
+
+    /** Forgets the proof of a process that has left the members, because its number is to return at another address. */
+    void onExpected(HostPort wanted) {
+        if (address == null && placedAt != null && !placedAt.equals(wanted)) {
+            isUnplaced = true;
+            place.forget();
+        }
     }
 
     boolean isUnused() {

@@ -206,6 +206,12 @@ public final class PeerLinks implements ServerLinks {
     /** Sets the addresses of the servers that this one is adding. They must be found there, like members. */
     public void expect(SortedMap<NodeId, HostPort> newcomers) {
         newAddresses = new TreeMap<>(newcomers);
+        newcomers.forEach((peer, address) -> {
+            PeerLink link = links.get(peer);
+            if (link != null) {
+                link.onExpected(address);
+            }
+        });
         applyAddresses();
     }
 
@@ -252,6 +258,7 @@ public final class PeerLinks implements ServerLinks {
             link.place.onFound(found);
             if (found.isEmpty() || link.place.isMember(said, connection.remoteHost(), connection.localHost())) {
                 link.isUnplaced = false;
+                link.placedAt = address;
                 link.place.onProved(said.incarnation());
             } else {
                 // Not during this call: the node may be running, and must not hear of the end meanwhile.
@@ -769,6 +776,7 @@ public final class PeerLinks implements ServerLinks {
         link.supported = said.supported();
         link.incarnation = said.incarnation();
         link.isUnplaced = link.address == null;
+        link.placedAt = link.address;
         if (link.isTaken()) {
             link.listed = null;
             if (!link.isUnplaced) {
