@@ -54,17 +54,17 @@ final class NewcomersTest {
         return members.get(0).write("/secret", 3, 1);
     }
 
-    /** Starts an empty server with the number 4 at an address of its own. */
-    private Machine startStranger() throws IOException {
+    /** Returns an empty server with the number 4 at an address of its own. */
+    private Machine elsewhere() throws IOException {
         Machine stranger = new Machine(folder.resolve("stranger"), 4, false);
         fourth.keys.forEach(stranger.keys::putIfAbsent);
         stranger.keys.put("server.4", "127.0.0.1:" + Ports.free() + ":4");
         machines.add(stranger);
-        return stranger.start();
+        return stranger;
     }
 
-    private void addTheFourth() {
-        Reconfig.add(members.get(0).server(), "server.4=" + fourth.keys.get("server.4") + ";" + Ports.free());
+    private void add(Machine machine) {
+        Reconfig.add(members.get(0).server(), "server.4=" + machine.keys.get("server.4") + ";" + Ports.free());
     }
 
     private static Status status(Machine machine) {
@@ -78,10 +78,10 @@ final class NewcomersTest {
     @Test
     void aWaitingStrangerDoesNotBecomeTheVoterThatIsAddedAtAnotherAddress() throws IOException {
         List<String> written = startMembers();
-        Machine stranger = startStranger();
+        Machine stranger = elsewhere().start();
         awaitNoMember(stranger);
 
-        addTheFourth();
+        add(fourth);
         assertThat(stranger.votes()).isFalse();
         assertThat(fourth.start().find(written)).isEqualTo(written);
         Await.until(fourth::votes);
@@ -92,7 +92,7 @@ final class NewcomersTest {
     void aStrangerDoesNotInheritThePlaceOfARemovedServer() throws IOException {
         startMembers();
         fourth.start();
-        addTheFourth();
+        add(fourth);
         Await.until(fourth::votes);
         Reconfig.remove(members.get(0).server(), 4);
         Await.until(() -> members.stream().allMatch(member -> status(member).voters() == 3));
@@ -102,7 +102,7 @@ final class NewcomersTest {
         Await.until(() -> status(fourth).appliedSlot() >= written);
 
         fourth.close();
-        Machine stranger = startStranger();
+        Machine stranger = elsewhere().start();
         Await.until(() -> status(stranger).ensembleId() != 0);
         members.get(0).write("/later", 100, 1);
         awaitNoMember(stranger);
@@ -110,17 +110,19 @@ final class NewcomersTest {
     }
 
     @Test
-    void aRemovedServerDoesNotBecomeTheVoterThatIsAddedWithItsNumberElsewhere() throws IOException {
+    void aRemovedServerMakesWayWhenItsNumberReturnsAtAnotherAddress() throws IOException {
         startMembers();
         fourth.start();
-        addTheFourth();
+        add(fourth);
         Await.until(fourth::votes);
         Reconfig.remove(members.get(0).server(), 4);
         Await.until(() -> !fourth.votes());
 
-        Reconfig.add(members.get(0).server(), "server.4=127.0.0.1:" + Ports.free() + ":4;" + Ports.free());
-        members.get(0).write("/after", 30, 1);
-        assertThat(fourth.votes()).isFalse();
+        Machine successor = elsewhere();
+        add(successor);
+        List<String> written = members.get(0).write("/after", 30, 1);
+        assertThat(successor.start().find(written)).isEqualTo(written);
+        Await.until(successor::votes);
     }
 
     @Test

@@ -100,6 +100,10 @@ public final class MemberChanges {
     private final ListedServers listed = new ListedServers();
     private final TreeMap<NodeId, Report> reports = new TreeMap<>();
     private final TreeSet<NodeId> invited = new TreeSet<>();
+
+    /** For each server whose link has ended, the number of reports of the leader that may still be about that process. */
+    private final TreeMap<NodeId, Integer> reportsToAwait = new TreeMap<>();
+
     private final QuestionTokens tokens = new QuestionTokens();
     private final FileNotes fileNotes;
     private final Newcomers newcomers;
@@ -419,6 +423,10 @@ public final class MemberChanges {
     /** Takes the report of another server. */
     public void onProgress(long now, NodeId from, PeerMessage.Progress progress) {
         reports.put(from, new Report(progress, now));
+        if (from.equals(log.leader())) {
+            reportsToAwait.replaceAll((server, count) -> count - 1);
+            reportsToAwait.values().removeIf(count -> count == 0);
+        }
         completeSlot = Math.max(completeSlot, progress.completeSlot());
     }
 
@@ -496,6 +504,8 @@ public final class MemberChanges {
         tokens.forget(peer);
         listed.remove(peer);
         invited.remove(peer);
+        // The next report may have left before the leader has lost that server too.
+        reportsToAwait.put(peer, 2);
     }
 
     /** While it is held, this server neither follows files nor admits guests. */
@@ -669,7 +679,8 @@ public final class MemberChanges {
         NodeId leader = log.leader();
         Report report = leader == null || leader.equals(server) ? null : reports.get(leader);
         Health.Report health = report == null ? null : report.progress.health();
-        return health != null && !health.heard().contains(server);
+        return health != null
+                && (reportsToAwait.containsKey(server) || !health.heard().contains(server));
     }
 
     /** Notes the servers that learn while a request is open. They go on if it gives up, so that its repetition finds them further. */

@@ -67,12 +67,13 @@ final class PeerLink {
         return connection != null && connection.substitute() == null;
     }
 
-    /** Forgets the proof of a process that has left the members, because its number is to return at another address. */
-    void onExpected(HostPort wanted) {
-        if (address == null && placedAt != null && !placedAt.equals(wanted)) {
+    /** Sets the address. A process that has left the members loses its proof if its number returns at another address. */
+    void moveTo(@Nullable HostPort next) {
+        if (address == null && next != null && placedAt != null && !placedAt.equals(next)) {
             isUnplaced = true;
             place.forget();
         }
+        address = next;
     }
 
     boolean isUnused() {

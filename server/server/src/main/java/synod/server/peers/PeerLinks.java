@@ -206,12 +206,6 @@ public final class PeerLinks implements ServerLinks {
     /** Sets the addresses of the servers that this one is adding. They must be found there, like members. */
     public void expect(SortedMap<NodeId, HostPort> newcomers) {
         newAddresses = new TreeMap<>(newcomers);
-        newcomers.forEach((peer, address) -> {
-            PeerLink link = links.get(peer);
-            if (link != null) {
-                link.onExpected(address);
-            }
-        });
         applyAddresses();
     }
 
@@ -224,7 +218,7 @@ public final class PeerLinks implements ServerLinks {
     private void applyAddresses() {
         SortedMap<NodeId, HostPort> members = new TreeMap<>(newAddresses);
         members.putAll(memberAddresses);
-        links.forEach((peer, link) -> link.address = members.get(peer));
+        links.forEach((peer, link) -> link.moveTo(members.get(peer)));
         links.values().removeIf(PeerLink::isUnused);
         links.forEach(this::place);
         members.forEach((peer, address) -> {
