@@ -14,6 +14,9 @@ public final class ToleranceClaim {
     /** The claim must hold for this many steps. A server notices a silent peer and a stalled disk in less time. */
     private static final int STEPS = 40;
 
+    /** A journal can use up its space at any step. The others need this many steps to hear of that. */
+    private static final int REPORT_STEPS = 10;
+
     private ToleranceClaim() {}
 
     /**
@@ -27,8 +30,13 @@ public final class ToleranceClaim {
             return;
         }
         List<SimServer> claimers = new ArrayList<>(world.nodes());
-        for (int step = 0; step < STEPS && !claimers.isEmpty(); step++) {
+        List<SimServer> writing = new ArrayList<>(world.nodes());
+        int steps = STEPS;
+        for (int step = 0; step < steps && !claimers.isEmpty(); step++) {
             world.runUntil(world.now() + STEP_NANOS);
+            if (writing.removeIf(SimServer::isJournalFull)) {
+                steps = Math.max(steps, step + 1 + REPORT_STEPS);
+            }
             claimers.removeIf(node -> !claims(node));
         }
         if (claimers.isEmpty()) {
