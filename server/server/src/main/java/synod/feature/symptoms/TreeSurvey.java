@@ -112,11 +112,10 @@ final class TreeSurvey {
         }
         isScanning = false;
         boolean isNew = level != latest.level();
-        latest = new Result(
-                level,
-                scan.lists(),
-                scan.subtrees(),
-                present.figures().memory().data().bytes());
+        // At the second feature level, the count of the log is below that of the subtrees for large values.
+        long dataBytes = Math.max(
+                present.figures().memory().data().bytes(), present.tree().memoryBytes());
+        latest = new Result(level, scan.lists(), scan.subtrees(), dataBytes);
         if (isNew) {
             onNewLevel.run();
         }
