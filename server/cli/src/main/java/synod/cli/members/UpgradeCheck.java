@@ -13,10 +13,10 @@ import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
+import synod.server.config.Collector;
 import synod.server.gateway.GatewaySettings;
 import synod.server.state.EnsembleUse;
 import synod.server.state.Release;
-import synod.service.capacity.HeapUse;
 
 /** Decides from the metrics of all servers whether they can be restarted one after the other, and in which order. */
 final class UpgradeCheck {
@@ -25,6 +25,8 @@ final class UpgradeCheck {
 
     /** A stopping server accepts the same lag. */
     private static final double MAX_LAG_SECONDS = 2;
+
+    private static final int FRAME_BYTES = GatewaySettings.DEFAULT_FRAME_BYTES;
 
     /** The metrics of one server. */
     private record Scrape(String text) {
@@ -48,6 +50,10 @@ final class UpgradeCheck {
             return value.isEmpty() ? 0 : (long) Double.parseDouble(value);
         }
 
+        Collector collector() {
+            return Collector.ofBean(find("^jvm_gc_collection_seconds_count\\{gc=\"([^\"]*)\""));
+        }
+
         String release() {
             return new Release(info("version"), "", info("commit")).build();
         }
@@ -67,6 +73,7 @@ final class UpgradeCheck {
         }
     }
 
+    private final String release;
     private final List<Scrape> servers = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
@@ -78,8 +85,10 @@ final class UpgradeCheck {
     /**
      * @param metrics the page {@code /metrics} of each address
      * @param members the numbers of all members
+     * @param release the release to which the servers are upgraded
      */
-    UpgradeCheck(Map<String, String> metrics, List<Long> members) {
+    UpgradeCheck(Map<String, String> metrics, List<Long> members, String release) {
+        this.release = release;
         metrics.forEach((address, text) -> {
             Scrape server = new Scrape(text);
             if (server.info("member").isEmpty()) {
@@ -100,27 +109,44 @@ final class UpgradeCheck {
                 .map(server ->
                         new EnsembleUse.ServerUse("server " + server.info("member"), name -> (long) server.value(name)))
                 .toList());
-        int frameBytes = GatewaySettings.DEFAULT_FRAME_BYTES;
-        notes.add(use.summary(frameBytes));
-        for (Scrape server : servers) {
-            String name = "server " + server.info("member");
-            long heap = server.heapBytes();
-            List<String> above = heap <= 0
-                    ? List.of()
-                    : use.above(HeapUse.limitsOf(heap, frameBytes)).stream()
-                            // The keys synod.memory.* can give a part more than its default.
-                            .filter(part -> !server.reportsRoomFor(part))
-                            .toList();
-            if (!above.isEmpty()) {
-                shortages.add(name + " has a heap of " + (heap >> 20) + " MiB, with which this release refuses "
-                        + String.join(" and ", above) + " of this ensemble: restart it with -Xmx"
-                        + use.advisedHeapMiB(frameBytes) + "m");
-            } else if (server.value("synod_memory_data_limit_bytes") > 0 && !server.reportsRoomFor("data")) {
-                notes.add("The data is full at " + name + ". This release gives it more of the same heap, unless"
-                        + " synod.memory.dataMiB is set or another voter has less.");
-            }
-        }
+        notes.add(servers.stream()
+                .map(server -> use.with(server.collector()))
+                .max(Comparator.comparingLong(each -> each.advisedHeapMiB(FRAME_BYTES)))
+                .orElse(use)
+                .summary(FRAME_BYTES));
+        servers.forEach(server -> checkHeap(server, use.with(server.collector())));
         shortages.addAll(use.fileProblems());
+    }
+
+    private void checkHeap(Scrape server, EnsembleUse use) {
+        String name = "server " + server.info("member");
+        long heap = server.heapBytes();
+        if (heap <= 0) {
+            return;
+        }
+        boolean isUpgraded = server.release().equals(release);
+        double limit = server.value("synod_memory_data_limit_bytes");
+        // The limit of an earlier release ignores the room that the collector leaves unused.
+        boolean isLimitValid = isUpgraded || use.dataBytesIn(heap) < limit;
+        List<String> above = use.above(use.limitsOf(heap, FRAME_BYTES)).stream()
+                // The keys synod.memory.* can give a part more than its default.
+                .filter(part -> !server.reportsRoomFor(part) || (part.equals("data") && !isLimitValid))
+                .toList();
+        if (!above.isEmpty()) {
+            shortages.add(name + " has a heap of " + (heap >> 20) + " MiB, with which this release refuses "
+                    + String.join(" and ", above) + " of this ensemble: restart it with -Xmx"
+                    + use.advisedHeapMiB(FRAME_BYTES) + "m");
+        } else if (!isUpgraded && use.dependsOnSizes(heap, FRAME_BYTES)) {
+            notes.add("With " + server.collector().title() + ", large values need more heap than this check can see. If"
+                    + " values above 100 kB are much of the data, restart " + name
+                    + " with G1 or a larger heap. Otherwise it may refuse writes that add data.");
+        } else if (limit > 0 && !server.reportsRoomFor("data")) {
+            notes.add(
+                    "The data is full at " + name + ". "
+                            + (isUpgraded
+                                    ? "Run synod doctor for the cause."
+                                    : "This release gives it more of the same heap, unless synod.memory.dataMiB is set or another voter has less."));
+        }
     }
 
     private void checkServer(Scrape server) {
@@ -176,12 +202,8 @@ final class UpgradeCheck {
         return Stream.concat(problems.stream(), shortages.stream()).toList();
     }
 
-    /**
-     * Returns the servers, the findings, and the order if a server may be stopped.
-     *
-     * @param release the release to which the servers are upgraded
-     */
-    List<String> lines(String release) {
+    /** Returns the servers, the findings, and the order if a server may be stopped. */
+    List<String> lines() {
         String row = "%-8s%-12s%-9s%s";
         List<String> lines = new ArrayList<>(List.of(row.formatted("SERVER", "ROLE", "DISK", "RELEASE")));
         for (Scrape server : servers) {
@@ -192,12 +214,12 @@ final class UpgradeCheck {
         lines.addAll(notes);
         problems().forEach(problem -> lines.add("Problem: " + problem));
         if (problems.isEmpty()) {
-            lines.add(order(release));
+            lines.add(order());
         }
         return lines;
     }
 
-    private String order(String release) {
+    private String order() {
         if (!shortages.isEmpty()) {
             return "Restart the servers in this order: " + numbers(servers) + ".";
         }

@@ -3,6 +3,7 @@ package synod.cli.members;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminException;
+import synod.kernel.FeatureLevel;
 import synod.kernel.JsonPart;
 
 /**
@@ -88,6 +89,13 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
                 + (next > level
                         ? "All servers support level " + next
                                 + ": run \"synod upgrade finish\" to use it. There is no way back from that, and the leader does it by itself after synod.upgrade.autoFinishHours (24, unless you have set it)."
-                        : "This is the highest level that all servers support.");
+                        : "This is the highest level that all servers support." + newerLevel());
+    }
+
+    private String newerLevel() {
+        int own = FeatureLevel.SUPPORTED.highest();
+        return level < own
+                ? " The release of this command has level " + own + ": install it on the servers first."
+                : "";
     }
 }

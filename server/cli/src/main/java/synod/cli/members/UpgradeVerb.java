@@ -35,7 +35,7 @@ import synod.server.state.Release;
             "by itself after synod.upgrade.autoFinishHours (24).",
             "",
             "Exit codes: 0 success, 1 check found a problem or the level cannot rise,",
-            "2 invalid command line, 3 no answer from the server.",
+            "2 invalid command line, 3 a server does not answer.",
             "",
             "Examples:",
             "  synod upgrade check --server db1,db2,db3",
@@ -107,7 +107,8 @@ public final class UpgradeVerb {
             UpgradeStatus status = UpgradeStatus.of(clients.get(0).run("upgrade"));
             UpgradeCheck check = new UpgradeCheck(
                     metrics,
-                    status.servers().stream().map(UpgradeStatus.Server::id).toList());
+                    status.servers().stream().map(UpgradeStatus.Server::id).toList(),
+                    Release.current().build());
             if (status.level() < FeatureLevel.THIRD) {
                 try {
                     check.checkAddresses(MemberStatus.of(clients.get(0).run("members")));
@@ -115,7 +116,7 @@ public final class UpgradeVerb {
                     spec.commandLine().getErr().println("synod: the addresses were not compared: " + e.getMessage());
                 }
             }
-            check.lines(Release.current().build()).forEach(out()::println);
+            check.lines().forEach(out()::println);
             if (status.isPossible()) {
                 out().println(status.summary());
             }

@@ -33,7 +33,7 @@ class UpgradeCheckTest {
 
     @Test
     void observersGoFirstAndTheLeaderLast() {
-        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
                 .contains("1       leader      ok       1.0")
                 .endsWith(
                         "There is no scheduled backup: take one with synod backup save.",
@@ -43,18 +43,18 @@ class UpgradeCheckTest {
     @Test
     void upgradedServersLeaveTheOrder() {
         metrics.put("b", page(2, "follower").replace("1.0", NEW));
-        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
                 .endsWith("Upgrade the servers in this order: 4, 3, 1.");
 
         metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
-        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
                 .endsWith("All servers run this release already. The order for a restart is 4, 2, 3, 1.");
     }
 
     @Test
     void commitTellsTwoBuildsApart() {
         metrics.put("b", page(2, "follower").replace(",java=", ",commit=\"3cfc6202\",java="));
-        assertThat(new UpgradeCheck(metrics, MEMBERS).lines(NEW))
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())
                 .contains("2       follower    ok       1.0-3cfc6202", "3       follower    ok       1.0");
     }
 
@@ -70,17 +70,17 @@ class UpgradeCheckTest {
     })
     void problemIsNamedInsteadOfAnOrder(String good, String bad, String problem) {
         metrics.put("b", page(2, "follower").replace(good, bad));
-        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS);
+        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
 
         assertThat(check.problems()).first().asString().contains(problem);
-        assertThat(check.lines(NEW)).noneMatch(line -> line.contains("in this order"));
+        assertThat(check.lines()).noneMatch(line -> line.contains("in this order"));
     }
 
     /** Gives all servers a heap of 256 MiB and these metrics, with commas between them. */
     private UpgradeCheck checkWith(String figures) {
         String heap = "jvm_memory_bytes_max{area=\"heap\"} 2.68435456E8\n";
         metrics.replaceAll((address, page) -> page + heap + figures.replace(", ", "\n") + "\n");
-        return new UpgradeCheck(metrics, MEMBERS);
+        return new UpgradeCheck(metrics, MEMBERS, NEW);
     }
 
     @ParameterizedTest
@@ -95,10 +95,10 @@ class UpgradeCheckTest {
         UpgradeCheck check = checkWith(figures);
 
         assertThat(check.problems()).hasSize(4).allMatch(problem -> problem.contains(part));
-        assertThat(check.lines(NEW)).endsWith("Restart the servers in this order: 4, 2, 3, 1.");
+        assertThat(check.lines()).endsWith("Restart the servers in this order: 4, 2, 3, 1.");
         long advised = Long.parseLong(check.problems().get(0).replaceFirst(".*-Xmx([0-9]+)m", "$1")) << 20;
         metrics.replaceAll((address, page) -> page.replace("2.68435456E8", Long.toString(advised)));
-        assertThat(new UpgradeCheck(metrics, MEMBERS).problems()).isEmpty();
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems()).isEmpty();
     }
 
     @ParameterizedTest
@@ -118,7 +118,75 @@ class UpgradeCheckTest {
         UpgradeCheck check = checkWith("synod_memory_data_bytes 2.2E7, synod_memory_data_limit_bytes 2.1E7");
 
         assertThat(check.problems()).isEmpty();
-        assertThat(String.join("\n", check.lines(NEW))).contains("needs -Xmx64m", "gives it more of the same heap");
+        assertThat(String.join("\n", check.lines())).contains("needs -Xmx64m", "gives it more of the same heap");
+    }
+
+    /** Gives all servers a collector and znodes of one length, as a release of this level counts them. */
+    private UpgradeCheck checkWith(String collector, int level, long znodes, long length, int dataMiB, int limitMiB) {
+        return checkWith("jvm_gc_collection_seconds_count{gc=\"" + collector + "\"} 3, synod_feature_level " + level
+                + ", znode_count " + znodes + ", approximate_data_size " + znodes * length
+                + ", synod_memory_data_bytes "
+                + (dataMiB << 20) + ", synod_memory_data_limit_bytes " + (limitMiB << 20));
+    }
+
+    private static long advisedMiB(UpgradeCheck check) {
+        return Long.parseLong(String.join(" ", check.lines()).replaceFirst(".*?needs -Xmx([0-9]+)m.*", "$1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Shenandoah Pauses, 3, 700, 135000, 101, 147",
+        "Shenandoah Cycles, 3, 300, 265000, 100, 147",
+        "Shenandoah Pauses, 2, 610, 135000, 79, 80",
+        "ZGC Cycles, 3, 294, 350000, 148, 147",
+        "Copy, 3, 900000, 100, 148, 147"
+    })
+    void dataAboveTheLimitOfItsCollectorIsAProblem(
+            String collector, int level, long znodes, long length, int dataMiB, int limitMiB) {
+        UpgradeCheck check = checkWith(collector, level, znodes, length, dataMiB, limitMiB);
+
+        assertThat(check.problems()).hasSize(4).allMatch(problem -> problem.contains("refuses data"));
+        long advised = advisedMiB(check);
+        assertThat(advised).isGreaterThan(256);
+        metrics.replaceAll((address, page) -> page.replace("2.68435456E8", Long.toString(advised << 20)));
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems()).isEmpty();
+    }
+
+    /** The last column is the least heap in which a server holds these znodes and can add some. */
+    @ParameterizedTest
+    @CsvSource({"G1 Young Generation, 242, 350000, 81, 223", "ZGC Cycles, 100, 270000, 26, 128"})
+    void adviceCountsLargeValuesThatTheSecondLevelUnderrates(
+            String collector, long znodes, long length, int dataMiB, long leastMiB) {
+        UpgradeCheck check = checkWith(collector, 2, znodes, length, dataMiB, 82);
+
+        assertThat(check.problems()).isEmpty();
+        assertThat(advisedMiB(check)).isBetween(leastMiB, 256L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Shenandoah Pauses, 100, true", "Shenandoah Pauses, 60, false", "G1 Young Generation, 100, false"})
+    void largeValuesThatAnAverageCanHideGetANote(String collector, int dataMiB, boolean isNoted) {
+        UpgradeCheck check = checkWith(collector, 3, 100_000, 500, dataMiB, 147);
+
+        assertThat(check.problems()).isEmpty();
+        assertThat(check.lines().stream().anyMatch(line -> line.startsWith("With Shenandoah, large values")))
+                .isEqualTo(isNoted);
+    }
+
+    @Test
+    void upgradedServerKnowsItsLimitBetterThanTheAverageTells() {
+        metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
+
+        assertThat(checkWith("Shenandoah Pauses", 3, 700, 135_000, 101, 140).problems())
+                .isEmpty();
+    }
+
+    @Test
+    void upgradedServerWithFullDataIsPromisedNothing() {
+        metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
+
+        assertThat(checkWith("G1 Young Generation", 3, 1000, 100, 21, 20).lines())
+                .contains("The data is full at server 1. Run synod doctor for the cause.");
     }
 
     @Test
@@ -135,7 +203,7 @@ class UpgradeCheckTest {
     void everyMemberMustBeAsked() {
         metrics.remove("d");
 
-        assertThat(new UpgradeCheck(metrics, MEMBERS).problems())
+        assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems())
                 .singleElement()
                 .asString()
                 .startsWith("server 4 has not answered");
@@ -144,14 +212,14 @@ class UpgradeCheckTest {
     @ParameterizedTest
     @CsvSource({"b:2888, false", "b:2999, true", "c:2888, true"})
     void memberAtAnotherAddressIsNoted(String own, boolean isNoted) {
-        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS);
+        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
         List<String> file = List.of("server.1=a:2888:3888", "server.2=" + own + ":3888");
         var server =
                 new MemberStatus.Server(2, "voter", "b:2888:3888", true, false, 0L, "1.0", 0L, true, null, true, file);
 
         check.checkAddresses(new MemberStatus(1L, 0L, null, null, null, null, List.of(server)));
 
-        assertThat(check.lines(NEW).stream().anyMatch(line -> line.startsWith("Server 2 listens at " + own)))
+        assertThat(check.lines().stream().anyMatch(line -> line.startsWith("Server 2 listens at " + own)))
                 .isEqualTo(isNoted);
         assertThat(check.problems()).isEmpty();
     }

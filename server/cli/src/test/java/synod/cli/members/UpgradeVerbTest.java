@@ -118,6 +118,13 @@ class UpgradeVerbTest {
     }
 
     @Test
+    void finishBeforeAnyUpgradeSaysThatTheServersAreOlderThanTheCommand() {
+        level = 2;
+        assertThat(run("finish")).isZero();
+        assertThat(out.toString()).contains("install it on the servers first");
+    }
+
+    @Test
     void checkShowsTheOthersWhileAServerIsDown() throws IOException {
         server.createContext("/metrics", exchange -> {
             byte[] page = "synod_info{version=\"1.0\",member=\"1\"} 1\n".getBytes(StandardCharsets.UTF_8);

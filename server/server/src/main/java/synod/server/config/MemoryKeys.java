@@ -38,9 +38,6 @@ public final class MemoryKeys {
     /** The memory of Java outside the heap and the direct memory: code, classes and stacks. {@code bin/synod} has the same value. */
     private static final long NATIVE_BYTES = 128 << 20;
 
-    /** Other collectors than G1 keep a third of the heap for new objects, or need more free space. */
-    private static final int POOL_PERCENT_WITHOUT_G1 = 60;
-
     private MemoryKeys() {}
 
     static MemoryBudget read(ConfigurationValues values, int maxFrameBytes) {
@@ -88,10 +85,8 @@ public final class MemoryKeys {
 
     /** Returns the limits for clients. With a key for the data or the watches, each has a fixed part, and nothing is borrowed. */
     static ClientLimits limits(ConfigurationValues values, MemoryBudget memory, int maxFrameBytes) {
-        long pool = memory.poolBytes(maxFrameBytes);
-        if (!"true".equals(javaOption("UseG1GC"))) {
-            pool = Math.min(pool, memory.heapBytes() / 100 * POOL_PERCENT_WITHOUT_G1);
-        }
+        Collector collector = "true".equals(javaOption("UseG1GC")) ? Collector.G1 : Collector.OTHER;
+        long pool = collector.poolBytes(memory, maxFrameBytes);
         ClientLimits derived = ClientLimits.of(memory, pool);
         if (!values.isGiven(DATA) && !values.isGiven(WATCHES)) {
             return derived.with(layout(0));

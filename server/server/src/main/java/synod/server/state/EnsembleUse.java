@@ -5,8 +5,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MemoryBudget;
+import synod.server.config.Collector;
 import synod.server.net.ConnectionBudget;
 import synod.service.capacity.HeapUse;
 import synod.service.zookeeper.ClientLimits;
@@ -23,6 +26,9 @@ public final class EnsembleUse {
 
     /** The size of a znode without its path and data. */
     private static final long ZNODE_BYTES = 100;
+
+    /** Smaller znodes leave little room unused with every collector. */
+    private static final long LARGE_ZNODE_BYTES = 8 << 10;
 
     /**
      * One server.
@@ -41,15 +47,19 @@ public final class EnsembleUse {
 
     private final List<ServerUse> servers;
     private final @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove;
+    private final Collector collector;
 
     /** Describes an ensemble that keeps its protocol. */
     public EnsembleUse(List<ServerUse> servers) {
-        this(servers, null);
+        this(servers, null, Collector.G1);
     }
 
     private EnsembleUse(
-            List<ServerUse> servers, @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove) {
+            List<ServerUse> servers,
+            @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove,
+            Collector collector) {
         this.servers = List.copyOf(servers);
+        this.collector = collector;
         this.duringMove = duringMove;
     }
 
@@ -60,7 +70,12 @@ public final class EnsembleUse {
      */
     public static EnsembleUse ofMove(
             List<ServerUse> servers, BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove) {
-        return new EnsembleUse(servers, duringMove);
+        return new EnsembleUse(servers, duringMove, Collector.G1);
+    }
+
+    /** Returns the same use on a server with another collector than G1. */
+    public EnsembleUse with(Collector other) {
+        return new EnsembleUse(servers, duringMove, other);
     }
 
     /** Returns the size of the tree, as the check before a switch of the protocol counts it. */
@@ -80,9 +95,36 @@ public final class EnsembleUse {
     /** Returns the memory of the data, as a server counts it. */
     public long dataBytes() {
         long counted = most("synod_memory_data_bytes");
-        return counted > 0
-                ? counted
-                : HeapUse.ofZnodes(most("znode_count"), most("ephemerals_count"), most("approximate_data_size"));
+        // Releases that end below the third level count too little for large values.
+        boolean isTooLow = most("synod_feature_level") < FeatureLevel.THIRD && znodeBytes() >= LARGE_ZNODE_BYTES;
+        long estimated = HeapUse.ofZnodes(most("znode_count"), most("ephemerals_count"), most("approximate_data_size"));
+        return counted == 0 || isTooLow ? Math.max(counted, estimated) : counted;
+    }
+
+    /** Returns the count for a znode of the average size. The figures of a server do not tell the single sizes. */
+    private long znodeBytes() {
+        return HeapUse.ofZnodes(1, 0, most("approximate_data_size") / Math.max(1, most("znode_count")));
+    }
+
+    /** Returns the heap that the collector needs for each counted byte of znodes of this size. */
+    private double wasteFactor(long heapBytes, long znodeBytes) {
+        return znodeBytes < LARGE_ZNODE_BYTES
+                ? 1
+                : (double) collector.layout(heapBytes).heapOfArray(znodeBytes) / znodeBytes;
+    }
+
+    /** Returns the part of this heap that the data takes, if all znodes have the average size. */
+    public long dataBytesIn(long heapBytes) {
+        return (long) (dataBytes() * wasteFactor(heapBytes, znodeBytes()));
+    }
+
+    /** Returns true if the data would exceed its limit in this heap if all znodes had the size that suits the collector least. */
+    public boolean dependsOnSizes(long heapBytes, int maxFrameBytes) {
+        double worst = LongStream.rangeClosed(1, MIB / LARGE_ZNODE_BYTES)
+                .mapToDouble(inMib -> wasteFactor(heapBytes, MIB / inMib))
+                .max()
+                .orElse(1);
+        return worst > 1 && above(limitsOf(heapBytes, maxFrameBytes, worst)).contains("data");
     }
 
     private HeapUse heapUse(boolean haveTls) {
@@ -140,9 +182,16 @@ public final class EnsembleUse {
         return Math.max(forUse / MIB, Math.max(forReplies, duringMove != null ? switchBytes() : 0) / MIB * 5 / 4 + 1);
     }
 
-    private ClientLimits limitsOf(long heapBytes, int maxFrameBytes) {
-        ClientLimits limits = HeapUse.limitsOf(heapBytes, maxFrameBytes);
-        return duringMove != null ? duringMove.apply(new MemoryBudget(heapBytes, heapBytes), limits) : limits;
+    /** Returns the limits of a server with this heap and this data, and without keys that begin with {@code synod.memory}. */
+    public ClientLimits limitsOf(long heapBytes, int maxFrameBytes) {
+        return limitsOf(heapBytes, maxFrameBytes, wasteFactor(heapBytes, znodeBytes()));
+    }
+
+    private ClientLimits limitsOf(long heapBytes, int maxFrameBytes, double wasteFactor) {
+        MemoryBudget memory = new MemoryBudget(heapBytes, heapBytes);
+        ClientLimits limits =
+                ClientLimits.of(memory, (long) (collector.poolBytes(memory, maxFrameBytes) / wasteFactor));
+        return duringMove != null ? duringMove.apply(memory, limits) : limits;
     }
 
     /** Returns sentences with the use and the heap for it. */
