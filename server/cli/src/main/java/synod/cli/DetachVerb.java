@@ -15,7 +15,7 @@ import synod.server.files.FolderOwner;
 /** Implements {@code synod detach}, which turns a stopped voter into a single server. */
 @Command(
         name = "detach",
-        description = "Recovers the data of one voter after a majority of the disks is lost.",
+        description = "Turns a stopped voter into a standalone server if the others are lost.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
