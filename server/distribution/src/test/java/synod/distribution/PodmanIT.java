@@ -136,7 +136,7 @@ final class PodmanIT extends PodTestCase {
     @CsvSource({"JMXAUTH=false, open", "JMXDISABLE=true, closed"})
     void variablesOfZooKeeperOpenThePortOfJmx(String variable, String state) throws Exception {
         start("-v data:/data -e JMXPORT=9010 -e " + variable);
-        assertThat(inside("nc -z localhost 9010 && echo open || echo closed")).isEqualTo(state);
+        assertThat(inside("nc -z localhost 9010 && echo open || echo closed")).isEqualTo(state + "\n");
     }
 
     @ParameterizedTest
