@@ -84,9 +84,6 @@ public final class ReplicaStart implements DiskReader {
                 settings.membership(),
                 settings.paxos(),
                 settings.zookeeper().reads() == ReadMode.LEASE);
-        if (settings.members().isLenient()) {
-            log.allowFoundingByQuorum();
-        }
     }
 
     /**
@@ -173,6 +170,10 @@ public final class ReplicaStart implements DiskReader {
         long seed = state.isSeed() ? loaded.identity() : 0;
         if (state.isSeed()) {
             services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
+        }
+        // A server that knows a switch has proof that its ensemble exists, even if its disk is empty.
+        if (settings.members().isLenient() && wayBack == null) {
+            log.allowFoundingByQuorum();
         }
         PaxosLog paxos = log.start(
                 opened,

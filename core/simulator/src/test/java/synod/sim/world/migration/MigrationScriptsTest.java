@@ -21,6 +21,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.members.MemberChanges;
+import synod.replica.members.MemberPolicy;
 import synod.replica.members.list.ServerList;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.paxos.PaxosReplica;
@@ -49,6 +50,7 @@ final class MigrationScriptsTest implements ServerOwner {
     private static final String LINES = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=n3:1:2\n";
 
     private int lostVotesPerMille;
+    private MemberPolicy policy = MemberPolicy.STRICT;
     private HostLimits limits = HostLimits.WIDE;
     private final Timeline timeline = new Timeline();
     private final SplittableRandom random = new SplittableRandom(1);
@@ -94,7 +96,8 @@ final class MigrationScriptsTest implements ServerOwner {
                 ZooKeeperSettings.tiny().withSecret(Sessions.ZOOKEEPER_SECRET),
                 1 << 20,
                 ZabMemory.TINY);
-        return ServerSetup.of(ReplicaSettings.tiny(server.id, members), JournalSettings.tiny())
+        ReplicaSettings replica = ReplicaSettings.tiny(server.id, members);
+        return ServerSetup.of(replica.withMembers(replica.members().withPolicy(policy)), JournalSettings.tiny())
                 .with(ServerProtocols.fromZab(zab));
     }
 
@@ -301,6 +304,38 @@ final class MigrationScriptsTest implements ServerOwner {
         single.start();
 
         awaitAll();
+    }
+
+    @Test
+    void emptyServersThatKnowASwitchFoundNoEnsembleOfTheirOwn() {
+        policy = MemberPolicy.ZOOKEEPER;
+        SimServer single = servers.get(0);
+        List<SimServer> removed = servers.subList(1, 3);
+        switchAll(servers, false);
+        changeMembers(single, "server.1=n1:1:2\n");
+        removed.forEach(SimServer::crashHere);
+        switchAll(List.of(single), true);
+        switchAll(List.of(single), false);
+        for (SimServer server : removed) {
+            server.exchange(server.newDisk());
+            cutOffAtSwitch.add(server.id);
+            server.start();
+        }
+        repeat("both learn the switch", () -> {}, cutOffAtSwitch::isEmpty);
+        single.crashHere();
+        removed.forEach(SimServer::crashHere);
+        network.heal();
+
+        removed.forEach(SimServer::start);
+        timeline.runUntil(timeline.now() + 60 * SECOND);
+
+        assertThat(removed).noneMatch(SimServer::usesZab).noneMatch(SimServer::isServing);
+        single.start();
+        awaitAll();
+        assertThat(servers.stream()
+                        .map(server -> Objects.requireNonNull(server.status()).ensembleId())
+                        .distinct())
+                .hasSize(1);
     }
 
     @Test
