@@ -3,6 +3,7 @@ package synod.sim.world.migration;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import synod.replica.Node;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
 import synod.replica.migration.ProtocolEnd;
@@ -174,10 +175,10 @@ public final class SwitchWorkload implements Workload {
     }
 
     private boolean isLeftBehind(SimServer node, SimServer leader, PaxosReplica replica) {
-        PaxosReplica old = node.replica();
+        Node old = node.node();
         return node.lastSwitch() < leader.lastSwitch()
                 && old != null
-                && old.status().ensembleId() != 0
+                && (node.usesZab() ? old.appliedSlot() > 0 : old.status().ensembleId() != 0)
                 && old.membership().all().stream()
                                 .filter(operator().membersAt(leader.lastSwitch())::contains)
                                 .count()
