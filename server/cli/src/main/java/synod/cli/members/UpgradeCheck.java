@@ -135,7 +135,10 @@ final class UpgradeCheck {
         if (!above.isEmpty()) {
             shortages.add(name + " has a heap of " + (heap >> 20) + " MiB, with which this release refuses "
                     + String.join(" and ", above) + " of this ensemble: restart it with -Xmx"
-                    + use.advisedHeapMiB(FRAME_BYTES) + "m");
+                    + use.advisedHeapMiB(FRAME_BYTES) + "m"
+                    + (use.dataBytesIn(heap) > use.dataBytes()
+                            ? ". This assumes that all znodes have the average size"
+                            : ""));
         } else if (!isUpgraded && use.dependsOnSizes(heap, FRAME_BYTES)) {
             notes.add("With " + server.collector().title() + ", large values need more heap than this check can see. If"
                     + " values above 100 kB are much of the data, restart " + name
