@@ -44,6 +44,7 @@ final class Bootstrap {
     /** True if the stand-in that this voter follows has given up. */
     private boolean isReleased;
 
+    private boolean isForbidden;
     private long nextAskAt;
 
     /** @param quorum null if the founding needs all voters */
@@ -66,6 +67,11 @@ final class Bootstrap {
         // Voters with other initial data, or none, refuse this digest. They cannot form one ensemble.
         this.initialDigest = digest(members.membership(), seed);
         this.nextAskAt = now;
+    }
+
+    /** This node knows that its ensemble exists. It only asks for the identity, and neither founds nor follows a founder. */
+    void forbidFounding() {
+        isForbidden = true;
     }
 
     /** Result of an answer. */
@@ -110,7 +116,7 @@ final class Bootstrap {
     }
 
     private boolean isFounder() {
-        return isLowest() || (quorum != null && quorum.isFounder() && followedDiskId() == 0);
+        return !isForbidden && (isLowest() || (quorum != null && quorum.isFounder() && followedDiskId() == 0));
     }
 
     /** Returns the node that this voter follows; the lowest voter if it follows none. */
@@ -136,7 +142,7 @@ final class Bootstrap {
     /** Answers the founder. From now on this voter follows the disk id of the request. */
     void onBootstrapRequest(NodeId from, Message.BootstrapRequest request, Effects<Message, Record, Value> out) {
         ReplicaIdentity identity = identityStore.identity();
-        if (!mayFollow(from)) {
+        if (isForbidden || !mayFollow(from)) {
             out.note(Ignored.of(IgnoreReason.OTHER_FOUNDER));
             return;
         }

@@ -104,6 +104,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         votingStatus.allowFoundingByQuorum();
     }
 
+    /** Keeps this node out of each founding, because the host knows that the ensemble exists. Call it before the first step. */
+    public void forbidFounding() {
+        votingStatus.forbidFounding();
+    }
+
     /**
      * Lets chosen values leave the memory before a snapshot has them. The host must then carry out each {@link JournalNote}. Call it before
      * the first step.

@@ -25,6 +25,8 @@ final class VotingStatus {
     /** Null if a founding needs all voters. */
     private @Nullable QuorumFounding quorumFounding;
 
+    private boolean isFoundingForbidden;
+
     /** True from the formation of the ensemble until {@link #hasBecomeReady} reports it. */
     private boolean isJustFormed;
 
@@ -83,6 +85,10 @@ final class VotingStatus {
 
     void allowFoundingByQuorum() {
         quorumFounding = new QuorumFounding(members);
+    }
+
+    void forbidFounding() {
+        isFoundingForbidden = true;
     }
 
     /** Notes that another node runs. */
@@ -196,6 +202,9 @@ final class VotingStatus {
         } else {
             Bootstrap begun =
                     new Bootstrap(members, settings, random, identityStore, quorumFounding, restored.seed(), now);
+            if (isFoundingForbidden) {
+                begun.forbidFounding();
+            }
             bootstrap = begun;
             onOutcome(now, begun.formIfComplete(out), out);
         }

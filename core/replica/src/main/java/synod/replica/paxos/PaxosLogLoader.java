@@ -46,6 +46,7 @@ public final class PaxosLogLoader {
 
     private long lastSlot;
     private boolean mayQuorumFound;
+    private boolean isFoundingForbidden;
     private Ballot impliedPromise = Ballot.ZERO;
 
     /**
@@ -63,6 +64,11 @@ public final class PaxosLogLoader {
     /** See {@link MultiPaxos#allowFoundingByQuorum}. */
     void allowFoundingByQuorum() {
         mayQuorumFound = true;
+    }
+
+    /** See {@link MultiPaxos#forbidFounding}. */
+    void forbidFounding() {
+        isFoundingForbidden = true;
     }
 
     /**
@@ -241,7 +247,9 @@ public final class PaxosLogLoader {
                 first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);
         MultiPaxos core = MultiPaxos.restore(self, settings, restored, now);
         core.relyOnJournal(leftOut);
-        if (mayQuorumFound) {
+        if (isFoundingForbidden) {
+            core.forbidFounding();
+        } else if (mayQuorumFound) {
             core.allowFoundingByQuorum();
         }
         if (opened.isForgetful() || damage == Damage.RECORDS) {

@@ -54,6 +54,7 @@ public final class ReplicaStart implements DiskReader {
     private final HeapWatch watch;
     private final Consumer<ZooKeeperState> whenLoaded;
     private @Nullable WayBack wayBack;
+    private boolean knowsSwitch;
     private Durability durability = Durability.DEFAULT;
     private long waitedNanos;
     private long wrongSlot;
@@ -97,6 +98,11 @@ public final class ReplicaStart implements DiskReader {
     /** Sets when the replica may vote, and the boot of its machine. */
     public void use(Durability chosen) {
         durability = chosen;
+    }
+
+    /** Reports that the folder knows a switch of the protocol. That proves that the ensemble exists, so an empty server founds none. */
+    public void afterSwitch() {
+        knowsSwitch = true;
     }
 
     /** Allows the replica to return to ZAB. */
@@ -171,8 +177,9 @@ public final class ReplicaStart implements DiskReader {
         if (state.isSeed()) {
             services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
         }
-        // A server that knows a switch has proof that its ensemble exists, even if its disk is empty.
-        if (settings.members().isLenient() && wayBack == null) {
+        if (knowsSwitch && !state.hasSnapshot()) {
+            log.forbidFounding();
+        } else if (settings.members().isLenient()) {
             log.allowFoundingByQuorum();
         }
         PaxosLog paxos = log.start(

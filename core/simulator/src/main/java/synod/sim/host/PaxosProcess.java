@@ -39,6 +39,9 @@ final class PaxosProcess extends SimProcess implements Ports {
                 since == null ? setup.replica() : setup.replica().after(since);
         ReplicaStart loader = new ReplicaStart(
                 settings, setup.services(), HeapWatch.NONE, state -> server.owner.onLoaded(server, state));
+        if (since != null) {
+            loader.afterSwitch();
+        }
         if (wayBack != null) {
             loader.allow(wayBack.apply(this));
         }

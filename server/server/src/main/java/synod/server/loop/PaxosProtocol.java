@@ -48,6 +48,7 @@ final class PaxosProtocol implements NodeProtocol {
     private @Nullable ElectionLinks elections;
 
     private @Nullable WayBack wayBack;
+    private boolean knowsSwitch;
     private boolean hasNewFiles;
 
     /** The services of the last {@link #open}. */
@@ -90,6 +91,7 @@ final class PaxosProtocol implements NodeProtocol {
                 peers,
                 new RivalWatch(
                         settings, peers, fatalExit, () -> services != null && services.isUnwritten(), loop::hold));
+        knowsSwitch = since != null;
         ZabNodeSettings zab = settings.zab();
         if (zab != null && since != null) {
             elections = new ElectionLinks(sockets, zab.links(), loop, names);
@@ -140,7 +142,9 @@ final class PaxosProtocol implements NodeProtocol {
         ReplicaStart loader = new ReplicaStart(
                 settings.replica().withMembers(lines), empty, HeapGuard.of(settings, fatalExit), whenLoaded);
         loader.use(new Durability(settings.durability(), new MachineBoot(settings.journalFolder()).number()));
-
+        if (knowsSwitch) {
+            loader.afterSwitch();
+        }
         if (wayBack != null) {
             loader.allow(wayBack);
         }

@@ -339,6 +339,38 @@ final class MigrationScriptsTest implements ServerOwner {
     }
 
     @Test
+    void emptyServersFoundNoEnsembleEvenIfTheyWereAllVotersAtTheSwitch() {
+        SimServer survivor = servers.get(0);
+        List<SimServer> first = servers.subList(1, 3);
+        switchAll(servers, false);
+        changeMembers(servers.get(1), "server.2=n2:1:2\nserver.3=n3:1:2\n");
+        survivor.crashHere();
+        switchAll(first, true);
+        switchAll(first, false);
+        survivor.exchange(survivor.newDisk());
+        survivor.start();
+        changeMembers(servers.get(1), LINES);
+        awaitAll();
+        for (SimServer server : first) {
+            server.crashHere();
+            server.exchange(server.newDisk());
+        }
+        for (SimServer server : first) {
+            cutOffAtSwitch.add(server.id);
+            server.start();
+            repeat("it learns the switch", () -> {}, cutOffAtSwitch::isEmpty);
+        }
+        servers.forEach(SimServer::crashHere);
+        network.heal();
+
+        first.forEach(SimServer::start);
+        timeline.runUntil(timeline.now() + 60 * SECOND);
+
+        assertThat(first).noneMatch(SimServer::usesZab);
+        assertThat(first).as("servers with an empty tree").noneMatch(SimServer::isServing);
+    }
+
+    @Test
     void observerThatWasTheOnlyVoterFetchesASnapshotFromItsSuccessor() {
         SimServer former = servers.get(0);
         SimServer successor = servers.get(1);
