@@ -3,7 +3,6 @@ package synod.sim.world.migration;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import synod.replica.Node;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
 import synod.replica.migration.ProtocolEnd;
@@ -175,10 +174,10 @@ public final class SwitchWorkload implements Workload {
     }
 
     private boolean isLeftBehind(SimServer node, SimServer leader, PaxosReplica replica) {
-        Node old = node.node();
+        PaxosReplica old = node.replica();
         return node.lastSwitch() < leader.lastSwitch()
                 && old != null
-                && (node.usesZab() ? old.appliedSlot() > 0 : old.status().ensembleId() != 0)
+                && old.status().ensembleId() != 0
                 && old.membership().all().stream()
                                 .filter(operator().membersAt(leader.lastSwitch())::contains)
                                 .count()
