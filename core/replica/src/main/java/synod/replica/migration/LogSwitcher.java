@@ -201,16 +201,20 @@ public final class LogSwitcher implements Switcher {
     }
 
     private boolean isMissed(NodeId from, ProtocolSwitch change) {
-        boolean isFinished = applier.appliedSlot() > 0 && !isMigrating();
         boolean mayStillApply = log.leader() != null
                 || log.chosenUpTo() > applier.appliedSlot()
                 || (applier.end() != null && applied == null);
-        return !isFinished
+        return !isFinished()
                 && !mayStillApply
                 && change.zxid() > host.state.zxid()
                 && (change.names(self, diskId)
                         || change.concerns(log.membership(), from)
                         || (isBlank() && log.membership().contains(from)));
+    }
+
+    /** Returns true if no switch can follow. A server that still waits for the first state of the log cannot tell. */
+    private boolean isFinished() {
+        return applier.appliedSlot() > 0 && !isMigrating();
     }
 
     /** Returns true if this server has switched as an empty disk, and has not joined the log yet. It has no data to lose. */
@@ -313,7 +317,7 @@ public final class LogSwitcher implements Switcher {
                 peers.send(member, own);
             }
             // A server that knows a later switch answers with that one.
-            if (isBlank() || (isMigrating() && !reports.containsKey(member))) {
+            if (isBlank() || (!isFinished() && !reports.containsKey(member))) {
                 back.port().sendToElection(member, new ElectionMessage.Switched(back.since()));
             }
         }

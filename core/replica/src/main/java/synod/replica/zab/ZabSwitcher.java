@@ -232,7 +232,8 @@ final class ZabSwitcher implements Switcher {
                 && !zab.isServing()
                 && (change.names(self, diskId)
                         || change.concerns(zab.members().membership(), from)
-                        || joinsSingleServer(from, change))) {
+                        || joinsSingleServer(from, change)
+                        || isQuorumAlone(from))) {
             leave(change, null);
         }
     }
@@ -242,6 +243,11 @@ final class ZabSwitcher implements Switcher {
         return core.get().lastLogged() == Zxid.UNKNOWN
                 && core.get().members().membership().contains(from)
                 && change.members().membership().all().equals(List.of(from));
+    }
+
+    /** ZAB would follow such a server on its word alone, and that server has each committed transaction. So this one gives up only a copy. */
+    private boolean isQuorumAlone(NodeId server) {
+        return core.get().members().membership().isQuorum(server::equals);
     }
 
     /** Takes a committed transaction. Returns true if it is the switch. */

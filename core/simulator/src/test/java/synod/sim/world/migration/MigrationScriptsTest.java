@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalExtent;
 import synod.journal.JournalRecord;
@@ -275,6 +276,59 @@ final class MigrationScriptsTest implements ServerOwner {
         awaitAll();
 
         assertThat(removed.lastSwitch()).isEqualTo(asked.lastSwitch());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void removedServerThatNeverGotTheStateLearnsTheLastSwitch(int missedSwitches) {
+        SimServer removed = servers.get(0);
+        List<SimServer> others = servers.subList(1, 3);
+        // The leader has not noticed the cut yet, so its switch names the disk of this server.
+        network.partition(1L << removed.id.value(), false, true);
+        switchAll(others, false);
+        cutOffAtSwitch.add(removed.id);
+        network.heal();
+        repeat("it learns the switch", () -> {}, cutOffAtSwitch::isEmpty);
+        changeMembers(others.get(0), "server.2=n2:1:2\nserver.3=n3:1:2\n");
+        for (int i = 0; i < missedSwitches; i++) {
+            switchAll(others, i % 2 == 0);
+        }
+
+        network.heal();
+
+        awaitLastSwitch(removed, others.get(0));
+        changeMembers(others.get(0), LINES);
+        awaitAll();
+    }
+
+    private void awaitLastSwitch(SimServer late, SimServer member) {
+        repeat(late.id + " learns the last switch", () -> {}, () -> late.lastSwitch() == member.lastSwitch());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "true, 2", "true, 3"})
+    void removedServerThatFollowsASingleVoterLearnsItsSwitch(boolean restarts, int missedSwitches) {
+        SimServer single = servers.get(0);
+        SimServer removed = servers.get(2);
+        switchAll(servers, false);
+        changeMembers(single, "server.1=n1:1:2\n");
+        servers.subList(1, 3).forEach(SimServer::crashHere);
+        switchAll(List.of(single), true);
+        removed.exchange(removed.newDisk());
+        removed.start();
+        repeat("it follows with data", () -> {}, removed::isServing);
+        network.isolate(removed.id);
+        if (restarts) {
+            removed.crashHere();
+        }
+        for (int i = 0; i < missedSwitches; i++) {
+            switchAll(List.of(single), i % 2 == 1);
+        }
+
+        network.heal();
+        removed.start();
+
+        awaitLastSwitch(removed, single);
     }
 
     @Test
