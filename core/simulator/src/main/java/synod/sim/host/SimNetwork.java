@@ -110,6 +110,8 @@ public final class SimNetwork implements Peers {
     private final long[] isolatedUntil;
 
     private long carried;
+    private long latestArrival;
+    private long heldUntil;
 
     /**
      * Creates a network for the servers 1 to {@code size}.
@@ -311,6 +313,7 @@ public final class SimNetwork implements Peers {
         long at = Math.max(timeline.now(), path.busyUntil - Math.max(0, path.cloggedUntil - timeline.now()))
                 + path.delayNanos();
         path.lastArrival = now.reorders() ? at : Math.max(at, path.lastArrival);
+        latestArrival = Math.max(latestArrival, path.lastArrival);
         path.inFlight++;
         SimServer from = server(path.from);
         SimServer to = server(path.to);
@@ -460,8 +463,14 @@ public final class SimNetwork implements Peers {
         });
     }
 
+    /** Returns the time at which the last message from before the last {@link #heal} arrives. */
+    public long heldUntil() {
+        return heldUntil;
+    }
+
     /** Repairs all paths. */
     public void heal() {
+        heldUntil = latestArrival;
         for (Path path : paths) {
             isolatedUntil[path.from.value()] = 0;
             path.cloggedUntil = 0;

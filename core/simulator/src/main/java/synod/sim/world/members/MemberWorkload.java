@@ -169,7 +169,8 @@ public final class MemberWorkload implements Workload {
             node.start();
         }
         long end = world.now() + RETURN_NANOS;
-        long otherMembersAt = world.now();
+        // A request of the operator can still be on a path that was clogged.
+        long otherMembersAt = Math.max(world.now(), world.network().heldUntil());
         // An earlier proposal may still be chosen, and the last change needs some time to be complete.
         while (world.now() - otherMembersAt < 3 * SECOND) {
             if (world.now() >= end) {
@@ -184,7 +185,7 @@ public final class MemberWorkload implements Workload {
             propose(world, next(world, first));
             world.runUntil(world.now() + SECOND / 5);
             if (!world.nodes().stream().allMatch(node -> hasMembers(node, first))) {
-                otherMembersAt = world.now();
+                otherMembersAt = Math.max(otherMembersAt, world.now());
             }
         }
     }
