@@ -188,7 +188,11 @@ public final class ReconfigWorkload implements Workload {
      * its votes in that time, the two failures can leave no quorum.
      */
     private void endIfNewVoterCameTooLate(World world) {
-        PaxosReplica any = world.nodes().get(0).replica();
+        PaxosReplica any = world.nodes().stream()
+                .filter(node -> !hasLostVotes(node))
+                .findFirst()
+                .map(SimServer::replica)
+                .orElse(null);
         if (any == null) {
             return;
         }
@@ -199,7 +203,7 @@ public final class ReconfigWorkload implements Workload {
             if (members.indexOf(node.id) < 0) {
                 continue;
             }
-            if (replica == null || !replica.membership().equals(members)) {
+            if (replica == null || !(hasLostVotes(node) || replica.membership().equals(members))) {
                 return;
             }
             if (!replica.log().isVoting()) {
@@ -216,6 +220,12 @@ public final class ReconfigWorkload implements Workload {
                 && 2 * withoutVote.size() >= members.voters().size()) {
             throw new TooManyFaultsException("disk lost before an absent voter had joined");
         }
+    }
+
+    /** A server whose disk was emptied knows only the first members until it hears from a leader. */
+    private static boolean hasLostVotes(SimServer node) {
+        PaxosReplica replica = node.replica();
+        return node.mayLoseDisk() && replica != null && !replica.log().isVoting();
     }
 
     @Override
