@@ -384,6 +384,9 @@ public final class NodeLifecycle {
         if (replica.members().dropsQuorum()) {
             return OperatorLog.Wait.DROPPED_VOTERS;
         }
+        if (state.protocol().knowsSwitch()) {
+            return OperatorLog.Wait.SWITCHED_ENSEMBLE;
+        }
         return replica.members().settings().isLenient() ? OperatorLog.Wait.QUORUM : OperatorLog.Wait.ALL_VOTERS;
     }
 

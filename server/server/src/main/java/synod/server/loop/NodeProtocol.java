@@ -39,6 +39,11 @@ interface NodeProtocol {
     /** Tells that the next {@link #open} finds files that a switch has just written for a disk that it names. */
     default void expectNewFiles() {}
 
+    /** Returns true if a switch has brought this server to Multi-Paxos. */
+    default boolean knowsSwitch() {
+        return false;
+    }
+
     /**
      * Opens the files and reads the data. Not for the event loop.
      *

@@ -126,6 +126,11 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
+    public boolean knowsSwitch() {
+        return knowsSwitch;
+    }
+
+    @Override
     public void expectNewFiles() {
         hasNewFiles = true;
     }

@@ -186,6 +186,10 @@ final class LeadershipLog {
                     "not serving clients yet: the other servers do not list this one. Add it with bin/synod member add or reconfig."
                             + " With {} on all servers, it serves without a vote before that",
                     MemberPolicy.ZOOKEEPER_LINE);
+        } else if (status.ensembleId() == 0 && wait == OperatorLog.Wait.SWITCHED_ENSEMBLE) {
+            log.info(
+                    "not serving clients yet: the ensemble has switched its protocol without this server, which must copy the data from it. {}",
+                    nextStep());
         } else if (status.ensembleId() == 0 && wait == OperatorLog.Wait.QUORUM) {
             log.info(
                     "not serving clients yet: a new ensemble starts when a quorum of its voters is connected, and each voter that has"

@@ -29,6 +29,8 @@ public final class OperatorLog {
         ALL_VOTERS,
         /** A quorum founds the ensemble. */
         QUORUM,
+        /** The ensemble answers whose switch of the protocol this server knows. Such a server founds none. */
+        SWITCHED_ENSEMBLE,
         /** The ensemble adds this server. */
         ADDITION,
         /** The voters return that the file has dropped. Those that it keeps are no quorum. */

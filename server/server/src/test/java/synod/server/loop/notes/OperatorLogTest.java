@@ -237,6 +237,16 @@ final class OperatorLogTest {
     }
 
     @Test
+    void promisesNoNewEnsembleAfterASwitch() {
+        disconnected = List.of(TWO);
+        log.remind(status(0, null), OperatorLog.Wait.SWITCHED_ENSEMBLE, 5 * SECOND_NANOS);
+        assertThat(lines())
+                .containsExactly(
+                        "INFO not serving clients yet: the ensemble has switched its protocol without this server, which must copy the"
+                                + " data from it. Server 2 is not connected: start it, or check the network");
+    }
+
+    @Test
     void logsThatServerDoesNotVoteYet() {
         log.onNote(new ConsensusNote.Recovering(0), 0);
         log.onNote(new ReplicaNote.Serving(ONE), 0);
