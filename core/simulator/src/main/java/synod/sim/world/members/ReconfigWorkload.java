@@ -189,7 +189,7 @@ public final class ReconfigWorkload implements Workload {
      */
     private void endIfNewVoterCameTooLate(World world) {
         PaxosReplica any = world.nodes().stream()
-                .filter(node -> !hasLostVotes(node))
+                .filter(node -> !isEmptied(node))
                 .findFirst()
                 .map(SimServer::replica)
                 .orElse(null);
@@ -203,7 +203,7 @@ public final class ReconfigWorkload implements Workload {
             if (members.indexOf(node.id) < 0) {
                 continue;
             }
-            if (replica == null || !(hasLostVotes(node) || replica.membership().equals(members))) {
+            if (replica == null || !(isEmptied(node) || replica.membership().equals(members))) {
                 return;
             }
             if (!replica.log().isVoting()) {
@@ -223,9 +223,12 @@ public final class ReconfigWorkload implements Workload {
     }
 
     /** A server whose disk was emptied knows only the first members until it hears from a leader. */
-    private static boolean hasLostVotes(SimServer node) {
+    private static boolean isEmptied(SimServer node) {
         PaxosReplica replica = node.replica();
-        return node.mayLoseDisk() && replica != null && !replica.log().isVoting();
+        return node.mayLoseDisk()
+                && replica != null
+                && !replica.log().isVoting()
+                && replica.members().newestVersion() == 0;
     }
 
     @Override
