@@ -197,10 +197,16 @@ public final class ZabStart implements DiskReader {
     private ZabMembers members() {
         if (since != null
                 && settings.zab().isReconfigurable()
-                && since.members().version() > settings.membersVersion()) {
+                && since.members().version() > settings.membersVersion()
+                && !needsSuccessor(since)) {
             return since.members();
         }
         return new ZabMembers(settings.membersVersion(), settings.membership());
+    }
+
+    /** A former single voter without data can copy them only from a later voter, which the members of the switch would not let it find. */
+    private boolean needsSuccessor(ProtocolSwitch last) {
+        return header == null && last.members().membership().isQuorum(settings.self()::equals);
     }
 
     /**

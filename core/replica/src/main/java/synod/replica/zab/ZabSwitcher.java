@@ -242,7 +242,7 @@ final class ZabSwitcher implements Switcher {
     private boolean joinsSingleServer(NodeId from, ProtocolSwitch change) {
         return core.get().lastLogged() == Zxid.UNKNOWN
                 && core.get().members().membership().contains(from)
-                && change.members().membership().all().equals(List.of(from));
+                && change.members().membership().all().size() == 1;
     }
 
     /** ZAB would follow such a server on its word alone, and that server has each committed transaction. So this one gives up only a copy. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalExtent;
 import synod.journal.JournalRecord;
@@ -50,6 +51,8 @@ final class MigrationScriptsTest implements ServerOwner {
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final String LINES = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=n3:1:2\n";
 
+    private String fileLines = LINES;
+    private long fileVersion;
     private int lostVotesPerMille;
     private MemberPolicy policy = MemberPolicy.STRICT;
     private HostLimits limits = HostLimits.WIDE;
@@ -87,11 +90,11 @@ final class MigrationScriptsTest implements ServerOwner {
 
     @Override
     public ServerSetup setup(SimServer server) {
-        Membership members = ServerList.parse(LINES).membership();
+        Membership members = ServerList.parse(fileLines).membership();
         ZabReplicaSettings zab = new ZabReplicaSettings(
                 server.id,
                 members,
-                0,
+                fileVersion,
                 ZabSettings.tiny().withReconfiguration(true),
                 SnapshotSettings.TINY,
                 ZooKeeperSettings.tiny().withSecret(Sessions.ZOOKEEPER_SECRET),
@@ -338,6 +341,80 @@ final class MigrationScriptsTest implements ServerOwner {
         assertThat(servers).extracting(SimServer::lastSwitch).containsOnly(single.lastSwitch());
     }
 
+    @ParameterizedTest
+    @EnumSource(MemberPolicy.class)
+    void emptiedFormerSingleVoterServesOnlyWithTheDataOfTheOthers(MemberPolicy ofAll) {
+        policy = ofAll;
+        SimServer former = switchAloneAndGrow();
+        former.crashHere();
+        former.exchange(former.newDisk());
+        cutOffAtSwitch.add(former.id);
+
+        former.start();
+        awaitLastSwitch(former, servers.get(1));
+        timeline.runUntil(timeline.now() + 60 * SECOND);
+
+        assertThat(former.isServing()).as("serves an empty tree").isFalse();
+        network.heal();
+        awaitAll();
+        assertThat(ensembles()).hasSize(1);
+    }
+
+    private List<Long> ensembles() {
+        return servers.stream()
+                .map(server -> Objects.requireNonNull(server.status()).ensembleId())
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void emptyServerLearnsTheSwitchOfASingleVoterThatIsDown() {
+        SimServer former = switchAloneAndGrow();
+        SimServer emptied = servers.get(2);
+        former.crashHere();
+        emptied.crashHere();
+        emptied.exchange(emptied.newDisk());
+
+        emptied.start();
+
+        awaitLastSwitch(emptied, servers.get(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void emptiedFormerSingleVoterFollowsItsSuccessorWithZab(boolean hadObserver) {
+        SimServer former = servers.get(0);
+        SimServer successor = servers.get(1);
+        List<SimServer> both = List.of(former, successor);
+        List<SimServer> members = hadObserver ? both : List.of(former);
+        switchAll(servers, false);
+        changeMembers(former, "server.1=n1:1:2\n" + (hadObserver ? "server.2=n2:1:2:observer\n" : ""));
+        servers.subList(members.size(), 3).forEach(SimServer::crashHere);
+        switchAll(members, true);
+        if (!hadObserver) {
+            successor.exchange(successor.newDisk());
+            successor.start();
+            repeat("it follows with data", () -> {}, successor::isServing);
+        }
+        timeline.runUntil(timeline.now() + 5 * SECOND);
+        // Files of a newer version stand for a reconfig.
+        both.forEach(SimServer::crashHere);
+        fileLines = "server.1=n1:1:2:observer\nserver.2=n2:1:2\n";
+        fileVersion = 1L << 40;
+        both.forEach(SimServer::start);
+        repeat("the new members", () -> {}, () -> both.stream().allMatch(SimServer::isServing));
+        former.crashHere();
+        former.exchange(former.newDisk());
+        fileVersion = 0;
+
+        for (int starts = 0; starts < 2; starts++) {
+            former.start();
+            repeat("it serves", () -> {}, former::isServing);
+            assertThat(Objects.requireNonNull(former.status()).leader()).isEqualTo(successor.id);
+            former.crashHere();
+        }
+    }
+
     @Test
     void formerSingleVoterFetchesASnapshotFromTheOthers() {
         SimServer single = switchAloneAndGrow();
@@ -386,10 +463,7 @@ final class MigrationScriptsTest implements ServerOwner {
         assertThat(removed).noneMatch(SimServer::usesZab).noneMatch(SimServer::isServing);
         single.start();
         awaitAll();
-        assertThat(servers.stream()
-                        .map(server -> Objects.requireNonNull(server.status()).ensembleId())
-                        .distinct())
-                .hasSize(1);
+        assertThat(ensembles()).hasSize(1);
     }
 
     @Test
