@@ -1,6 +1,7 @@
 package synod.replica.migration.files;
 
 import java.util.List;
+import synod.journal.Disk;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
 import synod.kernel.NodeId;
@@ -33,8 +34,9 @@ public final class NextProtocol {
             throw SwitchRule.ZXIDS_GROW.broken("the state has the zxid " + Zxid.text(last.zxid()));
         }
         if (!end.isNamed()) {
-
-            files.replace(change, (journal, snapshots) -> {});
+            // The journal is blank, but it exists. A server takes a folder without one for a loss of its data.
+            files.replace(
+                    change, (journal, snapshots) -> open(journal, settings).close());
             return;
         }
         ZooKeeperState first = last == null ? null : last.copyForSwitch(change.zxid());
@@ -48,8 +50,7 @@ public final class NextProtocol {
                 NewState.write(
                         first, change.featureLevel(), change.members().membership(), SnapshotStore.open(snapshots));
             }
-            try (Journal log =
-                    Journal.open(journal, settings, (position, entry) -> {}).journal()) {
+            try (Journal log = open(journal, settings)) {
                 log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));
                 // A voter that lacks the first snapshot, or loses it, must not report its slot as free.
                 log.append(JournalEntries.of(new Record.ChosenUpTo(NewState.SLOT, NewState.SLOT)));
@@ -60,5 +61,9 @@ public final class NextProtocol {
         if (first != null) {
             files.deleteOld(change);
         }
+    }
+
+    private static Journal open(Disk disk, JournalSettings settings) {
+        return Journal.open(disk, settings, (position, entry) -> {}).journal();
     }
 }
