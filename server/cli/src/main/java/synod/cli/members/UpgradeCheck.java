@@ -137,12 +137,14 @@ final class UpgradeCheck {
                     + String.join(" and ", above) + " of this ensemble: restart it with -Xmx"
                     + use.advisedHeapMiB(FRAME_BYTES) + "m"
                     + (use.dataBytesIn(heap) > use.dataBytes()
-                            ? ". This assumes that all znodes have the average size"
+                            ? ", or with G1. This assumes the size of values that suits "
+                                    + server.collector().title() + " least"
                             : ""));
         } else if (!isUpgraded && use.dependsOnSizes(heap, FRAME_BYTES)) {
             notes.add("With " + server.collector().title() + ", large values need more heap than this check can see. If"
                     + " values above 100 kB are much of the data, restart " + name
-                    + " with G1 or a larger heap. Otherwise it may refuse writes that add data.");
+                    + " with G1 or -Xmx" + use.withLargeValues().advisedHeapMiB(FRAME_BYTES)
+                    + "m. Otherwise it may refuse writes that add data, or run out of memory.");
         } else if (limit > 0 && !server.reportsRoomFor("data")) {
             notes.add(
                     "The data is full at " + name + ". "

@@ -173,6 +173,20 @@ class UpgradeCheckTest {
                 .isEqualTo(isNoted);
     }
 
+    /** The data are 925 values of 135 kB, beside some small znodes. A server with Shenandoah needs 400 MiB for them. */
+    @ParameterizedTest
+    @CsvSource({"925, true", "1020, true", "1300, true", "9000, true", "100000, false"})
+    void namedHeapHoldsLargeValuesAmongSmallOnes(long znodes, boolean isProblem) {
+        UpgradeCheck check = checkWith("Shenandoah Pauses", 3, znodes, 925L * 135_000 / znodes, 133, 147);
+
+        assertThat(!check.problems().isEmpty()).isEqualTo(isProblem);
+        assertThat(check.lines())
+                .filteredOn(line -> line.contains("server 1") && line.contains("-Xmx"))
+                .singleElement()
+                .satisfies(line -> assertThat(Long.parseLong(line.replaceAll(".*-Xmx(\\d+)m.*", "$1")))
+                        .isBetween(450L, 600L));
+    }
+
     @Test
     void upgradedServerKnowsItsLimitBetterThanTheAverageTells() {
         metrics.replaceAll((address, page) -> page.replace("1.0", NEW));

@@ -13,6 +13,7 @@ import synod.server.config.Collector;
 import synod.server.net.ConnectionBudget;
 import synod.service.capacity.HeapUse;
 import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.HeapLayout;
 
 /**
  * The use of a running ensemble, compared with the limits of this release. The ensemble can run Apache ZooKeeper or an earlier Synod.
@@ -48,18 +49,21 @@ public final class EnsembleUse {
     private final List<ServerUse> servers;
     private final @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove;
     private final Collector collector;
+    private final boolean assumesLargeValues;
 
     /** Describes an ensemble that keeps its protocol. */
     public EnsembleUse(List<ServerUse> servers) {
-        this(servers, null, Collector.G1);
+        this(servers, null, Collector.G1, false);
     }
 
     private EnsembleUse(
             List<ServerUse> servers,
             @Nullable BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove,
-            Collector collector) {
+            Collector collector,
+            boolean assumesLargeValues) {
         this.servers = List.copyOf(servers);
         this.collector = collector;
+        this.assumesLargeValues = assumesLargeValues;
         this.duringMove = duringMove;
     }
 
@@ -70,12 +74,17 @@ public final class EnsembleUse {
      */
     public static EnsembleUse ofMove(
             List<ServerUse> servers, BiFunction<MemoryBudget, ClientLimits, ClientLimits> duringMove) {
-        return new EnsembleUse(servers, duringMove, Collector.G1);
+        return new EnsembleUse(servers, duringMove, Collector.G1, false);
     }
 
     /** Returns the same use on a server with another collector than G1. */
     public EnsembleUse with(Collector other) {
-        return new EnsembleUse(servers, duringMove, other);
+        return new EnsembleUse(servers, duringMove, other, assumesLargeValues);
+    }
+
+    /** Returns the same use if large values are most of the data, although the average znode is small. */
+    public EnsembleUse withLargeValues() {
+        return new EnsembleUse(servers, duringMove, collector, true);
     }
 
     /** Returns the size of the tree, as the check before a switch of the protocol counts it. */
@@ -106,25 +115,32 @@ public final class EnsembleUse {
         return HeapUse.ofZnodes(1, 0, most("approximate_data_size") / Math.max(1, most("znode_count")));
     }
 
-    /** Returns the heap that the collector needs for each counted byte of znodes of this size. */
-    private double wasteFactor(long heapBytes, long znodeBytes) {
-        return znodeBytes < LARGE_ZNODE_BYTES
-                ? 1
-                : (double) collector.layout(heapBytes).heapOfArray(znodeBytes) / znodeBytes;
-    }
-
-    /** Returns the part of this heap that the data takes, if all znodes have the average size. */
-    public long dataBytesIn(long heapBytes) {
-        return (long) (dataBytes() * wasteFactor(heapBytes, znodeBytes()));
-    }
-
-    /** Returns true if the data would exceed its limit in this heap if all znodes had the size that suits the collector least. */
-    public boolean dependsOnSizes(long heapBytes, int maxFrameBytes) {
-        double worst = LongStream.rangeClosed(1, MIB / LARGE_ZNODE_BYTES)
-                .mapToDouble(inMib -> wasteFactor(heapBytes, MIB / inMib))
+    /**
+     * Returns the heap that the collector needs for each counted byte. Large values count with the size that suits it least, because a few
+     * small znodes can move the average from the worst size to the best one.
+     */
+    private double wasteFactor(long heapBytes) {
+        if (!assumesLargeValues && znodeBytes() < LARGE_ZNODE_BYTES) {
+            return 1;
+        }
+        HeapLayout layout = collector.layout(heapBytes);
+        return LongStream.rangeClosed(1, MIB / LARGE_ZNODE_BYTES)
+                .map(inMib -> MIB / inMib)
+                .mapToDouble(bytes -> (double) layout.heapOfArray(bytes) / bytes)
                 .max()
                 .orElse(1);
-        return worst > 1 && above(limitsOf(heapBytes, maxFrameBytes, worst)).contains("data");
+    }
+
+    /** Returns the most that the data can take of this heap. */
+    public long dataBytesIn(long heapBytes) {
+        return (long) (dataBytes() * wasteFactor(heapBytes));
+    }
+
+    /** Returns true if large values among many small znodes could make the data exceed its limit in this heap. */
+    public boolean dependsOnSizes(long heapBytes, int maxFrameBytes) {
+        EnsembleUse worst = withLargeValues();
+        return worst.wasteFactor(heapBytes) > 1
+                && above(worst.limitsOf(heapBytes, maxFrameBytes)).contains("data");
     }
 
     private HeapUse heapUse(boolean haveTls) {
@@ -184,13 +200,9 @@ public final class EnsembleUse {
 
     /** Returns the limits of a server with this heap and this data, and without keys that begin with {@code synod.memory}. */
     public ClientLimits limitsOf(long heapBytes, int maxFrameBytes) {
-        return limitsOf(heapBytes, maxFrameBytes, wasteFactor(heapBytes, znodeBytes()));
-    }
-
-    private ClientLimits limitsOf(long heapBytes, int maxFrameBytes, double wasteFactor) {
         MemoryBudget memory = new MemoryBudget(heapBytes, heapBytes);
         ClientLimits limits =
-                ClientLimits.of(memory, (long) (collector.poolBytes(memory, maxFrameBytes) / wasteFactor));
+                ClientLimits.of(memory, (long) (collector.poolBytes(memory, maxFrameBytes) / wasteFactor(heapBytes)));
         return duringMove != null ? duringMove.apply(memory, limits) : limits;
     }
 
