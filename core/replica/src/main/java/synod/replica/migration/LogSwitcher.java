@@ -119,12 +119,24 @@ public final class LogSwitcher implements Switcher {
             }
             // The members may have changed since the reports.
             if (!report.knowsMembers() || (member.equals(self) && !knowsMembers())) {
-                return "the file of server " + member.value()
-                        + " lists other members: correct it, and restart the server";
+                return otherMembersAt(member);
             }
         }
         List<String> ofServices = host.obstacles.apply(dropped);
         return ofServices.isEmpty() ? null : String.join(". ", ofServices);
+    }
+
+    /** No file can list a learner that has no line, so the files are not to blame for it. */
+    private String otherMembersAt(NodeId member) {
+        ServerList lines = ServerList.of(log.membership());
+        for (NodeId learner : log.membership().observers()) {
+            if (lines.find(learner) == null) {
+                return "server " + learner.value()
+                        + " is no member, but still counts as a learner: stop it, and wait until synod member list"
+                        + " no longer shows it";
+            }
+        }
+        return "the file of server " + member.value() + " lists other members: correct it, and restart the server";
     }
 
     @Override

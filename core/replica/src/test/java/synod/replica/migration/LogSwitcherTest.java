@@ -159,6 +159,17 @@ class LogSwitcherTest {
     }
 
     @Test
+    void removedServerThatStillLearnsIsNamedInsteadOfTheFiles() {
+        LogSwitcher switcher = leader(MEMBERS);
+
+        log.put(
+                "membership",
+                new Membership(MEMBERS.voters(), List.of(NodeId.of(3)), MEMBERS.quorums(), MEMBERS.addresses()));
+
+        assertThat(switcher.obstacle(Set.of())).startsWith("server 3 is no member, but still counts as a learner");
+    }
+
+    @Test
     void obstaclesOfAllServicesAreReported() {
         LogSwitcher switcher = leader(
                 MEMBERS, dropped -> dropped.contains("both") ? List.of() : List.of("one is used", "two is used"));

@@ -33,7 +33,8 @@ public final class MigrationKeys {
     /** Reports the settings with which the other members would expect behaviour that Synod has with no protocol. */
     private static void checkZab(ConfigurationValues values, KeyGroup.Basics basics) {
         if (basics.isAlone()) {
-            values.problem("synod.protocol=zab needs an ensemble: add the server lines of all members");
+            values.problem(
+                    "synod.protocol=zab needs an ensemble: add the server lines of all members. A single voter needs its line and standaloneEnabled=false");
             return;
         }
         if (values.find("observerMasterPort") != null) {

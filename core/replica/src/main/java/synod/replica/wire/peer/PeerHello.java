@@ -99,6 +99,9 @@ public record PeerHello(
     /** The text "SYNODPEE". It distinguishes servers from clients that connect to the wrong port. */
     private static final long MAGIC = 0x53594e4f44504545L;
 
+    /** The first four bytes of a connection of Multi-Paxos. A server with ZAB listens at the same port. */
+    public static final int FIRST_WORD = (int) (MAGIC >>> Integer.SIZE);
+
     /** Copies the list. */
     public PeerHello {
         voters = List.copyOf(voters);
