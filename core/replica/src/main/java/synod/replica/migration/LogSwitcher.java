@@ -221,7 +221,12 @@ public final class LogSwitcher implements Switcher {
                 && change.zxid() > host.state.zxid()
                 && (change.names(self, diskId)
                         || change.concerns(log.membership(), from)
-                        || (isBlank() && log.membership().contains(from)));
+                        || (isBlank() && mayTell(from)));
+    }
+
+    /** A former single voter knows no other member until it has joined the log. */
+    private boolean mayTell(NodeId sender) {
+        return log.membership().contains(sender) || log.membership().all().equals(List.of(self));
     }
 
     /** Returns true if no switch can follow. A server that still waits for the first state of the log cannot tell. */

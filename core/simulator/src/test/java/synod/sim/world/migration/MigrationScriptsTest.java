@@ -360,6 +360,31 @@ final class MigrationScriptsTest implements ServerOwner {
         assertThat(ensembles()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void emptiedFormerSingleVoterThatHearsAnOutdatedSwitchStillLearnsTheLastOne(int missedSwitches) {
+        SimServer former = switchAloneAndGrow();
+        SimServer successor = servers.get(1);
+        SimServer outdated = servers.get(2);
+        outdated.crashHere();
+        changeMembers(successor, "server.1=n1:1:2:observer\nserver.2=n2:1:2\n");
+        for (int i = 0; i < missedSwitches; i++) {
+            switchAll(List.of(former, successor), i % 2 == 0);
+        }
+        former.crashHere();
+        former.exchange(former.newDisk());
+        network.isolate(successor.id);
+        outdated.start();
+        former.start();
+        awaitLastSwitch(former, outdated);
+
+        outdated.crashHere();
+        network.heal();
+
+        awaitLastSwitch(former, successor);
+        repeat("it serves", () -> {}, former::isServing);
+    }
+
     private List<Long> ensembles() {
         return servers.stream()
                 .map(server -> Objects.requireNonNull(server.status()).ensembleId())
