@@ -32,6 +32,11 @@ final class PromiseLedger {
         this.voter = voter;
     }
 
+    /** Returns the newest generation in which the voter has voted. */
+    long generation() {
+        return generation;
+    }
+
     /** Adds a record that has become durable. */
     void onDurable(JournalRecord entry) {
         if (entry.kind() == RecordCodec.PROMISED) {

@@ -17,6 +17,7 @@ import synod.replica.NodeStorage;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.RecordCodec;
+import synod.sim.disk.SimDisk;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
@@ -65,6 +66,12 @@ public final class WorldChecker {
 
         private final PromiseLedger promises;
         private Durable disk = new Durable();
+
+        /** The disk that has begun the newest generation; null in the first one. */
+        private @Nullable SimDisk newestDisk;
+
+        /** True while the node runs on a disk that has returned after another one had replaced it. */
+        private boolean isReplaced;
 
         /** Last applied slot in this incarnation. */
         private long applied;
@@ -134,8 +141,11 @@ public final class WorldChecker {
         electedAt.remove(node.id);
     }
 
-    void onDiskLost(SimServer node) {
-        watched(node).disk = new Durable();
+    /** A replaced disk cannot know the votes of its successor. Its own ones are void, which the checks of the chosen values show. */
+    void onDiskExchanged(SimServer node, SimDisk other) {
+        Watched watched = watched(node);
+        watched.disk = new Durable();
+        watched.isReplaced = !other.list().isEmpty() && watched.newestDisk != null && watched.newestDisk != other;
     }
 
     /** Checks that promised ballots only rise, and that a ballot has only one value per slot. */
@@ -173,7 +183,12 @@ public final class WorldChecker {
             if (entry != null) {
                 disk.take(entry);
                 majorities.onDurable(node.id, entry);
+                long generation = ledgerOf(node).generation();
                 ledgerOf(node).onDurable(entry);
+                if (ledgerOf(node).generation() > generation) {
+                    watched(node).newestDisk = node.disk();
+                    watched(node).isReplaced = false;
+                }
             }
         }
     }
@@ -236,7 +251,9 @@ public final class WorldChecker {
         if (!(message instanceof PeerMessage.Paxos paxos)) {
             return;
         }
-        ledgerOf(node).onSend(paxos.message());
+        if (!watched(node).isReplaced) {
+            ledgerOf(node).onSend(paxos.message());
+        }
         Durable disk = disk(node);
         if (paxos.message() instanceof Message.Promise promise) {
             world.judge(Check.DURABLE_VOTE);

@@ -167,7 +167,7 @@ final class WorldOwner implements ServerOwner {
     }
 
     SimDisk exchangeDisk(SimServer node, SimDisk other) {
-        checkers.values().forEach(checker -> checker.onDiskLost(node));
+        checkers.values().forEach(checker -> checker.onDiskExchanged(node, other));
         return node.exchange(other);
     }
 
