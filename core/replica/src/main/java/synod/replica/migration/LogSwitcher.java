@@ -221,6 +221,7 @@ public final class LogSwitcher implements Switcher {
                 && change.zxid() > host.state.zxid()
                 && (change.names(self, diskId)
                         || change.concerns(log.membership(), from)
+                        || change.concernsGuest(self, log.membership(), from)
                         || (isBlank() && mayTell(from)));
     }
 

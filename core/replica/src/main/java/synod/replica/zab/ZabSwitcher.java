@@ -232,6 +232,7 @@ final class ZabSwitcher implements Switcher {
                 && !zab.isServing()
                 && (change.names(self, diskId)
                         || change.concerns(zab.members().membership(), from)
+                        || change.concernsGuest(self, zab.members().membership(), from)
                         || joinsSingleServer(from, change)
                         || isQuorumAlone(from))) {
             leave(change, null);

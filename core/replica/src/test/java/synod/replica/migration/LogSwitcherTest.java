@@ -225,9 +225,28 @@ class LogSwitcherTest {
     }
 
     @Test
+    void onlyAGuestOfTheSwitchNeedsNoCommonLines() {
+        NodeId guest = NodeId.of(2);
+        NodeId voter = NodeId.of(1);
+        Membership alone = ServerList.parse("server.1=a:1:2").membership();
+        Membership withGuest = new Membership(alone.voters(), List.of(guest), alone.quorums(), alone.addresses());
+        Membership withObserver = ServerList.parse("server.1=a:1:2\nserver.2=foreign:1:2:observer")
+                .membership();
+
+        assertThat(switchOf(withGuest).concernsGuest(guest, MEMBERS, voter)).isTrue();
+        assertThat(switchOf(withGuest).concernsGuest(guest, MEMBERS, NodeId.of(9)))
+                .isFalse();
+        assertThat(switchOf(withObserver).concernsGuest(guest, MEMBERS, voter)).isFalse();
+        assertThat(switchOf(alone).concernsGuest(guest, MEMBERS, voter)).isFalse();
+    }
+
+    private static ProtocolSwitch switchOf(Membership members) {
+        return new ProtocolSwitch(9, ServerProtocol.ZAB, new ZabMembers(0, members), NodeNumbers.NONE, 1);
+    }
+
+    @Test
     void switchOfAnotherEnsembleIsIgnored() {
-        ProtocolSwitch change =
-                new ProtocolSwitch(9, ServerProtocol.ZAB, new ZabMembers(0, MEMBERS), NodeNumbers.NONE, 1);
+        ProtocolSwitch change = switchOf(MEMBERS);
 
         assertThat(change.concerns(MEMBERS, OTHER)).isTrue();
         assertThat(change.concerns(MEMBERS, NodeId.of(9))).isFalse();

@@ -53,6 +53,16 @@ public record ProtocolSwitch(long zxid, ServerProtocol to, ZabMembers members, N
     }
 
     /**
+     * Returns true if a server with these members is a guest in this switch. A guest has no line to compare, but the ensemble has been
+     * connected to a server of its number, and waits for it before the next switch.
+     */
+    public boolean concernsGuest(NodeId guest, Membership known, NodeId sender) {
+        return known.contains(sender)
+                && members.membership().observers().contains(guest)
+                && ServerList.of(members.membership()).find(guest) == null;
+    }
+
+    /**
      * Returns the first identity of a member in the log after a switch to Multi-Paxos. The switch forms the ensemble, so the log does not
      * wait for all voters as that of a new ensemble does.
      */

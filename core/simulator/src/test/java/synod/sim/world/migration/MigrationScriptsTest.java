@@ -334,6 +334,37 @@ final class MigrationScriptsTest implements ServerOwner {
         awaitLastSwitch(removed, single);
     }
 
+    /** The guest counts as a member, so the next switch would wait for it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void guestOfASingleVoterLearnsTheLastSwitchOnAnOldFolder(boolean isFolderOfPaxos) {
+        policy = MemberPolicy.ZOOKEEPER;
+        SimServer single = servers.get(0);
+        SimServer guest = servers.get(2);
+        List<SimServer> both = List.of(single, guest);
+        if (isFolderOfPaxos) {
+            switchAll(servers, false);
+        }
+        guest.crashHere();
+        SimDisk old = guest.exchange(guest.newDisk());
+        guest.start();
+        awaitAll();
+        switchAll(servers, false);
+        changeMembers(single, "server.1=n1:1:2\n");
+        servers.get(1).crashHere();
+        switchAll(both, true);
+        if (isFolderOfPaxos) {
+            switchAll(both, false);
+        }
+
+        guest.crashHere();
+        guest.exchange(old);
+        guest.start();
+
+        awaitLastSwitch(guest, single);
+        switchAll(both, isFolderOfPaxos);
+    }
+
     @Test
     void emptyServersLearnTheSwitchOfASingleVoter() {
         SimServer single = switchAloneAndGrow();
