@@ -141,7 +141,7 @@ public final class WorldChecker {
         electedAt.remove(node.id);
     }
 
-    /** A replaced disk cannot know the votes of its successor. Its own ones are void, which the checks of the chosen values show. */
+    /** A replaced disk cannot know the votes of its successor. Its own ones are void, so they count for no majority. */
     void onDiskExchanged(SimServer node, SimDisk other) {
         Watched watched = watched(node);
         watched.disk = new Durable();
@@ -182,7 +182,9 @@ public final class WorldChecker {
             JournalRecord entry = disk.pending.pollFirst();
             if (entry != null) {
                 disk.take(entry);
-                majorities.onDurable(node.id, entry);
+                if (!watched(node).isReplaced) {
+                    majorities.onDurable(node.id, entry);
+                }
                 long generation = ledgerOf(node).generation();
                 ledgerOf(node).onDurable(entry);
                 if (ledgerOf(node).generation() > generation) {
@@ -197,7 +199,7 @@ public final class WorldChecker {
         Durable disk = disk(node);
         long next = disk.firstPending;
         for (JournalRecord entry : disk.pending) {
-            if (next > disk.writtenUpTo && next <= position) {
+            if (next > disk.writtenUpTo && next <= position && !watched(node).isReplaced) {
                 majorities.onWritten(node.id, entry);
             }
             next++;
