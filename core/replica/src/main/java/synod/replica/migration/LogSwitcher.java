@@ -48,6 +48,7 @@ public final class LogSwitcher implements Switcher {
     private final OrderedLog log;
     private final LogApplier applier;
     private final Host host;
+    private final SwitchWitnesses witnesses;
 
     /** The last report of this server and of each linked one. */
     private final Map<NodeId, PeerMessage.SwitchReport> reports = new TreeMap<>();
@@ -98,6 +99,7 @@ public final class LogSwitcher implements Switcher {
         this.log = log;
         this.applier = applier;
         this.host = host;
+        this.witnesses = new SwitchWitnesses(self);
     }
 
     @Override
@@ -221,7 +223,7 @@ public final class LogSwitcher implements Switcher {
                 && change.zxid() > host.state.zxid()
                 && (change.names(self, diskId)
                         || change.concerns(log.membership(), from)
-                        || change.concernsGuest(self, log.membership(), from)
+                        || witnesses.confirm(change, log.membership(), from)
                         || (isBlank() && mayTell(from)));
     }
 

@@ -22,6 +22,7 @@ import synod.replica.members.list.ServerList;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.migration.SwitchPort;
 import synod.replica.migration.SwitchRule;
+import synod.replica.migration.SwitchWitnesses;
 import synod.replica.migration.Switcher;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
@@ -43,6 +44,7 @@ final class ZabSwitcher implements Switcher {
     private final SwitchPort port;
     private final Supplier<Zab> core;
     private final LearnerConnections learners;
+    private final SwitchWitnesses witnesses;
 
     /** The members as the votes of each other member list them. */
     private final Map<NodeId, Membership> listedInVotes = new TreeMap<>();
@@ -68,6 +70,7 @@ final class ZabSwitcher implements Switcher {
         this.port = port;
         this.core = core;
         this.learners = learners;
+        this.witnesses = new SwitchWitnesses(self);
     }
 
     ServerTag tag() {
@@ -232,7 +235,7 @@ final class ZabSwitcher implements Switcher {
                 && !zab.isServing()
                 && (change.names(self, diskId)
                         || change.concerns(zab.members().membership(), from)
-                        || change.concernsGuest(self, zab.members().membership(), from)
+                        || witnesses.confirm(change, zab.members().membership(), from)
                         || joinsSingleServer(from, change)
                         || isQuorumAlone(from))) {
             leave(change, null);

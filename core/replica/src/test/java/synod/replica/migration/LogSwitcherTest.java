@@ -225,7 +225,7 @@ class LogSwitcherTest {
     }
 
     @Test
-    void onlyAGuestOfTheSwitchNeedsNoCommonLines() {
+    void onlyAnObserverWithoutALineIsAGuestOfTheSwitch() {
         NodeId guest = NodeId.of(2);
         NodeId voter = NodeId.of(1);
         Membership alone = ServerList.parse("server.1=a:1:2").membership();
@@ -238,6 +238,28 @@ class LogSwitcherTest {
                 .isFalse();
         assertThat(switchOf(withObserver).concernsGuest(guest, MEMBERS, voter)).isFalse();
         assertThat(switchOf(alone).concernsGuest(guest, MEMBERS, voter)).isFalse();
+    }
+
+    @Test
+    void guestNeedsTheSameSwitchFromTwoKnownServers() {
+        Membership known = Membership.ofVoters(1, 2, 3);
+        Membership alone = ServerList.parse("server.1=foreign:1:2").membership();
+        List<NodeId> guests = List.of(NodeId.of(2), NodeId.of(3));
+        ProtocolSwitch change = switchOf(new Membership(alone.voters(), guests, alone.quorums(), alone.addresses()));
+        ProtocolSwitch later = new ProtocolSwitch(10, change.to(), change.members(), change.diskIds(), 1);
+        SwitchWitnesses witnesses = new SwitchWitnesses(NodeId.of(3));
+
+        assertThat(witnesses.confirm(change, known, NodeId.of(1))).isFalse();
+        assertThat(witnesses.confirm(change, known, NodeId.of(1)))
+                .as("the same server again")
+                .isFalse();
+        assertThat(witnesses.confirm(change, known, NodeId.of(9)))
+                .as("an unknown server")
+                .isFalse();
+        assertThat(witnesses.confirm(later, known, NodeId.of(2)))
+                .as("another switch")
+                .isFalse();
+        assertThat(witnesses.confirm(change, known, NodeId.of(2))).isTrue();
     }
 
     private static ProtocolSwitch switchOf(Membership members) {

@@ -52,10 +52,7 @@ public record ProtocolSwitch(long zxid, ServerProtocol to, ZabMembers members, N
         return known.contains(sender) && common > 1;
     }
 
-    /**
-     * Returns true if a server with these members is a guest in this switch. A guest has no line to compare, but the ensemble has been
-     * connected to a server of its number, and waits for it before the next switch.
-     */
+    /** Returns true if a server knows the sender, and is a guest in this switch. That alone does not prove the same ensemble. */
     public boolean concernsGuest(NodeId guest, Membership known, NodeId sender) {
         return known.contains(sender)
                 && members.membership().observers().contains(guest)

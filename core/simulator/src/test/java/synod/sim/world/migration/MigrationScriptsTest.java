@@ -341,7 +341,6 @@ final class MigrationScriptsTest implements ServerOwner {
         policy = MemberPolicy.ZOOKEEPER;
         SimServer single = servers.get(0);
         SimServer guest = servers.get(2);
-        List<SimServer> both = List.of(single, guest);
         if (isFolderOfPaxos) {
             switchAll(servers, false);
         }
@@ -351,18 +350,30 @@ final class MigrationScriptsTest implements ServerOwner {
         awaitAll();
         switchAll(servers, false);
         changeMembers(single, "server.1=n1:1:2\n");
-        servers.get(1).crashHere();
-        switchAll(both, true);
+        switchAll(servers, true);
         if (isFolderOfPaxos) {
-            switchAll(both, false);
+            switchAll(servers, false);
         }
 
         guest.crashHere();
         guest.exchange(old);
+        network.isolate(servers.get(1).id);
         guest.start();
+        timeline.runUntil(timeline.now() + 10 * SECOND);
+        assertThat(guest.lastSwitch()).as("on the word of one server").isLessThan(single.lastSwitch());
+        network.heal();
 
         awaitLastSwitch(guest, single);
-        switchAll(both, isFolderOfPaxos);
+        repeat(
+                "both guests have their places again",
+                () -> {},
+                () -> single.usesZab()
+                        || Objects.requireNonNull(single.replica())
+                                        .membership()
+                                        .all()
+                                        .size()
+                                == 3);
+        switchAll(servers, isFolderOfPaxos);
     }
 
     @Test
