@@ -553,14 +553,16 @@ final class LockClients implements ClientSide, LockObserver {
             // This is a late copy of a request. The client does not know that it holds the lock or waits for it.
             call.isGivingUp = true;
             submit(call, new LockCommand.Release(lease.session, acquire.handle(), acquire.instance()));
-        } else if (status == LockStatus.OK && node != null) {
+        } else if (status == LockStatus.OK && node != null && lease != null) {
             answers.sendAcquired(call.connection, call.number, value, node, table.fenceVersion(node));
-        } else if (status != LockStatus.WAITING) {
+        } else if (!isActive) {
             if (lease != null && status == LockStatus.LOCKED) {
                 lease.closeHandle(acquire.handle());
             }
             answers.send(call.connection, call.number, status, value);
         } else if (current == null || lease == null) {
+            // Without the lease, a late copy cannot be told from a request. The next master confirms the lock, or
+            // releases it.
             answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
         } else {
             SessionLease.WaitingRequest earlier = lease.takeWaiting(acquire.handle(), acquire.instance());

@@ -198,6 +198,25 @@ class LockRequestsTest {
         assertThat(server.table.nodes()).allMatch(node -> node.lock().isIdle());
     }
 
+    /** Both copies of a request are in the log when its master resigns, and the lock becomes free between them. */
+    @Test
+    void formerMasterConfirmsNoLockAfterItsRefusal() {
+        server.acquire(reader, 1, file, 0);
+        server.reply();
+        server.isLogStalled = true;
+        server.acquire(writer, 1, file, 0);
+        server.send(LockOperation.COMMAND, reader, 7, LockRequest.command(new LockCommand.Release(reader, 1, file)));
+        server.acquire(writer, 1, file, 0);
+
+        server.clients.onLeading(false);
+        server.isLogStalled = false;
+        server.settle();
+
+        assertThat(server.reply().status()).isEqualTo(LockStatus.LOCKED);
+        assertThat(server.reply().status()).as("the release").isEqualTo(LockStatus.OK);
+        assertThat(server.reply().status()).isEqualTo(LockStatus.NOT_MASTER);
+    }
+
     @Test
     void releaseWithdrawsWaitingRequest() {
         server.acquire(reader, 1, file, 0);
