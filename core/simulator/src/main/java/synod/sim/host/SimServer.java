@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
+import synod.journal.UnusableFormatException;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
@@ -228,7 +229,8 @@ public final class SimServer {
             abandonStart();
             refuse(e);
             return;
-        } catch (DiskFailureException e) {
+        } catch (DiskFailureException | UnusableFormatException e) {
+            // During a switch the disk has two journals, so a misdirected write can mix them.
             abandonStart();
             owner.trace(id, "cannot start: " + e.getMessage());
             owner.onCannotStart(this, e);
