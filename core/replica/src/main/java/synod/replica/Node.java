@@ -227,4 +227,9 @@ public interface Node {
     default @Nullable ServerLine lineOf(NodeId server) {
         return ServerList.of(membership()).find(server);
     }
+
+    /** Returns the connected members whose history contradicts that of this server, in ascending order. */
+    default List<NodeId> divergedPeers() {
+        return List.of();
+    }
 }

@@ -40,6 +40,12 @@ public final class FeatureLevel {
      */
     public static final int FOURTH = 4;
 
+    /**
+     * Servers match their logs. The journal and the snapshots record the leaderships that have shaped the log, each message names the
+     * last of them, and ballots have a random part.
+     */
+    public static final int FIFTH = 5;
+
     /** The levels that this release supports. */
     public static final LevelRange SUPPORTED = new LevelRange(FIRST, FOURTH);
 
