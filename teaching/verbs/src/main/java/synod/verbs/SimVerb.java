@@ -43,6 +43,7 @@ import synod.sim.world.all.WorldShape;
             "  memory       complete servers with little memory and greedy clients",
             "  guarantees   complete servers, judged only by what their clients see",
             "  durability   servers that answer before their disks, and lose their power",
+            "  rollback     servers whose disks are restored from copies of different moments",
             "  conditions   complete servers on long links and slow disks",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",

@@ -50,6 +50,11 @@ public interface ServerOwner extends RunLog {
         throw new ViolationException(server + " refuses its data: " + why);
     }
 
+    /** A server has stopped because its history contradicts that of a quorum. It stays down until the owner starts it. */
+    default void onDiverged(SimServer server, String why) {
+        throw new ViolationException(server + " quarantines its data, but no disk was rolled back: " + why);
+    }
+
     /** The disk has failed during a start. The server stays down until the owner starts it. */
     default void onCannotStart(SimServer server, RuntimeException reason) {
         throw new ViolationException(server + " cannot start: " + reason.getMessage());

@@ -319,10 +319,14 @@ public final class SimNetwork implements Peers {
         SimServer to = server(path.to);
         long fromSince = from.lastSwitch();
         long toSince = to.lastSwitch();
+        // A restore takes longer than any connection keeps its messages.
+        int rollbacks = from.rollbacks + to.rollbacks;
         timeline.after(path.lastArrival - timeline.now(), () -> {
             path.inFlight--;
             // A switch closes all connections. Without that, a message of an earlier log could reach a later one.
-            if (from.lastSwitch() == fromSince && to.lastSwitch() == toSince) {
+            if (from.lastSwitch() == fromSince
+                    && to.lastSwitch() == toSince
+                    && from.rollbacks + to.rollbacks == rollbacks) {
                 arrival.run();
             }
         });
@@ -417,6 +421,11 @@ public final class SimNetwork implements Peers {
     }
 
     // ---- partitions
+
+    /** Returns true if neither direction between two servers is cut. */
+    public boolean connects(NodeId one, NodeId other) {
+        return !path(one, other).isCut() && !path(other, one).isCut();
+    }
 
     /**
      * Cuts the paths between a group of servers and the others, in one or both directions.

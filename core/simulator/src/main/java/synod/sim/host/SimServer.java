@@ -14,6 +14,7 @@ import synod.replica.Node;
 import synod.replica.NodeStorage;
 import synod.replica.Status;
 import synod.replica.disk.SnapshotWork;
+import synod.replica.log.DivergedException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
@@ -35,7 +36,10 @@ public final class SimServer {
     final Timeline timeline;
     final Machine machine;
     final Peers peers;
-    final ServerOwner owner;
+    ServerOwner owner;
+
+    /** Counts the rollbacks of the disk. */
+    int rollbacks;
 
     /** The longest record of all incarnations. A limit of memory may be exceeded by one transaction. */
     int longestRecordBytes;
@@ -58,6 +62,7 @@ public final class SimServer {
     private long effectsUntilCrash = Long.MAX_VALUE;
     private long wallOffsetMillis;
     private boolean isDead;
+    private boolean isKeptDown;
 
     /** Creates a server with an empty disk. It is down until {@link #start}. */
     public SimServer(NodeId id, Timeline timeline, Machine machine, Peers peers, ServerOwner owner) {
@@ -176,7 +181,10 @@ public final class SimServer {
 
     /** Returns an empty disk for this server. */
     public SimDisk newDisk() {
-        SimDisk fresh = machine.newDisk();
+        return mounted(machine.newDisk());
+    }
+
+    private SimDisk mounted(SimDisk fresh) {
         fresh.probe(what -> effect());
         if (machine.mayLoseDisk()) {
             fresh.rememberNewest();
@@ -193,6 +201,18 @@ public final class SimServer {
         return present;
     }
 
+    /** Continues with an earlier copy of the disk, after a reboot. The process must be down. */
+    public void rollBack(SimDisk copy) {
+        disk = mounted(copy);
+        rollbacks++;
+        onNewBoot();
+    }
+
+    /** Gives all further events to another owner. */
+    public void reportTo(ServerOwner other) {
+        owner = other;
+    }
+
     /** Returns true while a record of the journal waits for space. */
     public boolean isJournalFull() {
         return isUp() && process != null && process.files().isFull();
@@ -200,14 +220,19 @@ public final class SimServer {
 
     // ---- start and end of the process
 
-    /** Starts the process, unless it runs or the server is dead. */
+    /** Prevents all starts of the process, or allows them again. */
+    public void keepDown(boolean isKept) {
+        isKeptDown = isKept;
+    }
+
+    /** Starts the process, unless it runs, is kept down, or the server is dead. */
     public void start() {
         start(false);
     }
 
     /** @param hasNewFiles true for the first start of files that a switch has written with the state of this server */
     void start(boolean hasNewFiles) {
-        if (isDead || isUp()) {
+        if (isDead || isKeptDown || isUp()) {
             return;
         }
         applyDiskFaults();
@@ -334,6 +359,10 @@ public final class SimServer {
         } catch (UnusableStateException e) {
             end(CrashStyle.KEPT, false);
             refuse(e);
+        } catch (DivergedException e) {
+            owner.trace(id, "has diverged: " + e.getMessage());
+            end(CrashStyle.KEPT, false);
+            owner.onDiverged(this, String.valueOf(e.getMessage()));
         }
     }
 

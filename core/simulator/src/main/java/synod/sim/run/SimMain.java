@@ -33,6 +33,7 @@ import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
+import synod.sim.world.rollback.Rollbacks;
 import synod.sim.world.zookeeper.WorldRun;
 import synod.sim.xa.XaWorld;
 import synod.sim.zab.ZabSimulation;
@@ -73,6 +74,8 @@ public final class SimMain {
         GUARANTEES,
         /** Complete servers that answer before their disks, and lose their power. */
         DURABILITY,
+        /** Complete servers whose disks return to earlier copies. */
+        ROLLBACK,
         /** The commit protocols. Their module has the campaign, so {@link SimMain#run} refuses this subject. */
         COMMIT,
         /** Complete servers with any set of workloads. */
@@ -238,6 +241,7 @@ public final class SimMain {
             case MEMORY -> outcome(subject, OverloadWorkload.run(seed, options.nodes, trace));
             case CONDITIONS -> outcome(subject, BadDays.run(seed, options.nodes, trace));
             case DURABILITY -> outcome(subject, PowerLosses.run(seed, options.nodes, trace));
+            case ROLLBACK -> outcome(subject, Rollbacks.run(seed, options.nodes, trace));
             case GUARANTEES -> outcome(subject, GuaranteeWorkload.run(seed, options.nodes, trace));
             case MIRROR -> outcome(subject, MirrorWorld.run(seed, options.nodes, trace));
             case PAXOS, COMMIT, MULTIPAXOS -> throw new IllegalStateException(subject + " is no single run");

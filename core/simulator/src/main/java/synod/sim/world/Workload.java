@@ -1,9 +1,11 @@
 package synod.sim.world;
 
 import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
 import synod.kernel.Membership;
 import synod.kernel.Note;
+import synod.replica.Node;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.log.Durability;
@@ -13,6 +15,7 @@ import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.sim.disk.CrashStyle;
+import synod.sim.disk.SimDisk;
 import synod.sim.host.HostLimits;
 import synod.sim.host.ServerProtocols;
 import synod.sim.host.SimServer;
@@ -143,6 +146,18 @@ public interface Workload {
 
     /** A node with Multi-Paxos has ended a batch of inputs. */
     default void onTurn(SimServer node, PaxosReplica replica) {}
+
+    /** A node with either protocol has ended a batch of inputs. */
+    default void onState(SimServer node, Node running) {}
+
+    /** A node with either protocol is about to give a record to its journal. */
+    default void onRecord(SimServer node, JournalRecord entry) {}
+
+    /** After a rollback, a node has given up this disk. It will start with an empty one. */
+    default void onQuarantined(SimServer node, SimDisk disk) {}
+
+    /** After a rollback, a node has stopped because its peers know a later disk of it. It will start again. */
+    default void onOutdated(SimServer node) {}
 
     /** A node has reported an event to its operator. */
     default void onNote(SimServer node, Note note) {}

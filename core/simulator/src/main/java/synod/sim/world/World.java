@@ -64,6 +64,7 @@ public final class World {
     private final SimNetwork network;
 
     private FaultPlan plan;
+    private boolean isRolledBack;
     /** True in the first phase, in which faults occur. */
     private boolean hasFaults = true;
 
@@ -329,10 +330,15 @@ public final class World {
     // ---- the run
 
     public WorldResult run() {
+        return run(this::runPhases);
+    }
+
+    /** Runs a script instead of the usual phases. */
+    public WorldResult run(Runnable script) {
         trace(null, voters() + " voters, " + (nodes.size() - voters()) + " observers, " + plan);
         String failure = null;
         try {
-            runWhileQuorumIsPossible();
+            runWhileQuorumIsPossible(script);
         } catch (ViolationException | InvariantViolationException broken) {
             failure = WorldResult.describe(String.valueOf(broken.getMessage()), broken, 2);
         } catch (RuntimeException unexpected) {
@@ -344,9 +350,9 @@ public final class World {
         return result(failure);
     }
 
-    private void runWhileQuorumIsPossible() {
+    private void runWhileQuorumIsPossible(Runnable script) {
         try {
-            runPhases();
+            script.run();
         } catch (TooManyFaultsException beyond) {
             trace(null, "the run ends: " + beyond.getMessage());
             count(String.valueOf(beyond.getMessage()));
@@ -412,6 +418,14 @@ public final class World {
         FaultPlan drawn = plan;
         plan = drawn.without(Set.of(FaultPlan.Group.BAD_DISKS));
         nodes.forEach(SimServer::applyDiskFaults);
+        step.run();
+        plan = drawn;
+    }
+
+    /** Runs a step before {@link #planFaults}, with a good network and good disks. */
+    public void withoutFaults(Runnable step) {
+        FaultPlan drawn = plan;
+        plan = FaultPlan.none();
         step.run();
         plan = drawn;
     }
@@ -560,6 +574,18 @@ public final class World {
     /** Gives another disk to a server that is down, and returns its present one. The checkers take that one for lost. */
     public SimDisk exchangeDisk(SimServer node, SimDisk other) {
         return owner.exchangeDisk(node, other);
+    }
+
+    /** Gives an earlier copy of its disk to a server that is down. The checkers of the single log end here, so the caller needs its own. */
+    public void rollBack(SimServer node, SimDisk copy) {
+        if (!isRolledBack) {
+            isRolledBack = true;
+            RolledBackOwner next = new RolledBackOwner(this, owner);
+            nodes.forEach(each -> each.reportTo(next));
+        }
+        count("disk rolled back");
+        trace(node.id, "is rolled back");
+        node.rollBack(copy);
     }
 
     /** Sometimes forces an election, because a voter that forgot its promises does harm then. */

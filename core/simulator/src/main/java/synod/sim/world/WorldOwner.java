@@ -181,6 +181,7 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onPersist(SimServer node, JournalRecord entry) {
+        world.workloads.forEach(workload -> workload.onRecord(node, entry));
         if (node.usesZab()) {
             zabChecker.onPersist(node, entry);
         } else {
@@ -256,6 +257,11 @@ final class WorldOwner implements ServerOwner {
         } else {
             zabChecker.onTurn(node, running);
         }
+        if (!running.divergedPeers().isEmpty()) {
+            throw new ViolationException(
+                    node + " has diverged from " + running.divergedPeers() + ", but no disk was rolled back");
+        }
+        world.workloads.forEach(workload -> workload.onState(node, running));
     }
 
     @Override

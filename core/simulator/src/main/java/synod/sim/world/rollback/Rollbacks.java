@@ -1,0 +1,228 @@
+package synod.sim.world.rollback;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.replica.wire.peer.RecordCodec;
+import synod.sim.disk.CrashStyle;
+import synod.sim.host.SimServer;
+import synod.sim.world.FaultPlan;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldResult;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.durability.EarlyVoteWorkload;
+import synod.sim.world.migration.ZabEnsemble;
+import synod.sim.world.rollback.RollbackWorld.Copy;
+
+/** Draws the moments at which running disks are copied, the disks that are restored, and the start order, for {@code bin/synod sim rollback}. */
+public final class Rollbacks {
+    private static final long SECOND = 1_000_000_000L;
+
+    /** Each seed that is a multiple of this number uses ZAB. */
+    private static final int ZAB_EVERY = 4;
+
+    /** More slots than lie between two chosen marks or two digests with the default settings. */
+    private static final int MANY_WRITES = 1_100;
+
+    private final RollbackWorld ensemble;
+    private final World world;
+    private final SplittableRandom random;
+    private final boolean isTiny;
+    private final int majority;
+
+    private record FewerFaults(Set<FaultPlan.Group> spared) implements Workload {
+        @Override
+        public FaultPlan faults(FaultPlan drawn) {
+            return drawn.without(spared);
+        }
+    }
+
+    private Rollbacks(long seed, int nodes, @Nullable Consumer<String> trace) {
+        random = new SplittableRandom(seed ^ 0x7011bacL);
+        isTiny = random.nextBoolean();
+        // A restore can cost a minority its disks. A further bad disk would exceed the faults that a quorum tolerates.
+        List<Workload> workloads = new ArrayList<>(List.of(new FewerFaults(
+                random.nextBoolean() ? Set.of(FaultPlan.Group.BAD_DISKS) : Set.of(FaultPlan.Group.values()))));
+        boolean usesZab = seed % ZAB_EVERY == 0;
+        boolean votesEarly = !usesZab && random.nextInt(5) == 0;
+        if (usesZab) {
+            workloads.add(new ZabEnsemble(seed));
+        } else if (votesEarly) {
+            workloads.add(new EarlyVoteWorkload(seed));
+        }
+        ensemble = new RollbackWorld(new WorldSettings(nodes, 0, 0, 0, 0, true, isTiny), seed, trace, workloads);
+        world = ensemble.world;
+        majority = world.membership().voters().size() / 2 + 1;
+        mark(usesZab ? "ZAB" : votesEarly ? "early votes" : "Multi-Paxos");
+        mark(isTiny ? "tiny settings" : "default settings");
+        mark("a quorum of " + majority);
+        if (!world.membership().observers().isEmpty()) {
+            mark("observers");
+        }
+    }
+
+    /** Runs one simulation. With 0 nodes the seed decides their number. */
+    public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
+        Rollbacks run = new Rollbacks(seed, nodes, trace);
+        return run.ensemble.run(run::play);
+    }
+
+    private void mark(String what) {
+        world.count("rollback with " + what);
+        world.trace(null, "rollback with " + what);
+    }
+
+    private void play() {
+        act();
+        List<Copy> copies = copyAndRestore();
+        if (random.nextInt(4) == 0) {
+            mark("a second restore");
+            if (random.nextBoolean()) {
+                restore(subset(copies), false);
+            } else {
+                copyAndRestore();
+            }
+        }
+    }
+
+    private List<Copy> copyAndRestore() {
+        List<SimServer> order = shuffled(world.nodes());
+        boolean isQuorumFirst = random.nextInt(3) > 0;
+        if (isQuorumFirst) {
+            order.sort(Comparator.comparing(server -> world.membership().indexOf(server.id) < 0));
+        }
+        boolean isBeforeMarks = isQuorumFirst && majority > 1 && !world.workloads.migrates() && random.nextBoolean();
+        List<Copy> copies = new ArrayList<>();
+        for (SimServer server : isBeforeMarks ? order.subList(0, majority) : order) {
+            copies.add(ensemble.copy(server, pick(List.of(CrashStyle.values()))));
+            if (!isBeforeMarks && (!isQuorumFirst || copies.size() >= majority)) {
+                act();
+                if (copies.size() == majority && random.nextBoolean()) {
+                    ensemble.write(isTiny ? 60 : random.nextBoolean() ? MANY_WRITES : 5, 1);
+                    ensemble.pass(random.nextLong(3 * SECOND));
+                }
+            }
+        }
+        if (isBeforeMarks) {
+            copyBeforeMarks(new ArrayList<>(order.subList(majority, order.size())), copies);
+        }
+        restore(isBeforeMarks ? copies : subset(copies), isQuorumFirst);
+        return copies;
+    }
+
+    /** Raises the ballots by leaders that choose nothing, and then copies each late server just before its disk knows a new chosen slot. */
+    private void copyBeforeMarks(List<SimServer> late, List<Copy> copies) {
+        long common = acceptedSlot(copies);
+        ensemble.beforeRecord = (server, entry) -> {
+            if (entry.kind() == RecordCodec.CHOSEN_UP_TO && entry.slot() > common && late.remove(server)) {
+                copies.add(ensemble.copy(server, CrashStyle.KEPT));
+            }
+        };
+        for (int i = random.nextInt(2, 6); i > 0; i--) {
+            failOver();
+        }
+        ensemble.write(random.nextInt(1, isTiny ? 25 : 300), random.nextInt(1, 4));
+        late.forEach(server -> copies.add(ensemble.copy(server, CrashStyle.KEPT)));
+        late.clear();
+    }
+
+    private static long acceptedSlot(List<Copy> copies) {
+        return copies.stream()
+                .mapToLong(copy -> copy.facts().acceptedSlot)
+                .max()
+                .orElse(0);
+    }
+
+    private void restore(List<Copy> copies, boolean keepsOrder) {
+        List<SimServer> down = new ArrayList<>(copies.stream().map(Copy::server).toList());
+        for (SimServer server : world.nodes()) {
+            if (!down.contains(server) && random.nextBoolean()) {
+                down.add(server);
+            }
+        }
+        if (down.size() < world.nodes().size()) {
+            mark("servers that keep running");
+        }
+        down.forEach(ensemble::stop);
+        copies.forEach(ensemble::restore);
+        ensemble.pass(random.nextLong(1, random.nextBoolean() ? SECOND / 10 : 5 * SECOND));
+        for (SimServer server : keepsOrder ? down : shuffled(down)) {
+            markLate(server, copies);
+            if (random.nextInt(6) == 0) {
+                mark("a restart of all servers");
+                world.nodes().forEach(SimServer::crashHere);
+            }
+            ensemble.start(server);
+            long running = world.nodes().stream().filter(SimServer::isUp).count();
+            if (running == majority && random.nextInt(4) > 0) {
+                ensemble.write(random.nextInt(1, 12), 1);
+            }
+            if (running >= majority || random.nextInt(4) == 0) {
+                act();
+            }
+        }
+        act();
+    }
+
+    private void markLate(SimServer server, List<Copy> copies) {
+        DiskFacts late = ensemble.checker.of(server).disk;
+        long common = acceptedSlot(
+                copies.stream().filter(copy -> copy.server().isUp()).toList());
+        ensemble.leader().map(ensemble.checker::of).ifPresent(leader -> {
+            if (!late.chosen.agreesWith(leader.history)) {
+                mark("abandoned writes that a late server knows as chosen");
+            } else if (late.chosenSlot <= common
+                    && late.acceptedSlot > common
+                    && late.acceptedRound > leader.disk.acceptedRound) {
+                mark("values that a late server has only accepted, under a higher ballot");
+            }
+        });
+    }
+
+    /** Lets a few things happen between two steps of the operator. */
+    private void act() {
+        for (int i = random.nextInt(5); i > 0; i--) {
+            switch (random.nextInt(8)) {
+                case 0 -> failOver();
+                case 1 -> ensemble.restart(pick(world.nodes()));
+                case 2 -> ensemble.pass(random.nextLong(3 * SECOND));
+                case 3 -> {
+                    // These writes overlap the next steps.
+                    ensemble.writers.order(random.nextInt(1, 60), 3);
+                    ensemble.pass(random.nextLong(SECOND / 20));
+                }
+                case 4 -> ensemble.write(!isTiny && random.nextInt(4) == 0 ? MANY_WRITES : random.nextInt(30, 120), 1);
+                default -> ensemble.write(random.nextInt(1, 15), random.nextInt(1, 4));
+            }
+        }
+    }
+
+    private void failOver() {
+        ensemble.leader().ifPresent(ensemble::restart);
+        ensemble.passUntil(5 * SECOND, () -> ensemble.leader().isPresent());
+    }
+
+    /** Returns all copies or some of them, in their order. */
+    private List<Copy> subset(List<Copy> copies) {
+        List<Copy> some = new ArrayList<>(copies);
+        while (some.size() > 1 && random.nextBoolean()) {
+            some.remove(random.nextBoolean() ? some.size() - 1 : random.nextInt(some.size()));
+        }
+        return some;
+    }
+
+    private <T> T pick(List<T> items) {
+        return items.get(random.nextInt(items.size()));
+    }
+
+    private List<SimServer> shuffled(List<SimServer> servers) {
+        List<SimServer> order = new ArrayList<>();
+        servers.forEach(server -> order.add(random.nextInt(order.size() + 1), server));
+        return order;
+    }
+}
