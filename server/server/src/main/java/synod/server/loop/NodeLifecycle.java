@@ -210,7 +210,7 @@ public final class NodeLifecycle {
             reminder =
                     sockets.loop().scheduleAtFixedRate(this::remind, REMIND_SECONDS, REMIND_SECONDS, TimeUnit.SECONDS);
             review = sockets.loop()
-                    .scheduleWithFixedDelay(this::reviewRivals, REVIEW_MILLIS, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
+                    .scheduleWithFixedDelay(this::reviewPeers, REVIEW_MILLIS, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -355,10 +355,10 @@ public final class NodeLifecycle {
         }
     }
 
-    private void reviewRivals() {
+    private void reviewPeers() {
         try {
             if (state.phase() == Phase.RUNNING) {
-                state.protocol().reviewRivals();
+                state.protocol().reviewPeers();
             }
         } catch (RuntimeException e) {
             fatalExit.stopAfter(e);

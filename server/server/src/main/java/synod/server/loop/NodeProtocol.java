@@ -81,8 +81,8 @@ interface NodeProtocol {
         return health.peers();
     }
 
-    /** See {@link RivalWatch#review}. For the event loop only. */
-    default void reviewRivals() {}
+    /** See {@link RivalWatch#review} and {@link synod.server.peers.StartHistory#review}. For the event loop only. */
+    default void reviewPeers() {}
 
     /** Returns the voters in the file that belong to other ensembles, or null. For the event loop only. */
     default @Nullable Rivalry rivalry() {

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.Services;
@@ -43,6 +44,7 @@ final class PaxosProtocol implements NodeProtocol {
     private final ReplicaLoop loop;
     private final FatalExit fatalExit;
     private final @Nullable PeerLinks peers;
+    private final @Nullable StartHistory starts;
 
     /** Not null while the ensemble may return to ZAB. Late servers learn of a switch at the election port. */
     private @Nullable ElectionLinks elections;
@@ -71,8 +73,15 @@ final class PaxosProtocol implements NodeProtocol {
         PeerSettings links = settings.peers();
         if (links == null) {
             this.peers = null;
+            this.starts = null;
             return;
         }
+        this.starts = new StartHistory(
+                settings.journalFolder().toAbsolutePath().resolveSibling("starts"),
+                settings.environment().wallMillis().getAsLong(),
+                () -> loop.featureLevel() >= FeatureLevel.FIFTH && loop.isServing() && !loop.isReadOnly(),
+                background,
+                fatalExit);
         this.peers = new PeerLinks(
                 sockets,
                 links,
@@ -82,10 +91,7 @@ final class PaxosProtocol implements NodeProtocol {
                 loop,
                 background,
                 names,
-                new StartHistory(
-                        settings.journalFolder().toAbsolutePath().resolveSibling("starts"),
-                        background,
-                        process.fatalExit()));
+                starts);
         peers.readServerLinesFrom(serverLines);
         loop.connect(
                 peers,
@@ -207,8 +213,11 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
-    public void reviewRivals() {
+    public void reviewPeers() {
         loop.reviewRivals();
+        if (starts != null) {
+            starts.review();
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,10 @@ import synod.server.process.FatalExit;
  * <p>Each number is higher than the previous one by a random step. So an old copy cannot catch up by starting several times.
  * {@code docs/decisions/0003-voters-recover-before-they-vote.md} lists the cases that this does not detect.
  *
+ * <p>If most disks were rolled back, a late peer knows starts that the working quorum has forgotten, and must not stop it. So a server
+ * that serves with a quorum under log matching drops its earlier starts, and accepts all lower numbers. From then on its numbers follow
+ * the wall clock, so that a start after a restore is higher than the forgotten ones. A wrong clock affects only this detection.
+ *
  * <p>Each file is a sequence of 64-bit numbers, and the last one is a checksum. After the constructor, only the event loop may
  * call the methods.
  */
@@ -46,6 +51,12 @@ public final class StartHistory {
     private static final int MAX_PEERS = 1_000;
     private static final int PEER_NUMBERS = 3;
 
+    /** A random step is at most two seconds of the clock. */
+    private static final int NUMBERS_PER_MILLI = 1 << 20;
+
+    /** The year 2109. A later clock must not let the numbers overflow. */
+    private static final long MAX_MILLIS = 1L << 42;
+
     private final Path ownFile;
     private final Path peersFile;
 
@@ -61,25 +72,35 @@ public final class StartHistory {
     private final Map<NodeId, Start> peers = new LinkedHashMap<>();
     private final boolean isVisit;
     private final Set<NodeId> behind = new HashSet<>();
+    private final BooleanSupplier isMatched;
     private boolean isRevealed;
 
     /**
      * Records a start, and waits for the disk.
      *
      * @param file the list of starts. It belongs next to the journal, because the journal contains the promises
+     * @param isMatched tests whether the server serves with a quorum that has matched its log
      * @throws UnusableStateException if the folder is known to be an old copy
      */
-    public StartHistory(Path file, Executor background, FatalExit fatalExit) {
-        this(file, recordStart(file), false, background, fatalExit);
+    public StartHistory(
+            Path file, long wallMillis, BooleanSupplier isMatched, Executor background, FatalExit fatalExit) {
+        this(file, recordStart(file, wallMillis), false, isMatched, background, fatalExit);
     }
 
-    private StartHistory(Path file, List<Long> own, boolean isVisit, Executor background, FatalExit fatalExit) {
+    private StartHistory(
+            Path file,
+            List<Long> own,
+            boolean isVisit,
+            BooleanSupplier isMatched,
+            Executor background,
+            FatalExit fatalExit) {
         this.ownFile = file;
         this.peersFile = file.resolveSibling(file.getFileName() + "-of-peers");
         this.oldCopyFile = oldCopyFile(file);
         this.background = background;
         this.fatalExit = fatalExit;
         this.own = own;
+        this.isMatched = isMatched;
         this.isVisit = isVisit;
         List<Long> known = read(peersFile);
         for (int i = 0; i + PEER_NUMBERS <= known.size(); i += PEER_NUMBERS) {
@@ -92,7 +113,7 @@ public final class StartHistory {
      * the ensemble, and its starts would stop healthy members.
      */
     public static StartHistory withoutStart(Path file) {
-        return new StartHistory(file, List.of(), true, write -> {}, (code, line, cause) -> {});
+        return new StartHistory(file, List.of(), true, () -> false, write -> {}, (code, line, cause) -> {});
     }
 
     /** Returns true if a peer has revealed the folder of this list of starts as an old copy. */
@@ -104,25 +125,37 @@ public final class StartHistory {
         return file.resolveSibling(file.getFileName() + "-of-old-copy");
     }
 
-    private static List<Long> recordStart(Path file) {
+    private static List<Long> recordStart(Path file, long wallMillis) {
         if (isOldCopy(file)) {
             throw new UnusableStateException(cause(file, "another server") + ". " + ADVICE);
         }
         List<Long> before = read(file);
-        List<Long> after = withStart(before);
+        List<Long> after = withStart(before, wallMillis);
         // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the previous
         // one.
         return write(file, after) ? after : before;
     }
 
-    private static List<Long> withStart(List<Long> before) {
+    private static List<Long> withStart(List<Long> before, long wallMillis) {
         SecureRandom random = new SecureRandom();
         List<Long> after = new ArrayList<>(before.isEmpty() ? List.of(random.nextLong() | 1, 0L) : before);
-        after.add(after.get(after.size() - 1) + 1 + random.nextInt(Integer.MAX_VALUE));
+        long next = after.get(after.size() - 1) + 1 + random.nextInt(Integer.MAX_VALUE);
+        // A complete list begins with 0. It keeps to small steps, with which isBehind can notice an old copy.
+        long millis = after.get(1) == 0 ? 0 : Math.min(wallMillis, MAX_MILLIS);
+        after.add(Math.max(next, millis * NUMBERS_PER_MILLI + random.nextInt(NUMBERS_PER_MILLI)));
         if (after.size() > 1 + MAX_STARTS) {
             after.remove(1);
         }
         return after;
+    }
+
+    /** Drops the earlier starts once log matching has confirmed the data. Due at short intervals. */
+    public void review() {
+        if (own.size() > 2 && !isRevealed && isMatched.getAsBoolean()) {
+            own.subList(1, own.size() - 1).clear();
+            List<Long> numbers = List.copyOf(own);
+            background.execute(() -> write(ownFile, numbers));
+        }
     }
 
     /** Returns the present start of this server. */
@@ -165,6 +198,7 @@ public final class StartHistory {
 
     /** Returns true if the folder agrees with the start that a peer knows. */
     boolean contains(Start known) {
+        review();
         // A new folder has another number, and recovers its promises before it votes.
         return own.isEmpty()
                 || known.folder() != own.get(0)

@@ -71,8 +71,8 @@ final class ChangingNamesTest {
             HostPort own = lines.get(number - 1);
             dns.records.put(own.host(), address);
             dns.records.put(lines.get(2 - number).host(), ofOther);
-            starts =
-                    new StartHistory(folder.resolve(own.host()), Runnable::run, (code, line, cause) -> exits.add(code));
+            starts = new StartHistory(
+                    folder.resolve(own.host()), 0, () -> false, Runnable::run, (code, line, cause) -> exits.add(code));
             links = new PeerLinks(
                     sockets,
                     new PeerSettings(
@@ -234,7 +234,7 @@ final class ChangingNamesTest {
         Side witness = witnessOfStop(2);
         witness.dns.records.remove("db2");
         Path staging = Files.copy(folder.resolve("db1"), folder.resolve("staging"));
-        StartHistory later = new StartHistory(staging, Runnable::run, (code, line, cause) -> {});
+        StartHistory later = new StartHistory(staging, 0, () -> false, Runnable::run, (code, line, cause) -> {});
         Side copy = new Side(2, HERE, HERE, false);
         copy.starts.remember(NodeId.of(1), later.own());
 

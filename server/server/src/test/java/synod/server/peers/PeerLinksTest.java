@@ -102,7 +102,7 @@ final class PeerLinksTest {
                     this,
                     background,
                     new PeerNames(sockets.loop()),
-                    new StartHistory(starts, Runnable::run, (code, line, cause) -> events.add(code)));
+                    new StartHistory(starts, 0, () -> false, Runnable::run, (code, line, cause) -> events.add(code)));
         }
 
         /** Starts, and waits for the addresses of the peers. A real peer would dial again instead. */
@@ -443,7 +443,8 @@ final class PeerLinksTest {
     void refusesEnsembleWithUnsupportedLevel() throws Exception {
         assertRefused(
                 ofRelease(new LevelRange(1, 9), 9),
-                "has feature level 9, and this server supports 1 to 4: install the release of that server here");
+                "has feature level 9, and this server supports 1 to " + FeatureLevel.SUPPORTED.highest()
+                        + ": install the release of that server here");
     }
 
     @Test
@@ -688,7 +689,7 @@ final class PeerLinksTest {
         NodeId other = NodeId.of(3 - number);
         int port = Ports.free();
         int otherPort = Ports.free();
-        new StartHistory(starts(copied), Runnable::run, (code, line, cause) -> {});
+        new StartHistory(starts(copied), 0, () -> false, Runnable::run, (code, line, cause) -> {});
         Path copy = Files.copy(starts(copied), folder.resolve("copy"));
         Side witness = side(other, otherPort, ENSEMBLE, copied, port);
         Side later = side(copied, port, ENSEMBLE, other, otherPort);

@@ -22,13 +22,21 @@ final class StartHistoryTest {
     private Path folder;
 
     private final List<String> stops = new ArrayList<>();
+    private long wallMillis = 1_800_000_000_000L;
+    private boolean isMatched;
 
     private Path file() {
         return folder.resolve("starts");
     }
 
     private StartHistory start() {
-        return new StartHistory(file(), Runnable::run, (code, line, cause) -> stops.add(code + ": " + line));
+        wallMillis += 10_000;
+        return new StartHistory(
+                file(),
+                wallMillis,
+                () -> isMatched,
+                Runnable::run,
+                (code, line, cause) -> stops.add(code + ": " + line));
     }
 
     @Test
@@ -44,6 +52,60 @@ final class StartHistoryTest {
 
         assertThat(stops).singleElement().asString().contains("DATA_FOLDER", "old copy: server 2", "empty directory");
         assertThatThrownBy(this::start).isInstanceOf(UnusableStateException.class);
+    }
+
+    private StartHistory startAndServe() {
+        StartHistory history = start();
+        isMatched = true;
+        history.review();
+        isMatched = false;
+        return history;
+    }
+
+    /** Rolls the list back, and returns a start that it has forgotten. */
+    private Start rollBack() throws IOException {
+        startAndServe();
+        byte[] copy = Files.readAllBytes(file());
+        for (int i = 0; i < 10; i++) {
+            start();
+        }
+        Start forgotten = startAndServe().own();
+        Files.write(file(), copy);
+        return forgotten;
+    }
+
+    @Test
+    void restoredServerThatHasServedIsNotStoppedEvenAfterARestart() throws IOException {
+        Start forgotten = rollBack();
+        assertThat(startAndServe().check(PEER, forgotten)).isTrue();
+        assertThat(start().check(PEER, forgotten)).isTrue();
+    }
+
+    @Test
+    void greetingNeedNotWaitForTheNextReview() throws IOException {
+        Start forgotten = rollBack();
+        StartHistory restored = start();
+        isMatched = true;
+        assertThat(restored.check(PEER, forgotten)).isTrue();
+    }
+
+    @Test
+    void restoredServerThatHasNotServedIsAnOldCopy() throws IOException {
+        Start forgotten = rollBack();
+        start().review();
+        assertThat(start().check(PEER, forgotten)).isFalse();
+    }
+
+    @Test
+    void numbersGrowWithAnyClock() {
+        Start last = startAndServe().own();
+        for (long millis : new long[] {0, Long.MAX_VALUE / 2, -50_000}) {
+            wallMillis = millis;
+            StartHistory next = startAndServe();
+            assertThat(next.own().number()).isGreaterThan(last.number());
+            assertThat(next.check(PEER, last)).isTrue();
+            last = next.own();
+        }
     }
 
     @Test
