@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
+import synod.kernel.FeatureLevel;
 
 /**
  * A release after the present one, made from its source. It supports one more feature level. From that level on, it refuses
@@ -15,6 +16,7 @@ import javax.tools.ToolProvider;
  */
 final class NextRelease {
     static final String PROTECTED = "/protected";
+    static final int LEVEL = FeatureLevel.SUPPORTED.highest() + 1;
 
     private static final Path ROOT = Path.of("../..");
 
@@ -29,19 +31,19 @@ final class NextRelease {
         arguments.add(edit(
                 sources,
                 "libraries/protocol/src/main/java/synod/kernel/FeatureLevel.java",
-                "new LevelRange(FIRST, FOURTH)",
-                "new LevelRange(FIRST, FOURTH + 1)"));
+                "SUPPORTED = new LevelRange(FIRST, ",
+                "SUPPORTED = new LevelRange(FIRST, 1 + "));
         arguments.add(edit(
                 sources,
                 "core/replica/src/main/java/synod/service/zookeeper/commands/ClientOperation.java",
                 "tree.execute(request, caller, zxid, timeMillis, changes)",
                 """
-                featureLevel > 4
+                featureLevel >= %d
                         && request instanceof Request.SetData set
                         && new String(set.path().toArray()).equals("%s")
                     ? tree.apply(new Txn.Failed(zxid, timeMillis, ErrorCode.BAD_ARGUMENTS), changes)
                     : tree.execute(request, caller, zxid, timeMillis, changes)
-                """.formatted(PROTECTED)));
+                """.formatted(LEVEL, PROTECTED)));
         int result = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(new String[0]));
         assertThat(result).as("exit code of javac").isZero();
         return classes;

@@ -113,7 +113,8 @@ class UpgradeIT {
                 last.start();
                 last.expectEnd();
                 assertThat(last.awaitEnd()).isEqualTo(OTHER_RELEASE);
-                assertThat(last.countInLog("feature level 5")).isPositive();
+                assertThat(last.countInLog("feature level " + NextRelease.LEVEL))
+                        .isPositive();
                 last.install(nextRelease);
                 last.start();
                 cluster.awaitServing();

@@ -29,8 +29,8 @@ import synod.testkit.Shape;
 import synod.testkit.Waiting;
 
 /**
- * Rolling upgrades from 0.1.0 under the faults and clients of {@link GuaranteesIT}, with the same options. While a server of 0.1.0 runs,
- * guarantees 1 to 5 can fail, so their violations are only printed. A {@link Ledger} judges 6 and 7 all the time.
+ * Rolling upgrades from 0.2.0 and their rollback under the faults and clients of {@link GuaranteesIT}, with the same options. A {@link
+ * Ledger} judges guarantees 6 and 7 across all stages.
  */
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
@@ -45,21 +45,34 @@ class UpgradeGuaranteesIT {
     @TempDir
     Path folder;
 
+    Release release() {
+        return Release.LEVEL_FOUR;
+    }
+
+    int level() {
+        return FeatureLevel.FOURTH;
+    }
+
+    /** Judges a stage in which servers of the old release run. */
+    void judgeMixed(Verdict verdict) {
+        verdict.assertKept();
+        verdict.assertJudged();
+    }
+
     @Test
     void upgradedServersKeepAllGuaranteesBeforeAndAfterTheFinish() throws Exception {
         try (Ensemble ensemble = prepareOld()) {
             ensemble.start();
             Ledger ledger = new Ledger(ensemble.cluster);
-            Trial.run(ensemble, title("upgrade"), seed, trial -> {
-                        ledger.join(trial.crowd);
-                        roll(ensemble, trial, "this release", server -> server.install(null));
-                    })
-                    .assertJudged();
+            judgeMixed(Trial.run(ensemble, title("upgrade"), seed, trial -> {
+                ledger.join(trial.crowd);
+                roll(ensemble, trial, "this release", server -> server.install(null));
+            }));
 
             Verdict verdict = Trial.run(ensemble, title("finish"), seed, trial -> {
                 ledger.join(trial.crowd);
                 trial.suffer(draw(seconds * 3 / 10));
-                assertLevel(ensemble, FeatureLevel.THIRD);
+                assertLevel(ensemble, level());
                 finish(ensemble);
                 trial.note("the upgrade is finished");
                 trial.suffer(draw(seconds * 3 / 10));
@@ -78,13 +91,12 @@ class UpgradeGuaranteesIT {
         try (Ensemble ensemble = prepareOld()) {
             ensemble.start();
             Ledger ledger = new Ledger(ensemble.cluster);
-            Trial.run(ensemble, title("way back"), seed, trial -> {
-                        ledger.join(trial.crowd);
-                        roll(ensemble, trial, "this release", server -> server.install(null));
-                        roll(ensemble, trial, "0.1.0", server -> server.useClasspath(old));
-                    })
-                    .assertJudged();
-            assertLevel(ensemble, FeatureLevel.THIRD);
+            judgeMixed(Trial.run(ensemble, title("way back"), seed, trial -> {
+                ledger.join(trial.crowd);
+                roll(ensemble, trial, "this release", server -> server.install(null));
+                roll(ensemble, trial, "the old release", server -> server.useClasspath(old));
+            }));
+            assertLevel(ensemble, level());
             ledger.assertKept();
         }
     }
@@ -94,9 +106,9 @@ class UpgradeGuaranteesIT {
     }
 
     /** The classes of the tests add the disk that fails on command. */
-    private static String oldClasspath() throws Exception {
+    private String oldClasspath() throws Exception {
         return String.join(
-                File.pathSeparator, Release.LEVEL_THREE.classpath(), homeOf(FaultyServer.class), homeOf(Waiting.class));
+                File.pathSeparator, release().classpath(), homeOf(FaultyServer.class), homeOf(Waiting.class));
     }
 
     private static String homeOf(Class<?> type) throws URISyntaxException {
@@ -109,7 +121,7 @@ class UpgradeGuaranteesIT {
         Ensemble ensemble = new Ensemble(new Shape(Product.SYNOD, SERVERS), List.of());
         ensemble.cluster.servers().forEach(server -> server.useClasspath(old));
         Backup.settings(adminPort).forEach(ensemble.cluster.servers().get(0)::configure);
-        ensemble.ordersConnects = false;
+        ensemble.ordersConnects = level() >= FeatureLevel.FOURTH;
         return ensemble;
     }
 

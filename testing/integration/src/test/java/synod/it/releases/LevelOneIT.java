@@ -234,6 +234,9 @@ class LevelOneIT {
                 load.awaitAcknowledged(WRITES);
                 load.audit();
             }
+            for (ServerProcess server : cluster.servers()) {
+                assertThat(server.folder().resolve("data/synod-aside")).doesNotExist();
+            }
             assertHas(cluster, written);
             written.holder.close();
             Clients.reconnected(zk).close();

@@ -26,7 +26,7 @@ import synod.testkit.Shape;
 
 /** Runs the same upgrades from the release of feature level 3, and opens its history and its backup. */
 @Tag("full")
-final class LevelThreeIT extends LevelOneIT {
+class LevelThreeIT extends LevelOneIT {
     private static final Shape STANDALONE = new Shape(Product.SYNOD, 1);
 
     private final int port = Ports.free();

@@ -26,7 +26,9 @@ public enum Release {
     /** It supports the feature levels 1 and 2, and binds no data. */
     LEVEL_TWO("3cfc6202164e6e2ed827c0c618cd5be7c6ab9017"),
     /** Version 0.1.0. It supports the feature levels 1 to 3, and its history is an undo log. */
-    LEVEL_THREE("18bc6bc38a36a09742f9535ab4becadde3aca7c8");
+    LEVEL_THREE("18bc6bc38a36a09742f9535ab4becadde3aca7c8"),
+    /** Version 0.2.0. It supports the feature levels 1 to 4, and has no log matching. */
+    LEVEL_FOUR("7965713f9d760c107c8ef1a5c50ce63bccb8cebd");
 
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES = List.of(
