@@ -99,6 +99,19 @@ groups:
         annotations:
           summary: The data of {{ $labels.instance }} differs from that of another server
           runbook_url: docs/operate/alerts.md#digestmismatch
+      - alert: Diverged
+        expr: synod_diverged_peers > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The history of {{ $labels.instance }} has diverged from that of another server
+          runbook_url: docs/operate/alerts.md#diverged
+      - alert: DataQuarantined
+        expr: synod_quarantined_copies > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Quarantined data on {{ $labels.instance }} may have the only copy of acknowledged writes
+          runbook_url: docs/operate/alerts.md#dataquarantined
       - alert: SessionsExpiring
         expr: >-
           sum by (job) (increase(synod_session_ends_total{cause="silent"}[5m])) > 5

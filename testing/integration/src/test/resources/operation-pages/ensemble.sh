@@ -52,6 +52,7 @@ mv m3/synod copy
 mkdir m6
 step 6 seed-copy "s#/mnt/copy-of-db1#$PWD/copy#"
 rm -r m6
+step 3 read-quarantined "s#/var/lib/synod/synod-aside/1#$PWD/copy#; s/now.backup.*/& || [ \$? = 1 ]/; s/now.backup/monday.backup/"
 step 3 replace-disk 's/^synod status/await_service 3 > \/dev\/null; &/'
 expect 3 /app second
 

@@ -98,6 +98,9 @@ public final class Main {
         logStart(log, configuration);
         DataPaths paths = DataPaths.of(configuration);
         DataProblem.refuse(PrivateTmp.ofProcess(paths));
+        if (new Quarantine(paths).resume()) {
+            return true;
+        }
         RestartExit exit = new RestartExit(paths, new ProcessEnd(), mayGiveWay);
         Server server = start(arguments, configuration, environment, systemd, exit);
         Runnable forgetSignal = StopSignal.onStop(() -> {
@@ -117,6 +120,9 @@ public final class Main {
         forgetSignal.run();
         server.abandon();
         log.atLevel(exit.isGivingWay() ? Level.WARN : Level.ERROR).log("starting again: {}", line);
+        if (exit.hasDiverged()) {
+            new Quarantine(paths).run(line);
+        }
         return !exit.isGivingWay() || GivingWay.run(paths);
     }
 

@@ -63,11 +63,7 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         }
         RepairObjection objection = new RepairObjection(aside.paths());
         DataProblem problem = DataChecks.firstProblem(configuration, features.all());
-        if (problem == null) {
-            objection.forget();
-            return;
-        }
-        if (!problem.isLoss()) {
+        if (problem == null || !problem.isLoss()) {
             return;
         }
         Remains remains = examine(problem, ensemble);

@@ -11,7 +11,7 @@ import synod.server.process.FatalExit;
 /**
  * Ends the process after each fatal error but one. If a peer has revealed the data as an old copy, the server starts again in this process,
  * because a supervisor does not repeat a start after that exit code. The new start repairs or refuses the data. A server that gives
- * way starts again too.
+ * way or has diverged starts again too.
  */
 final class RestartExit implements FatalExit {
     private final Path starts;
@@ -20,6 +20,7 @@ final class RestartExit implements FatalExit {
 
     private final boolean mayGiveWay;
     private volatile boolean isGivingWay;
+    private volatile boolean hasDiverged;
 
     /** @param mayGiveWay false if the last attempt of this process has failed */
     RestartExit(DataPaths paths, FatalExit process, boolean mayGiveWay) {
@@ -45,6 +46,18 @@ final class RestartExit implements FatalExit {
             line.complete(text);
         }
         return isGivingWay;
+    }
+
+    @Override
+    public void quarantine(String text) {
+        if (!line.isDone()) {
+            hasDiverged = true;
+            line.complete(text);
+        }
+    }
+
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     boolean isGivingWay() {

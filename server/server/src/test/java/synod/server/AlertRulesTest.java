@@ -79,6 +79,12 @@ final class AlertRulesTest extends ApiTestCase {
             DigestMismatch
             digest_mismatches_count 0 0 1
 
+            Diverged
+            synod_diverged_peers 1+0x70
+
+            DataQuarantined
+            synod_quarantined_copies 1+0x70
+
             SessionsExpiring
             synod_session_ends_total{cause="silent"} 0 0 10+0x68
             global_sessions 100+0x70

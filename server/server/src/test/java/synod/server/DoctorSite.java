@@ -148,7 +148,7 @@ final class DoctorSite {
         if (command.startsWith("mkdir -p ")) {
             assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor())
                     .isZero();
-        } else if (command.equals("sudo rm -r '" + server.data.resolve("synod-aside") + "'")) {
+        } else if (command.equals("sudo mv '" + server.data.resolve("synod-aside") + "' /ARCHIVE-DIRECTORY")) {
             Directories.delete(server.data.resolve("synod-aside"));
         } else if (command.equals("sudo chown -R synod " + folder)
                 || command.equals("sudo install -d -o synod " + folder)) {

@@ -369,7 +369,7 @@ final class DoctorTest {
     @Test
     void everyKindHasATestAndARowInTheDocumentation() throws Exception {
         // DoctorRouteTest, OpenRootTest, DoctorVerbTest, HistoryApiTest, MigrationIT, IncidentsTest,
-        // ConsoleIncidentsIT,
+        // ConsoleIncidentsIT, DivergenceIT,
         // RivalEnsemblesIT and the tests below have these.
         Set<FindingKind> tested = EnumSet.of(
                 FindingKind.DOUBTFUL_SETTING,
@@ -385,6 +385,7 @@ final class DoctorTest {
                 FindingKind.REPLY_TOO_LONG,
                 FindingKind.MANY_CONNECTIONS,
                 FindingKind.OTHER_ENSEMBLE,
+                FindingKind.DIVERGED,
                 FindingKind.NO_ANSWER,
                 FindingKind.UNREADY_PODS_HIDDEN,
                 FindingKind.SHORT_GRACE,

@@ -429,11 +429,11 @@ final class MemberRepairTest {
     }
 
     @Test
-    void wholeDataEndsAnEarlierObjection() throws IOException {
+    void objectionOutlastsAStartWithWholeData() throws IOException {
         Machine machine = running("site", 3, 3).get(2);
         machine.close();
         Path mark = Files.writeString(machine.paths().root().resolve("no-repair"), "a reason");
         repair(machine, new SetAside(machine.paths()), SHORT);
-        assertThat(mark).doesNotExist();
+        assertThat(mark).exists();
     }
 }

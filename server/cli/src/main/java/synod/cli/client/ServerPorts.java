@@ -23,7 +23,7 @@ import synod.server.http.ClientAtHttpPort;
  * @param adminTls none, optional or required
  * @param allowsMonitor true if the whitelist has {@code mntr}
  * @param serverId the number of the server; null if it is standalone, or has an earlier release
- * @param stoppedBy a reason why the server has no clients: other-ensemble, no-member, or null
+ * @param stoppedBy a reason why the server has no clients: other-ensemble, diverged, no-member, or null
  */
 public record ServerPorts(
         int clientPort,

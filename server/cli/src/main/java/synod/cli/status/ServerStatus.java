@@ -53,6 +53,8 @@ public record ServerStatus(
             if (ports != null && "other-ensemble".equals(ports.stoppedBy())) {
                 error =
                         "not serving clients: its server lines name voters of another ensemble. synod doctor names the cure";
+            } else if (ports != null && "diverged".equals(ports.stoppedBy())) {
+                error = "no quorum: its history has diverged from that of another server. Run synod doctor";
             } else if (ports != null && error != null && "no-member".equals(ports.stoppedBy())) {
                 error = "not serving clients: it was removed, or has not been added yet. See synod member list";
             }

@@ -135,6 +135,19 @@ public final class Alerts {
                     "The data of this server differs from that of another server.",
                     "Delete no data: this server may be right. Keep the logs of all servers, and report a bug."));
         }
+        if (now.value("synod_diverged_peers") > 0) {
+            all.add(new Alert(
+                    "Diverged",
+                    true,
+                    "The history of this server has diverged from that of another server.",
+                    "Delete no data. Start the missing voters, and run synod doctor."));
+        }
+        if (now.value("synod_quarantined_copies") > 0) {
+            all.add(warning(
+                    "DataQuarantined",
+                    "This server has quarantined data in synod-aside.",
+                    "It may have the only copy of acknowledged writes. Run synod doctor before you delete it."));
+        }
         String moreSpace = "Free space, or move the data to a larger disk.";
         if (now.values("synod_disk_state", "state", "reserve|full").sum() > 0) {
             all.add(new Alert("WritesRefused", true, "The disk is almost full.", moreSpace));

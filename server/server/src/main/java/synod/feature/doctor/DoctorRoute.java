@@ -98,8 +98,9 @@ final class DoctorRoute implements OpenFeature {
                 ProcessState process = process();
                 latestLoad = load();
                 ServerList servers = node.servers();
-                DoctorReport access =
-                        access().plus(HistoryChecks.of(history.get())).plus(EnsembleChecks.ofRivals(node.rivalry()));
+                DoctorReport access = access().plus(HistoryChecks.of(history.get()))
+                        .plus(EnsembleChecks.ofRivals(node.rivalry()))
+                        .plus(EnsembleChecks.ofDivergence(node.divergence()));
                 thread.execute(() -> examine(process, servers, access));
             }
         }

@@ -14,6 +14,7 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.JsonPart;
 import synod.server.files.ShellWord;
+import synod.server.loop.Divergence;
 import synod.server.loop.Rivalry;
 import synod.server.state.EnsembleUse;
 
@@ -108,6 +109,17 @@ public final class EnsembleChecks {
                         + rivalry.cause() + ".",
                 Rivalry.ADVICE + ".");
         return new DoctorReport(List.of(CheckArea.CONFIGURATION), List.of(finding));
+    }
+
+    static DoctorReport ofDivergence(@Nullable Divergence divergence) {
+        if (divergence == null) {
+            return DoctorReport.EMPTY;
+        }
+        DoctorFinding finding = FindingKind.DIVERGED.of(
+                (divergence.lacksQuorum() ? "There is no quorum, and " : "Clients are still served, but ")
+                        + divergence.cause() + ".",
+                Divergence.ADVICE + ".");
+        return new DoctorReport(List.of(CheckArea.FOLDERS), List.of(finding));
     }
 
     static SortedMap<String, String> commonSettings(ServerSetup setup) {

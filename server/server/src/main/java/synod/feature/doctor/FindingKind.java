@@ -39,8 +39,14 @@ public enum FindingKind {
             true,
             "The server does not start, so that it cannot hide this data behind an empty tree."),
     DATA_NOT_WHOLE(CheckArea.FOLDERS, true, "The server does not start, because it could lack acknowledged writes."),
+    DIVERGED(
+            CheckArea.FOLDERS,
+            true,
+            "A disk was rolled back. Each side may have acknowledged writes that the other lacks."),
     DATA_SET_ASIDE(
-            CheckArea.FOLDERS, false, "The copies take space, and at the limit the server cannot repair itself."),
+            CheckArea.FOLDERS,
+            false,
+            "A copy may have acknowledged writes that the ensemble lacks. At the limit, the server cannot repair itself."),
     NO_BACKUP(
             CheckArea.FOLDERS,
             false,

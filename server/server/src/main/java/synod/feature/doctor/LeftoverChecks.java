@@ -52,9 +52,9 @@ record LeftoverChecks(ServerSetup setup, List<DoctorFinding> findings) {
         if (!copies.isEmpty()) {
             findings.add(FindingKind.DATA_SET_ASIDE.of(
                     directory + " has " + copies.size() + " of at most " + SetAside.MAX_COPIES
-                            + " copies of data that the server has set aside.",
-                    "The log names the cause. Correct it, and delete the copies when the ensemble works.",
-                    Fix.run("sudo rm -r " + ShellWord.of(directory))));
+                            + " copies of quarantined data.",
+                    "The log names the cause. " + SetAside.ADVICE + ". Or archive the copies on another disk.",
+                    Fix.run("sudo mv " + ShellWord.of(directory) + " /ARCHIVE-DIRECTORY")));
         }
     }
 }

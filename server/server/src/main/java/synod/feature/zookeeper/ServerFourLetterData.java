@@ -34,6 +34,7 @@ import synod.server.disk.JournalThread;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.OpenPorts;
 import synod.server.gateway.stats.ExpiryDump;
+import synod.server.loop.Divergence;
 import synod.server.loop.NodeView;
 import synod.server.loop.Rivalry;
 import synod.server.process.Background;
@@ -94,7 +95,7 @@ public final class ServerFourLetterData implements FourLetterData {
         Ensemble ensemble = configuration.ensemble();
         this.isVoterWithCopies = ensemble != null
                 && !ensemble.own().isObserver()
-                && new SetAside(DataPaths.of(configuration)).hasCopies();
+                && new SetAside(DataPaths.of(configuration)).copies() > 0;
     }
 
     @Override
@@ -288,6 +289,7 @@ public final class ServerFourLetterData implements FourLetterData {
         synod.replica.Node replica = node.replica();
         if (replica != null) {
             figures.put("synod_feature_level", replica.featureLevel());
+            figures.put("synod_diverged_peers", replica.divergedPeers().size());
             ClientMemory memory = replica.figures().memory();
             putMemory(figures, "data", memory.data());
             node.putLogMemory(figures);
@@ -437,8 +439,11 @@ public final class ServerFourLetterData implements FourLetterData {
             lines.add("serverId=" + node.self().value());
         }
         Rivalry rivalry = node.rivalry();
+        Divergence divergence = node.divergence();
         if (rivalry != null && rivalry.stopsClients()) {
             lines.add("stoppedBy=other-ensemble");
+        } else if (divergence != null && divergence.lacksQuorum()) {
+            lines.add("stoppedBy=diverged");
         } else if (node.isNoMember()) {
             lines.add("stoppedBy=no-member");
         }

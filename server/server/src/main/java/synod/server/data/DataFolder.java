@@ -56,13 +56,16 @@ public final class DataFolder implements AutoCloseable {
     /** The number of a server that has never been in an ensemble. */
     public static final NodeId ALONE = NodeId.of(1);
 
+    private final DataPaths paths;
     private final Path snapshots;
     private final Path journal;
     private final Path root;
     private final NodeId server;
     private final List<FileChannel> locks;
 
-    private DataFolder(Path root, NodeId server, Path snapshots, Path journal, List<FileChannel> locks) {
+    private DataFolder(
+            DataPaths paths, Path root, NodeId server, Path snapshots, Path journal, List<FileChannel> locks) {
+        this.paths = paths;
         this.root = root;
         this.server = server;
         this.snapshots = snapshots;
@@ -127,7 +130,7 @@ public final class DataFolder implements AutoCloseable {
             NodeId server = checkFormat(root, journalRoot, expected, conversion);
             Path snapshots = Files.createDirectories(root.resolve("snapshots"));
             Path journal = Files.createDirectories(journalRoot.resolve("journal"));
-            return new DataFolder(root, server, snapshots, journal, locks);
+            return new DataFolder(paths, root, server, snapshots, journal, locks);
         } catch (AccessDeniedException e) {
             closeAll(locks);
             throw new DataFolderException("no permission to write to " + e.getFile()
@@ -139,6 +142,10 @@ public final class DataFolder implements AutoCloseable {
             closeAll(locks);
             throw e;
         }
+    }
+
+    DataPaths paths() {
+        return paths;
     }
 
     /** Returns the text of {@code myid}, or null if the file does not exist. */

@@ -195,6 +195,11 @@ public final class DataWatch implements FatalExit, AutoCloseable {
         return process.giveWay(line);
     }
 
+    @Override
+    public void quarantine(String line) {
+        process.quarantine(line);
+    }
+
     /** Records the files after the node has closed them. */
     @Override
     public void close() {

@@ -31,6 +31,7 @@ public final class DiskSpace {
     /** The approximate length of a snapshot of the present state. */
     private volatile long dataBytes;
 
+    private volatile long quarantinedCopies;
     private volatile long floorBytes;
     private long askedNanos = System.nanoTime() - INTERVAL_NANOS;
 
@@ -50,6 +51,7 @@ public final class DiskSpace {
         background.execute(() -> {
             volumes = Volume.Pair.measure(folder.snapshots(), folder.journal());
             fileBytes = largestFile(folder.snapshots());
+            quarantinedCopies = new SetAside(folder.paths()).copies();
         });
         return true;
     }
@@ -137,6 +139,7 @@ public final class DiskSpace {
 
     /** Writes the metrics. */
     public void write(MetricsSink text) {
+        text.one(MetricNames.of("synod_quarantined_copies"), quarantinedCopies);
         text.begin(MetricNames.of("synod_disk_free_bytes"));
         forEach((name, volume) -> text.sample("", volume.free(), "folder", name));
         text.begin(MetricNames.of("synod_disk_size_bytes"));

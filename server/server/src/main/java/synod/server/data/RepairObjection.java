@@ -14,7 +14,7 @@ import synod.server.files.ShellWord;
 
 /**
  * A reason against {@link SetAside} that outlasts a restart. Its file is in each remaining directory {@code synod}, because only one of
- * them may be on a volume.
+ * them may be on a volume. An operator can create the file too, and only an operator deletes it.
  */
 public record RepairObjection(DataPaths paths) {
     private static final Logger log = LoggerFactory.getLogger("disk");
@@ -43,7 +43,8 @@ public record RepairObjection(DataPaths paths) {
     public @Nullable String read() throws IOException {
         for (Path file : files()) {
             if (Files.exists(file)) {
-                return withAdvice(Files.readString(file).strip());
+                String reason = Files.readString(file).strip();
+                return withAdvice(reason.isEmpty() ? "the file no-repair forbids that" : reason);
             }
         }
         return null;
@@ -51,17 +52,6 @@ public record RepairObjection(DataPaths paths) {
 
     private String withAdvice(String reason) {
         String names = files().stream().filter(Files::exists).map(ShellWord::of).collect(Collectors.joining(" "));
-        return names.isEmpty() ? reason : reason + ". If you do not need this data, run \"rm " + names + "\"";
-    }
-
-    /** Deletes the reason, when the data is whole again. */
-    public void forget() {
-        for (Path file : files()) {
-            try {
-                Files.deleteIfExists(file);
-            } catch (IOException e) {
-                log.warn("cannot delete {}: {}", file, e.toString());
-            }
-        }
+        return names.isEmpty() ? reason : reason + ". To allow the move, run \"rm " + names + "\"";
     }
 }

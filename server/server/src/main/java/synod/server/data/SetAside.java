@@ -31,6 +31,11 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
 
     public static final int MAX_COPIES = 10;
 
+    /** The steps to read a copy, without a last full stop. */
+    public static final String ADVICE =
+            "Before you delete a copy, extract it with \"synod seed --from synod-aside/N --data-dir NEW-DIRECTORY\" and compare it with"
+                    + " a backup: see \"Read quarantined data\" in docs/operate/data.md";
+
     public SetAside(DataPaths paths) {
         this(paths, path -> path.toFile().getUsableSpace());
     }
@@ -117,11 +122,12 @@ public record SetAside(DataPaths paths, ToLongFunction<Path> freeBytes) {
         return free;
     }
 
-    /** Returns true if one of the two directories has a copy. */
-    public boolean hasCopies() {
+    /** Returns the number of copies that one of the two directories has. */
+    public long copies() {
         return IntStream.rangeClosed(1, MAX_COPIES)
-                .anyMatch(number ->
-                        Files.exists(place(paths.root(), number)) || Files.exists(place(paths.journalRoot(), number)));
+                .filter(number ->
+                        Files.exists(place(paths.root(), number)) || Files.exists(place(paths.journalRoot(), number)))
+                .count();
     }
 
     private static Path place(Path root, int number) {

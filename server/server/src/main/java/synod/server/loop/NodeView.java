@@ -277,6 +277,16 @@ public final class NodeView {
         return state().protocol().rivalry();
     }
 
+    /** Returns the connected members with a conflicting history, or null. */
+    public @Nullable Divergence divergence() {
+        Node replica = replica();
+        if (replica == null || replica.divergedPeers().isEmpty()) {
+            return null;
+        }
+        Status status = replica.status();
+        return new Divergence(List.copyOf(replica.divergedPeers()), !status.serving() || status.readOnly());
+    }
+
     /** Returns true if there is a connection to another server. */
     public boolean isLinked(NodeId peer) {
         return state().protocol().linked().contains(peer);

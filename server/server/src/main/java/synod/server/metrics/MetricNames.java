@@ -227,6 +227,7 @@ public final class MetricNames {
         own("certificate_expiry_seconds", "Time until the first certificate of a key store expires");
         own("chosen_slot", "Position in the log up to which everything is chosen");
         own("applied_slot", "Position in the log up to which everything is applied");
+        own("diverged_peers", "Connected members whose history contradicts that of this server");
         own("feature_level", "Feature level of the ensemble");
     }
 
@@ -266,6 +267,7 @@ public final class MetricNames {
     }
 
     private static void ofDisk() {
+        gauge("synod_quarantined_copies", "Copies of quarantined data in synod-aside");
         gauge("synod_disk_state", "1 for the present state of the disks, 0 for the others");
         add(Metric.Type.HISTOGRAM, "synod_journal_fsync_seconds", "Time to write the journal to disk");
         own("journal_records_total", "Journal records written to disk");

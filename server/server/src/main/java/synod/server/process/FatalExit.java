@@ -2,6 +2,7 @@ package synod.server.process;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.InvariantViolationException;
+import synod.replica.log.DivergedException;
 import synod.replica.log.UnusableStateException;
 
 /**
@@ -28,7 +29,17 @@ public interface FatalExit {
         return false;
     }
 
-    /** Calls {@link #stop} after the event loop has failed with this exception. */
+    /**
+     * Stops a server that has diverged from a working quorum, quarantines its data, and starts it empty. A host that cannot restart its
+     * server, such as an embedded one, only stops it.
+     *
+     * @param line both sides of the divergence, for the operator
+     */
+    default void quarantine(String line) {
+        stop(ExitCode.DATA_FOLDER, line + ". Keep its data, and start this server with an empty directory", null);
+    }
+
+    /** Calls {@link #stop} or {@link #quarantine} after the event loop has failed with this exception. */
     default void stopAfter(Throwable failure) {
         if (failure instanceof InvariantViolationException) {
             stop(
@@ -36,6 +47,8 @@ public interface FatalExit {
                     "a protocol rule is broken: " + failure.getMessage()
                             + ". This is a bug in Synod: report it with the file of last events",
                     failure);
+        } else if (failure instanceof DivergedException) {
+            quarantine(String.valueOf(failure.getMessage()));
         } else if (failure instanceof UnusableStateException) {
             // The data needs another release. The stack says nothing about that.
             stop(ExitCode.DATA_FOLDER, String.valueOf(failure.getMessage()), null);

@@ -11,6 +11,7 @@ import synod.replica.Status;
 import synod.server.http.AdminPage;
 import synod.server.http.PageRoute;
 import synod.server.http.RouteRole;
+import synod.server.loop.Divergence;
 
 /**
  * Pages below {@code /health} for probes and load balancers. They use the published state of the server, so they also
@@ -138,6 +139,10 @@ public final class HealthPages {
         }
         if (live(latest) != null) {
             return HANGS;
+        }
+        Divergence divergence = latest.divergence();
+        if (divergence != null && divergence.lacksQuorum()) {
+            return new Problem("diverged", divergence.cause() + ": see the log or bin/synod doctor");
         }
         if (latest.health().areWritesStopped()) {
             return new Problem("writes-stopped", "too few voters can write, because disks are full or do not respond");

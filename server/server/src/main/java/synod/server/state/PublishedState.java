@@ -10,6 +10,7 @@ import synod.kernel.PeerState;
 import synod.replica.Capability;
 import synod.replica.Status;
 import synod.replica.members.list.ServerList;
+import synod.server.loop.Divergence;
 import synod.service.flow.AdmissionStats;
 import synod.service.flow.LimitNames;
 
@@ -25,6 +26,7 @@ import synod.service.flow.LimitNames;
  * @param members the state of their changes
  * @param linked the connected servers
  * @param silentVoters the voters without a working connection to this server
+ * @param divergence the connected members with a conflicting history, or null
  * @param health the state of this server and of the connected ones; unknown with ZAB
  * @param admission the figures of flow control; null while the data is loaded
  * @param publicLimits the names of limits that a caller without a login may see
@@ -40,6 +42,7 @@ public record PublishedState(
         MemberFigures members,
         List<NodeId> linked,
         List<NodeId> silentVoters,
+        @Nullable Divergence divergence,
         Health health,
         @Nullable AdmissionStats admission,
         LimitNames publicLimits,
@@ -55,6 +58,7 @@ public record PublishedState(
                 MemberFigures.NONE,
                 List.of(),
                 List.of(),
+                null,
                 Health.UNKNOWN,
                 null,
                 LimitNames.NONE,

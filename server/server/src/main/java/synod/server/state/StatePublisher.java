@@ -72,6 +72,7 @@ public final class StatePublisher implements AutoCloseable {
                         node.rivalry()),
                 List.copyOf(node.linkedPeers()),
                 node.silentVoters(),
+                node.divergence(),
                 node.health(),
                 admission == null ? null : admission.stats(),
                 replica == null ? LimitNames.NONE : LimitNames.ofEveryone(replica.tree(), rules),

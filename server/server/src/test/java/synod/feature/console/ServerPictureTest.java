@@ -100,6 +100,7 @@ class ServerPictureTest {
                 new MemberFigures(0, 0, false, false, false),
                 lags.stream().map(Health.Peer::id).toList(),
                 List.of(),
+                null,
                 new Health(new Health.Report(PeerState.REPLICATING, List.of()), true, lags, mayFail, false, 0),
                 null,
                 LimitNames.NONE,

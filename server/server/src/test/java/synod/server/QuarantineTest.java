@@ -1,0 +1,109 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.replica.log.DivergedException;
+import synod.server.data.DataCheck;
+import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
+import synod.server.data.SetAside;
+import synod.server.files.MigrationMark;
+import synod.server.process.ExitCode;
+import synod.server.process.FatalExit;
+
+final class QuarantineTest {
+    @TempDir
+    Path home;
+
+    private Machine machine;
+    private DataPaths paths;
+
+    @BeforeEach
+    void createData() throws IOException {
+        machine = new Machine(home, 1, true);
+        paths = machine.paths();
+        Files.writeString(Files.createDirectories(paths.snapshots()).resolve("file"), "snapshot");
+        Files.writeString(Files.createDirectories(paths.journal()).resolve("file"), "journal");
+    }
+
+    private void assertMoved() throws IOException {
+        assertThat(home.resolve("data/synod-aside/1/synod/snapshots/file")).hasContent("snapshot");
+        assertThat(home.resolve("log/synod-aside/1/synod/journal/file")).hasContent("journal");
+        assertThat(new SetAside(paths).copies()).isOne();
+        assertThat(DataCheck.of(paths)).isNull();
+        assertThat(new Quarantine(paths).resume()).isFalse();
+    }
+
+    private void assertRefuses(SetAside aside, String reason) throws IOException {
+        List<String> before = machine.files();
+        assertThatThrownBy(() -> new Quarantine(aside).run("the cause"))
+                .isInstanceOf(DataFolderException.class)
+                .hasMessageContainingAll("the cause", reason);
+        assertThat(machine.files()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void movesBothDirectoriesAndKeepsTheProtocol(boolean isMigrating) throws IOException {
+        if (isMigrating) {
+            MigrationMark.write(paths.dataDirectory());
+        }
+        new Quarantine(paths).run("the cause");
+        assertMoved();
+        assertThat(MigrationMark.isIn(paths.dataDirectory())).isEqualTo(isMigrating);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void nextStartFinishesAMoveThatHasBegun(int renames) throws IOException {
+        MigrationMark.write(paths.dataDirectory());
+        Path blocker = Files.createFile(home.resolve("log/synod-aside"));
+        assertThatThrownBy(() -> new Quarantine(paths).run("the cause")).hasMessageContaining("cannot quarantine");
+        Files.delete(blocker);
+        Files.createDirectories(blocker.resolve("1"));
+        for (Path root : List.of(paths.root(), paths.journalRoot()).subList(0, renames)) {
+            Files.move(root, root.resolveSibling("synod-aside/1/synod"));
+        }
+
+        assertThat(new Quarantine(paths).resume()).isTrue();
+
+        assertThat(MigrationMark.isIn(paths.dataDirectory())).isTrue();
+        if (renames == 0) {
+            assertThat(new SetAside(paths).copies()).isZero();
+        } else {
+            assertMoved();
+        }
+    }
+
+    @Test
+    void obstaclesChangeNothing() throws IOException {
+        assertRefuses(new SetAside(paths, path -> 1 << 20), "has 1 MiB free");
+        for (int number = 1; number <= SetAside.MAX_COPIES; number++) {
+            Files.createDirectories(home.resolve("data/synod-aside/" + number + "/synod"));
+        }
+        assertRefuses(new SetAside(paths), "has 10 copies already");
+        Files.createFile(Files.createDirectory(home.resolve("data/version-2")).resolve("snapshot.0"));
+        assertRefuses(new SetAside(paths), "files of ZooKeeper");
+        Files.createFile(paths.journalRoot().resolve("no-repair"));
+        assertRefuses(new SetAside(paths), "no-repair forbids");
+    }
+
+    @Test
+    void hostWithoutARestartOnlyStops() {
+        List<ExitCode> codes = new ArrayList<>();
+        FatalExit embedded = (code, line, cause) -> codes.add(code);
+        embedded.stopAfter(new DivergedException("the cause"));
+        assertThat(codes).containsExactly(ExitCode.DATA_FOLDER);
+    }
+}
