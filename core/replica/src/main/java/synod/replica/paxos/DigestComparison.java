@@ -20,10 +20,10 @@ import synod.replica.wire.peer.PeerMessage;
 public final class DigestComparison {
     private static final int KEPT = 8;
 
-    /** The last slots that one server reported, with their digests. */
+    /** The last slots that one server reported, with their digests. The last place is for a slot between the regular ones. */
     private static final class Reported {
-        final long[] slots = new long[KEPT];
-        final long[] digests = new long[KEPT];
+        final long[] slots = new long[KEPT + 1];
+        final long[] digests = new long[KEPT + 1];
     }
 
     private final NodeId self;
@@ -60,6 +60,12 @@ public final class DigestComparison {
         keep(peer, slot, digest);
         // Without a digest of its own, this server has nothing to compare. If it is behind, onApplied compares later.
         return !hasReported(self, slot) || agrees(slot, find(self, slot, digest), membership);
+    }
+
+    /** Begins a comparison at the present slot, which need not be a regular one. The caller asks the peers for their digests. */
+    void beginProbe(long slot, long digest) {
+        reported.values().forEach(last -> last.slots[KEPT] = 0);
+        keep(self, slot, digest);
     }
 
     void forget() {
@@ -116,6 +122,6 @@ public final class DigestComparison {
     }
 
     private int place(long slot) {
-        return (int) (slot / interval % KEPT);
+        return isDue(slot) ? (int) (slot / interval % KEPT) : KEPT;
     }
 }

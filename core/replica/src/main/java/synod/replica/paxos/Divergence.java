@@ -1,6 +1,9 @@
 package synod.replica.paxos;
 
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.LogApplier;
@@ -13,12 +16,17 @@ import synod.replica.wire.peer.PeerMessage;
  * {@link StateRepair} has succeeded.
  */
 final class Divergence {
+    /** A quiet ensemble can need days to reach the next regular slot, but its servers are nearly always at the same one. */
+    private static final long PROBE_NANOS = 5_000_000_000L;
+
     private final DigestComparison digests;
     private final Ports ports;
     private final OrderedLog log;
     private final LogApplier applier;
     private final ServingState serving;
     private final LeaderContact contact;
+    private final SortedMap<NodeId, LevelRange> linked;
+    private long probeAt = Long.MIN_VALUE;
     private boolean isFound;
     private @Nullable StateRepair repair;
 
@@ -28,7 +36,9 @@ final class Divergence {
             OrderedLog log,
             LogApplier applier,
             ServingState serving,
-            LeaderContact contact) {
+            LeaderContact contact,
+            SortedMap<NodeId, LevelRange> linked) {
+        this.linked = linked;
         this.digests = new DigestComparison(settings.self(), settings.log(), ports, ports::note);
         this.ports = ports;
         this.log = log;
@@ -88,6 +98,8 @@ final class Divergence {
     void onReply(NodeId from, PeerMessage.DigestReply reply) {
         if (repair != null) {
             repair.onReply(from, reply);
+        } else if (reply.slot() > 0 && !digests.onReported(from, reply.slot(), reply.digest(), log.membership())) {
+            onWrongState();
         }
     }
 
@@ -96,6 +108,10 @@ final class Divergence {
     }
 
     void onTick(long now) {
+        if (now >= probeAt && isTrusted() && serving.isServing()) {
+            probeAt = now + PROBE_NANOS;
+            probe();
+        }
         if (repair == null || isFound) {
             return;
         }
@@ -110,6 +126,15 @@ final class Divergence {
                 contact.onLeaderReachable(now);
             }
         }
+    }
+
+    private void probe() {
+        digests.beginProbe(applier.appliedSlot(), applier.digest());
+        linked.forEach((peer, levels) -> {
+            if (log.membership().indexOf(peer) >= 0 && levels.supports(FeatureLevel.THIRD)) {
+                ports.send(peer, new PeerMessage.DigestRequest());
+            }
+        });
     }
 
     private void onWrongState() {
