@@ -149,6 +149,12 @@ final class Acceptor {
             requireSame(LogRule.CHOSEN_STAYS, slot, value);
             return false;
         }
+        Ballot held = log.ballotAt(slot);
+        if (held.isAbove(ballot) && log.valueAt(slot) instanceof Value.Superseded) {
+            // That ballot is of a branch that a rollback has abandoned. Readers of the journal take the highest one of
+            // a slot.
+            return put(new Ballot(held.round() + 1, held.node()), slot, value, out);
+        }
         return put(log.ballotAt(slot).isAbove(ballot) ? log.ballotAt(slot) : ballot, slot, value, out);
     }
 

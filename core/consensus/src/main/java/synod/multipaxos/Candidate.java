@@ -1,6 +1,7 @@
 package synod.multipaxos;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ final class Candidate {
         this.membershipSlot = members.slot();
         this.nextSlots = new long[members.voters().size()];
         this.chosen = new long[members.voters().size()];
-        java.util.Arrays.fill(nextSlots, from);
+        Arrays.fill(nextSlots, from);
         this.nextAskAt = now;
         this.timeoutNanos = timeoutNanos;
         this.slowAt = now + settings.electionTimeoutNanos() / 2;
@@ -139,7 +140,7 @@ final class Candidate {
             boolean isChosen = entry.slot() <= promise.chosenUpTo();
             if (isChosen && !(entry.value() instanceof Value.Damaged)) {
                 learner.onChosen(entry, out);
-            } else if (!isChosen) {
+            } else if (!isChosen && !(entry.value() instanceof Value.Superseded)) {
                 report(index, entry);
             }
         }
@@ -241,6 +242,29 @@ final class Candidate {
         }
         requireNoGap(chosenUpTo, highest, values.size());
         return values;
+    }
+
+    /** Returns the leadership that begins with these values after {@code chosenUpTo}. As for the leader, a membership ends them. */
+    LeaderTerm leadership(long chosenUpTo, List<Value> values) {
+        List<SlotRange> gaps = new ArrayList<>();
+        long slot = chosenUpTo + 1;
+        for (Value value : values) {
+            if (value instanceof Value.Configure change && change.replacedSlot() == membershipSlot) {
+                return new LeaderTerm(membershipSlot, ballot, gaps, LeaderTerm.NO_SLOT);
+            }
+            if (!hasIntactReport(slot)) {
+                SlotRange.append(gaps, slot);
+            }
+            slot++;
+        }
+        return new LeaderTerm(membershipSlot, ballot, gaps, slot);
+    }
+
+    private boolean hasIntactReport(long slot) {
+        @Nullable Entry[] slotReports = reports.get(slot);
+        return slotReports != null
+                && Arrays.stream(slotReports)
+                        .anyMatch(report -> report != null && !(report.value() instanceof Value.Damaged));
     }
 
     /** Returns true if each voter may have lost votes, so that a value that was chosen early may be gone. */

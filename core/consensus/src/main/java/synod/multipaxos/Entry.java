@@ -7,7 +7,7 @@ import synod.paxos.Ballot;
  *
  * @param slot from 1
  * @param ballot the value was proposed under this ballot
- * @param value may be {@link Value.Damaged} only in a promise
+ * @param value may be {@link Value.Damaged} or {@link Value.Superseded} only in a promise
  */
 public record Entry(long slot, Ballot ballot, Value value) {
     /** Returns the approximate size of the entry in a message, in bytes. */

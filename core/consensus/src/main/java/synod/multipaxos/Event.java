@@ -7,6 +7,7 @@ import synod.kernel.Effects;
 import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.paxos.Ballot;
 
 /** Input of a replica of the log. */
 public sealed interface Event {
@@ -42,8 +43,17 @@ public sealed interface Event {
         void onReceiving(long now, Receiving event, Effects<Message, Record, Value> out);
     }
 
-    /** A message arrived. Messages that this node sent to itself arrive in the same way. */
-    record Received(NodeId from, Message message) implements Event {
+    /**
+     * A message arrived. Messages that this node sent to itself arrive in the same way.
+     *
+     * @param lineageId the {@link LogMatching#lineageId} of a peer when it sent the message
+     */
+    record Received(NodeId from, Message message, @Nullable Ballot lineageId) implements Event {
+        /** A message arrived from this node, or from a peer without a lineage. */
+        public Received(NodeId from, Message message) {
+            this(from, message, null);
+        }
+
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onReceived(now, this, out);

@@ -71,7 +71,8 @@ final class Generations {
                     IDENTITY_REQUEST,
                     NEW_GENERATION,
                     MEMBERSHIP_STORED,
-                    EARLY_VOTES_STORED -> NodeNumbers.NONE;
+                    EARLY_VOTES_STORED,
+                    LINEAGE_REPORT -> NodeNumbers.NONE;
         };
     }
 }

@@ -54,6 +54,8 @@ final class Learner {
     private long lastWatermarkRecord;
     private long bytesSinceWatermarkRecord;
 
+    private final WatermarkSchedule recording = new WatermarkSchedule();
+
     private final LearnTimer timer;
 
     /** The membership that applies after {@link #chosenUpTo}; null for the first one. */
@@ -199,6 +201,12 @@ final class Learner {
         knownChosenUpTo = Math.max(knownChosenUpTo, upTo);
     }
 
+    /** Forgets that peers have reported this slot or later ones as chosen, because that was on another branch of the log. */
+    void forgetReportsFrom(long slot) {
+        knownChosenUpTo = Math.max(chosenUpTo, Math.min(knownChosenUpTo, slot - 1));
+        watermark = Math.min(watermark, slot - 1);
+    }
+
     /** Handles the watermark of a leader: every slot up to {@code upTo} is chosen. */
     void onWatermark(Ballot ballot, long upTo, long now, Effects<Message, Record, Value> out) {
         if (ballot.isAbove(watermarkBallot)) {
@@ -263,7 +271,7 @@ final class Learner {
     private void deliverNext(Effects<Message, Record, Value> out) {
         long slot = chosenUpTo + 1;
         Value value = log.valueAt(slot);
-        if (value == null || slot <= lastSnapshot()) {
+        if (value == null || value instanceof Value.Superseded || slot <= lastSnapshot()) {
             throw LogRule.IN_ORDER.broken("slot " + slot + " contains " + value + ", snapshot at " + lastSnapshot());
         }
         if (value instanceof Value.Damaged) {
@@ -275,12 +283,24 @@ final class Learner {
         bytesSinceWatermarkRecord += value.weight();
         if (chosenUpTo - lastWatermarkRecord >= settings.hintSlots()
                 || bytesSinceWatermarkRecord >= settings.windowBytes()) {
-            lastWatermarkRecord = chosenUpTo;
-            bytesSinceWatermarkRecord = 0;
-            out.persist(watermarkRecord());
+            recordWatermark(out);
         }
         memory.onDelivered(value);
         marks.onDelivered(value);
+    }
+
+    private void recordWatermark(Effects<Message, Record, Value> out) {
+        lastWatermarkRecord = chosenUpTo;
+        bytesSinceWatermarkRecord = 0;
+        out.persist(watermarkRecord());
+    }
+
+    /** Keeps the recorded watermark recent. After a rollback of other disks, it tells answered writes from failed proposals. */
+    void refreshWatermarkRecord(long now, Effects<Message, Record, Value> out) {
+        boolean isWanted = lastWatermarkRecord < chosenUpTo && !members.others().isEmpty();
+        if (recording.isDue(now, log.last(), isWanted && !disk.isStalled() && !disk.isOutOfSpace())) {
+            recordWatermark(out);
+        }
     }
 
     /** Returns false if another membership was chosen since this one was proposed. Then it has no effect. */

@@ -112,7 +112,13 @@ public enum LogRule implements Rule {
     PROGRESS_ORDERED(
             "ML23",
             "A peer has accepted no slot that was not proposed to it, and its bytes in flight are those of its open pages.",
-            "Ongaro, Consensus: Bridging Theory and Practice, 10.2.2");
+            "Ongaro, Consensus: Bridging Theory and Practice, 10.2.2"),
+
+    /** A rolled-back disk must not fork the log. */
+    LOGS_MATCH(
+            "ML24",
+            "A replica counts votes and learns values only under its own lineage, and a newer lineage changes no slot that it has delivered.",
+            "Ongaro, Consensus: Bridging Theory and Practice, 3.5");
 
     private final String id;
     private final String sentence;

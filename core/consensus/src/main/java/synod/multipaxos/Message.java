@@ -44,7 +44,8 @@ public sealed interface Message {
         GENERATION_REPLY,
         MEMBERSHIP_STORED,
         WRITTEN,
-        EARLY_VOTES_STORED
+        EARLY_VOTES_STORED,
+        LINEAGE_REPORT
     }
 
     /** One method per kind of message. A new kind does not compile until every handler has a method for it. */
@@ -577,6 +578,36 @@ public sealed interface Message {
         @Override
         public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
             handler.onMembershipStored(now, from, this, out);
+        }
+    }
+
+    // ---- log matching
+
+    /**
+     * The lineage of the sender, for a peer that is not known to have the same.
+     *
+     * @param chosenUpTo the sender knows that every slot up to this one is chosen
+     * @param membershipSlot slot of the newest membership that the sender knows
+     * @param isWorking true if the sender votes in the quorum of an established leader
+     * @param refused the id of the receiver's newer lineage if it contradicts the log of the sender; otherwise null
+     * @param wantsAnswer false if this report is an answer
+     */
+    record LineageReport(
+            Lineage lineage,
+            long chosenUpTo,
+            long membershipSlot,
+            boolean isWorking,
+            @Nullable Ballot refused,
+            boolean wantsAnswer)
+            implements Message {
+        @Override
+        public Kind kind() {
+            return Kind.LINEAGE_REPORT;
+        }
+
+        @Override
+        public void handle(Handler handler, long now, NodeId from, Effects<Message, Record, Value> out) {
+            // LogMatching takes this message before the roles see it.
         }
     }
 }

@@ -38,6 +38,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     private final Peers peers;
     private final ChosenPages pages;
     private final JournalRecall recall;
+    private final LogMatching matching;
 
     /** The journal reports that every slot up to this one is chosen. They are delivered in the first step. */
     private final long hint;
@@ -82,6 +83,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         this.prepareHandler =
                 new PrepareHandler(members, settings, disk, acceptor, learner, identityStore, votingStatus, detector);
         this.follower = new Follower(members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler);
+        LineageStore lineage = new LineageStore(members, restart.log(), learner, restored);
+        this.matching = new LogMatching(members, settings, identityStore, lineage, this::isInQuorum, restored.coin());
         this.hint = restart.hint();
         this.highest = restart.highestBallot();
         this.steppedAt = now;
@@ -206,6 +209,15 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null ? leader.hearsQuorum(now) : detector.hearsLeader(now);
     }
 
+    private boolean isInQuorum(long now) {
+        return isVoting() && isInTouch(now);
+    }
+
+    /** Returns the comparison of this log with those of the peers. */
+    public LogMatching matching() {
+        return matching;
+    }
+
     /** Returns true if this node {@link #isInTouch}, and has seen its present leader choose a slot. */
     public boolean isLeaderWorking(long now) {
         return isInTouch(now) && detector.hasLeaderChosen();
@@ -276,7 +288,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
      * harm to write them again.
      */
     public List<Record> standingRecords() {
-        List<Record> records = new ArrayList<>(List.of(
+        List<Record> records = new ArrayList<>(matching.standingRecords());
+        records.addAll(List.of(
                 new Record.Identified(identity()), new Record.Promised(acceptor.promised()), watermarkRecord()));
         records.addAll(earlyVotes.standingRecords());
         return records;
@@ -299,6 +312,12 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         event.handle(this, now, out);
         afterEvent(now, out);
         learner.afterEvent(now);
+        if (!isReplaying() && matching.lineage() != null) {
+            matching.sendDueReports(now, out);
+            learner.refreshWatermarkRecord(now, out);
+        } else if (candidate == null) {
+            matching.enableIfAllowed(out);
+        }
         if (earlyVotes.isInUse()) {
             earlyVotes.review(areAllVotersThere(now), acceptor.log().last(), learner.chosenUpTo(), out);
         }
@@ -334,6 +353,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     }
 
     private void begin(long now, Effects<Message, Record, Value> out) {
+        matching.begin(out);
         votingStatus.begin(now, out);
         learner.replayHint(hint, out);
         if (earlyVotes.doubtUpTo() > learner.chosenUpTo()) {
@@ -381,9 +401,26 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         peers.of(event.from()).onHeard(now);
         if (!event.from().equals(self) && (isReplaying() || !disk.admits(event.message()))) {
             out.note(Ignored.of(IgnoreReason.LOG_FULL));
-        } else if (votingStatus.mayHandle(event.from(), event.message(), out)) {
+        } else if (matches(now, event, out) && votingStatus.mayHandle(event.from(), event.message(), out)) {
             event.message().handle(this, now, event.from(), out);
         }
+    }
+
+    /** Returns true if the sender has the lineage of this node. A new lineage ends the roles that have counted votes under the old one. */
+    private boolean matches(long now, Event.Received event, Effects<Message, Record, Value> out) {
+        Ballot before = matching.lineageId();
+        boolean isMatch = event.from().equals(self) || matching.admits(now, event, out);
+        Ballot after = matching.lineageId();
+        if (after != null && !after.equals(before)) {
+            if (!after.equals(Ballot.ZERO)) {
+                stepDown(now, StepDownReason.PREEMPTED, out);
+            }
+            if (candidate != null) {
+                candidate = null;
+                detector.retryLater(now);
+            }
+        }
+        return isMatch;
     }
 
     @Override
@@ -428,7 +465,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     }
 
     private Ballot nextBallot() {
-        return new Ballot(Math.max(highest.round(), acceptor.promised().round()) + 1, self.value());
+        return matching.ballotAbove(highest.isAbove(acceptor.promised()) ? highest : acceptor.promised());
     }
 
     /**
@@ -467,6 +504,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
             out.note(new DurabilityNote.AllInDoubt(learner.chosenUpTo() + values.size()));
             values.add(afterLoss);
         }
+        matching.onElected(now, elected.leadership(learner.chosenUpTo(), values), out);
         leader.begin(now, values, out);
     }
 
@@ -593,6 +631,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     private void onLink(NodeId peer, boolean isUp) {
         peers.of(peer).onLink(isUp);
         learner.onLink(peer);
+        matching.onLink(peer, isUp);
         prepareHandler.onLink(peer);
     }
 

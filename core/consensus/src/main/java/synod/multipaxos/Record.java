@@ -1,5 +1,6 @@
 package synod.multipaxos;
 
+import java.util.List;
 import synod.paxos.Ballot;
 
 /**
@@ -20,7 +21,8 @@ public sealed interface Record {
         ACCEPTED,
         CHOSEN_UP_TO,
         IDENTIFIED,
-        EARLY_VOTES
+        EARLY_VOTES,
+        ADOPTED
     }
 
     /** The acceptor accepts nothing below this ballot. The record is durable before the promise is sent. */
@@ -90,6 +92,23 @@ public sealed interface Record {
         @Override
         public Kind kind() {
             return Kind.IDENTIFIED;
+        }
+    }
+
+    /**
+     * The lineage of the replica. It replaces the lineage of earlier records.
+     *
+     * @param superseded the values that earlier records have in these slots do not belong to the lineage
+     */
+    record Adopted(Lineage lineage, List<SlotRange> superseded) implements Record {
+        /** Copies the list. */
+        public Adopted {
+            superseded = List.copyOf(superseded);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.ADOPTED;
         }
     }
 }

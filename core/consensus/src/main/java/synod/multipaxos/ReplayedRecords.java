@@ -48,6 +48,7 @@ record ReplayedRecords(
                     delivered = Math.max(delivered, chosen.slot());
                 }
                 case EARLY_VOTES -> {}
+                case ADOPTED -> ((Record.Adopted) entry).superseded().forEach(log::supersede);
                 case IDENTIFIED -> identity = ((Record.Identified) entry).identity();
             }
         }

@@ -74,10 +74,10 @@ final class SlotLog {
         return slot < first || slot > last ? null : values[index(slot)];
     }
 
-    /** Returns true if the slot has a value that is not damaged. */
+    /** Returns true if the slot has a value that is neither damaged nor superseded. */
     boolean isIntact(long slot) {
         Value value = valueAt(slot);
-        return value != null && !(value instanceof Value.Damaged);
+        return value != null && !(value instanceof Value.Damaged) && !(value instanceof Value.Superseded);
     }
 
     void put(long slot, Ballot ballot, Value value) {
@@ -90,6 +90,15 @@ final class SlotLog {
         ballots[index] = ballot;
         values[index] = value;
         last = Math.max(last, slot);
+    }
+
+    /** Drops the values of these slots, and keeps their ballots. */
+    void supersede(SlotRange slots) {
+        for (long slot = Math.max(slots.first(), first); slot <= Math.min(slots.last(), last); slot++) {
+            if (valueAt(slot) != null) {
+                put(slot, ballotAt(slot), Value.SUPERSEDED);
+            }
+        }
     }
 
     /** Drops all slots below {@code slot}. */

@@ -12,6 +12,9 @@ public sealed interface Value {
     /** The only instance of {@link Damaged}. */
     Damaged DAMAGED = new Damaged();
 
+    /** The only instance of {@link Superseded}. */
+    Superseded SUPERSEDED = new Superseded();
+
     /** Returns the kind of this value. */
     Kind kind();
 
@@ -30,7 +33,8 @@ public sealed interface Value {
         LEAD,
         CONFIGURE,
         COMMAND,
-        DAMAGED
+        DAMAGED,
+        SUPERSEDED
     }
 
     /**
@@ -117,6 +121,22 @@ public sealed interface Value {
         @Override
         public Kind kind() {
             return Kind.DAMAGED;
+        }
+
+        @Override
+        public int weight() {
+            return 16;
+        }
+    }
+
+    /**
+     * Marks an accepted value that a later leadership has ruled out. The slot keeps its ballot, and counts as free. A replica reports this
+     * value only in promises.
+     */
+    record Superseded() implements Value {
+        @Override
+        public Kind kind() {
+            return Kind.SUPERSEDED;
         }
 
         @Override

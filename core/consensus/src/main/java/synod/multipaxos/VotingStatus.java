@@ -288,7 +288,8 @@ final class VotingStatus {
                     GENERATION_REPLY,
                     MEMBERSHIP_STORED,
                     WRITTEN,
-                    EARLY_VOTES_STORED -> false;
+                    EARLY_VOTES_STORED,
+                    LINEAGE_REPORT -> false;
         };
     }
 
@@ -342,8 +343,8 @@ final class VotingStatus {
                     LEARNED,
                     MEMBERSHIP_STORED,
                     WRITTEN,
-                    EARLY_VOTES_STORED ->
-                throw new IllegalArgumentException(message.kind() + " is not about identities");
+                    EARLY_VOTES_STORED,
+                    LINEAGE_REPORT -> throw new IllegalArgumentException(message.kind() + " is not about identities");
         }
         return false;
     }

@@ -38,7 +38,10 @@
  * <p><b>Early votes.</b> If the host allows it, a command is also chosen when the kernels of all voters have it. {@code EarlyVotes} has the
  * rules of a voter, and {@code Candidate} those of the next election.
  *
- * <p><b>Rules.</b> {@link synod.multipaxos.LogRule} lists the rules ML1 to ML23. The rules of {@link
+ * <p><b>Log matching.</b> If the host allows it, {@link synod.multipaxos.LogMatching} passes a message to the roles only if its sender
+ * has the same {@link synod.multipaxos.Lineage}. So a disk that was restored from a snapshot cannot fork the log.
+ *
+ * <p><b>Rules.</b> {@link synod.multipaxos.LogRule} lists the rules ML1 to ML24. The rules of {@link
  * synod.paxos.PaxosRule} also apply to every slot.
  *
  * <p><b>Limits.</b> The proposals of a leader are limited in number and size. The values that it inherits are not part

@@ -12,6 +12,21 @@ public record Ballot(long round, int node) implements Comparable<Ballot> {
     /** Lower than every ballot that is used. */
     public static final Ballot ZERO = new Ballot(0, 0);
 
+    /** The number of low bits that are random in the round of a {@linkplain #next salted} ballot. */
+    private static final int SALT_BITS = 30;
+
+    private static final long SALT_MASK = (1L << SALT_BITS) - 1;
+
+    /** Returns a ballot of the next election. Its random part keeps it unique even if the proposer has forgotten its earlier ballots. */
+    public Ballot next(int proposer, long salt) {
+        return new Ballot((election() + 1) << SALT_BITS | (salt & SALT_MASK), proposer);
+    }
+
+    /** Returns the round without its random part. */
+    public long election() {
+        return round > SALT_MASK ? round >>> SALT_BITS : round;
+    }
+
     @Override
     public int compareTo(Ballot other) {
         int byRound = Long.compare(round, other.round);
@@ -30,6 +45,6 @@ public record Ballot(long round, int node) implements Comparable<Ballot> {
 
     @Override
     public String toString() {
-        return round + "." + node;
+        return election() + "." + node;
     }
 }

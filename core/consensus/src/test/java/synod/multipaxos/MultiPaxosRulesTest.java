@@ -450,4 +450,15 @@ class MultiPaxosRulesTest {
         Ballot ballot = replica.establish();
         assertThatThrownBy(() -> replica.acceptedBy(3, ballot, 1, 2)).hasMessageContaining("ML23");
     }
+
+    @Test
+    void logsMatch() {
+        Lineage own = Lineage.EMPTY.followedBy(new LeaderTerm(0, ballot(3, 2), List.of(), 1));
+        TestReplica replica = TestReplica.voter(new Record.Adopted(own, List.of()));
+        Message learned = new Message.Learned(1, List.of(entry(1, ballot(3, 2), command("a"))), 1, 1);
+        replica.step(new Event.Received(NodeId.of(2), learned, ballot(3, 3)));
+        assertThat(replica.core.chosenUpTo()).isZero();
+        replica.step(new Event.Received(NodeId.of(2), learned, own.id()));
+        assertThat(replica.core.chosenUpTo()).isOne();
+    }
 }

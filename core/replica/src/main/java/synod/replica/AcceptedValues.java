@@ -10,6 +10,7 @@ import synod.journal.JournalRecord;
 import synod.kernel.MalformedBytesException;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Record;
+import synod.multipaxos.SlotRange;
 import synod.paxos.Ballot;
 import synod.replica.log.UnusableStateException;
 import synod.replica.wire.peer.RecordCodec;
@@ -39,6 +40,20 @@ final class AcceptedValues {
             page.millis[at] = StoppedServer.timeOf(value.value());
             page.ballots[at] = lastBallot;
             lastSlot = Math.max(lastSlot, value.slot());
+        }
+    }
+
+    /** Forgets the values of these slots. */
+    void remove(SlotRange slots) {
+        for (long slot = slots.first(); slot <= Math.min(slots.last(), lastSlot); slot++) {
+            Page page = pages.get(slot / PAGE_SLOTS);
+            if (page != null) {
+                page.positions[(int) (slot % PAGE_SLOTS)] = 0;
+                page.millis[(int) (slot % PAGE_SLOTS)] = 0;
+            }
+        }
+        while (lastSlot > 0 && !has(lastSlot)) {
+            lastSlot = lastSlot > pages.firstKey() * PAGE_SLOTS ? lastSlot - 1 : 0;
         }
     }
 

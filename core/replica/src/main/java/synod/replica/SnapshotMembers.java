@@ -5,10 +5,12 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.Lineage;
 import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.LineageCodec;
 import synod.replica.wire.peer.ValueCodec;
 
-/** Reads the members that the log of Multi-Paxos has stored in a snapshot. */
+/** Reads the members and the lineage that the log of Multi-Paxos has stored in a snapshot. */
 public final class SnapshotMembers {
     private SnapshotMembers() {}
 
@@ -18,6 +20,21 @@ public final class SnapshotMembers {
             return logState.length() == 0 ? null : ValueCodec.decodeChosen(new ByteReader(logState));
         } catch (MalformedBytesException e) {
             throw new UnusableStateException("the members in the snapshot cannot be read (" + e.getMessage()
+                    + "): another version of Synod wrote it; start that version");
+        }
+    }
+
+    /** Returns the lineage in the state of the log; null in a seed, and below the fifth feature level. */
+    public static @Nullable Lineage lineageIn(Bytes logState) {
+        if (logState.length() == 0) {
+            return null;
+        }
+        try {
+            ByteReader in = new ByteReader(logState);
+            ValueCodec.decodeChosen(in);
+            return in.remaining() == 0 ? null : LineageCodec.decode(in);
+        } catch (MalformedBytesException e) {
+            throw new UnusableStateException("the lineage in the snapshot cannot be read (" + e.getMessage()
                     + "): another version of Synod wrote it; start that version");
         }
     }

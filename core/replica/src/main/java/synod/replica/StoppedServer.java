@@ -144,6 +144,7 @@ public final class StoppedServer implements DiskReader {
                 ensembles.add(identity.ensembleId());
             }
             case EARLY_VOTES -> earlyVotesUpTo = ((Record.EarlyVotes) decoded).upTo();
+            case ADOPTED -> ((Record.Adopted) decoded).superseded().forEach(accepted::remove);
             case PROMISED -> {}
         }
     }
@@ -276,7 +277,7 @@ public final class StoppedServer implements DiskReader {
             case COMMAND -> log.apply(slot, ((Value.Command) value).bytes(), nobody);
             case LEAD -> log.beginLeadership(slot);
             case CONFIGURE -> log.changeMembership(slot, ((Value.Configure) value).membership());
-            case NO_OP, DAMAGED -> log.skip(slot);
+            case NO_OP, DAMAGED, SUPERSEDED -> log.skip(slot);
         }
     }
 

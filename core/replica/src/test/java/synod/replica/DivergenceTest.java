@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
 import synod.replica.log.LogNote;
@@ -33,10 +36,7 @@ class DivergenceTest {
             client.create("/before" + i, "", 0);
         }
         Ensemble.Node victim = ensemble.follower();
-        ByteWriter stray = new ByteWriter(64);
-        LockCommandCodec.write(stray, 1, new LockCommand.OpenSession(7, false, List.of(), Bytes.EMPTY, 1_000));
-        locks(victim).apply(new AnyTurn(1, 0, 1, 1), new ByteReader(stray.toBytes()));
-        victim.hasWrongState = true;
+        damage(victim);
 
         for (int i = 0; i < LogSettings.TINY.digestSlots(); i++) {
             client.create("/after" + i, "", 0);
@@ -48,5 +48,24 @@ class DivergenceTest {
                 () -> victim.status().digest() == ensemble.leader().status().digest());
         assertThat(victim.notes).hasAtLeastOneElementOfType(LogNote.Diverged.class);
         assertThat(locks(victim).sessions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.FOURTH, FeatureLevel.FIFTH})
+    void idleEnsembleFindsWrongStateWithinSeconds(int level) throws MalformedBytesException {
+        Ensemble ensemble = Levels.serveAt(level, Ensemble.of(1, 2, 3));
+        Ensemble.Node victim = ensemble.follower();
+        damage(victim);
+        ensemble.run(5_500);
+        assertThat(victim.notes).hasAtLeastOneElementOfType(LogNote.Diverged.class);
+        ensemble.runUntilServing();
+        assertThat(locks(victim).sessions()).isEmpty();
+    }
+
+    private static void damage(Ensemble.Node victim) throws MalformedBytesException {
+        ByteWriter stray = new ByteWriter(64);
+        LockCommandCodec.write(stray, 1, new LockCommand.OpenSession(7, false, List.of(), Bytes.EMPTY, 1_000));
+        locks(victim).apply(new AnyTurn(1, 0, 1, 1), new ByteReader(stray.toBytes()));
+        victim.hasWrongState = true;
     }
 }

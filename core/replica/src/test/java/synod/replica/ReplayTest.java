@@ -102,7 +102,7 @@ final class ReplayTest {
                 case LEAD -> applier.beginLeadership(slot);
                 case CONFIGURE -> applier.changeMembership(slot, ((Value.Configure) value).membership());
                 case NO_OP -> applier.skip(slot);
-                case DAMAGED -> throw new AssertionError("slot " + slot + " is damaged");
+                case DAMAGED, SUPERSEDED -> throw new AssertionError("slot " + slot + " is damaged");
             }
             lines.add(slot + " " + value.kind() + " " + Long.toHexString(applier.digest()));
         });

@@ -47,7 +47,7 @@ public final class FeatureLevel {
     public static final int FIFTH = 5;
 
     /** The levels that this release supports. */
-    public static final LevelRange SUPPORTED = new LevelRange(FIRST, FOURTH);
+    public static final LevelRange SUPPORTED = new LevelRange(FIRST, FIFTH);
 
     private FeatureLevel() {}
 }

@@ -20,6 +20,8 @@ import synod.multipaxos.DiskReplacedException;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Event;
 import synod.multipaxos.JournalNote;
+import synod.multipaxos.Lineage;
+import synod.multipaxos.LineageNote;
 import synod.multipaxos.LogMemory;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
@@ -27,10 +29,13 @@ import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
+import synod.paxos.Ballot;
 import synod.replica.catchup.JournalSource;
+import synod.replica.log.DivergedException;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.LineageCodec;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.ValueCodec;
 
@@ -102,9 +107,10 @@ public final class PaxosLog implements OrderedLog {
         return source;
     }
 
-    void onMessage(long now, NodeId from, Message message) {
+    void onMessage(long now, NodeId from, PeerMessage.Paxos paxos) {
+        Message message = paxos.message();
         long persisted = journal.persisted();
-        step(now, new Event.Received(from, message));
+        step(now, new Event.Received(from, message, paxos.lineageId()));
         if (message instanceof Message.Learned && journal.persisted() > persisted) {
             journal.onLearnt();
         }
@@ -278,6 +284,8 @@ public final class PaxosLog implements OrderedLog {
                 events.addLast(new Event.JournalRead(order.reader(), order.firstSlot(), List.of(), false));
             } else if (note instanceof JournalNote.SnapshotWanted) {
                 delivery().onSnapshotWanted();
+            } else if (note instanceof LineageNote.Outvoted outvoted) {
+                throw new DivergedException(outvoted.reason());
             }
         }
     }
@@ -346,11 +354,11 @@ public final class PaxosLog implements OrderedLog {
     }
 
     /** Hands a message to its link, or back to this server through the queue of events. */
-    private void dispatch(NodeId to, Message message) {
+    private void dispatch(NodeId to, Message message, @Nullable Ballot lineageId) {
         if (to.equals(self)) {
             events.addLast(new Event.Received(to, message));
         } else {
-            ports.send(to, new PeerMessage.Paxos(message));
+            ports.send(to, new PeerMessage.Paxos(message, lineageId));
         }
     }
 
@@ -360,7 +368,8 @@ public final class PaxosLog implements OrderedLog {
             case LEAD -> delivery().onLeadership(slot);
             case CONFIGURE -> delivery().onMembership(slot, ((Value.Configure) value).membership());
             case NO_OP -> delivery().onEmptySlot(slot);
-            case DAMAGED -> throw new IllegalStateException("slot " + slot + " was delivered without its value");
+            case DAMAGED, SUPERSEDED ->
+                throw new IllegalStateException("slot " + slot + " was delivered without its value");
         }
         journal.onApplied(slot);
     }
@@ -373,17 +382,23 @@ public final class PaxosLog implements OrderedLog {
 
         @Override
         public void send(NodeId to, Message message) {
-            outbox.performAfter(journal.persisted(), () -> dispatch(to, message));
+            outbox.performAfter(journal.persisted(), later(to, message));
         }
 
         @Override
         public void sendWritten(NodeId to, Message message) {
-            earlyOutbox.performAfter(journal.persisted(), () -> dispatch(to, message));
+            earlyOutbox.performAfter(journal.persisted(), later(to, message));
+        }
+
+        /** The lineage can change while the message waits for the disk, and the message belongs to the present one. */
+        private Runnable later(NodeId to, Message message) {
+            Ballot lineageId = core.matching().lineageId();
+            return () -> dispatch(to, message, lineageId);
         }
 
         @Override
         public void sendAhead(NodeId to, Message message) {
-            dispatch(to, message);
+            dispatch(to, message, core.matching().lineageId());
         }
 
         @Override
@@ -439,7 +454,7 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public long round() {
-        return core.ballot().round();
+        return core.ballot().election();
     }
 
     @Override
@@ -458,6 +473,10 @@ public final class PaxosLog implements OrderedLog {
     public Bytes snapshotState() {
         ByteWriter out = new ByteWriter(64);
         ValueCodec.encodeChosen(core.chosenMembership(), out);
+        Lineage lineage = core.matching().lineage();
+        if (lineage != null) {
+            LineageCodec.encode(lineage, out);
+        }
         return out.toBytes();
     }
 

@@ -247,6 +247,7 @@ public final class PaxosLogLoader {
                 first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);
         MultiPaxos core = MultiPaxos.restore(self, settings, restored, now);
         core.relyOnJournal(leftOut);
+        core.matching().onSnapshotLoaded(SnapshotMembers.lineageIn(snapshotState));
         if (isFoundingForbidden) {
             core.forbidFounding();
         } else if (mayQuorumFound) {

@@ -316,6 +316,11 @@ public final class PaxosReplica implements Node {
         log.onStop();
     }
 
+    @Override
+    public List<NodeId> divergedPeers() {
+        return log.core().matching().divergedMembers(now);
+    }
+
     /** Returns the log, for its figures. */
     public PaxosLog log() {
         return log;

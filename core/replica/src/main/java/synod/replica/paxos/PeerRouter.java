@@ -1,9 +1,11 @@
 package synod.replica.paxos;
 
+import java.util.List;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.multipaxos.Event;
+import synod.multipaxos.LogMatching;
 import synod.replica.ReplicaNote;
 import synod.replica.ServerReports;
 import synod.replica.ZooKeeperFront;
@@ -17,6 +19,9 @@ import synod.replica.wire.peer.PeerMessage;
 
 /** Passes the messages of peers, and the changes of the links to them, to the parts of a replica that they concern. */
 final class PeerRouter {
+    private static final List<PeerMessage.Kind> ABOUT_STATE =
+            List.of(PeerMessage.Kind.SNAPSHOT_CHUNK, PeerMessage.Kind.STATE_DIGEST, PeerMessage.Kind.DIGEST_REPLY);
+
     private final Ports ports;
     private final PaxosLog log;
     private final BatchRouter batches;
@@ -56,9 +61,12 @@ final class PeerRouter {
 
     void onMessage(long now, NodeId from, PeerMessage message) {
         silentLinks.onHeard(now, from);
+        if (!isOfThisHistory(now, from, message)) {
+            return;
+        }
         switch (message.kind()) {
             case PAXOS -> {
-                log.onMessage(now, from, ((PeerMessage.Paxos) message).message());
+                log.onMessage(now, from, (PeerMessage.Paxos) message);
                 contact.releaseReads();
             }
             case SUBMIT -> batches.onSubmit(from, ((PeerMessage.Submit) message).requestBatch());
@@ -96,6 +104,15 @@ final class PeerRouter {
             case SNAPSHOT_REQUEST -> onSnapshotRequest(now, from, (PeerMessage.SnapshotRequest) message);
             case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message, now);
         }
+    }
+
+    /** The core judges its own messages. Those that can replace the state need a proven match, and all others no known divergence. */
+    private boolean isOfThisHistory(long now, NodeId from, PeerMessage message) {
+        LogMatching matching = log.core().matching();
+        if (ABOUT_STATE.contains(message.kind())) {
+            return matching.isMatched(from);
+        }
+        return message.kind() == PeerMessage.Kind.PAXOS || !matching.isDiverged(now, from);
     }
 
     private void onSnapshotRequest(long now, NodeId from, PeerMessage.SnapshotRequest request) {

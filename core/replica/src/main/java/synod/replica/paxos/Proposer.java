@@ -97,6 +97,9 @@ final class Proposer {
         if (applier.featureLevel() >= FeatureLevel.THIRD) {
             log.core().allowShortLeases();
         }
+        if (applier.featureLevel() >= FeatureLevel.FIFTH) {
+            log.core().matching().allow();
+        }
         if (early.areVotesAllowed(applier.featureLevel())) {
             log.core().allowEarlyVotes();
         }

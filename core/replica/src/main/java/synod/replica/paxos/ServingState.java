@@ -214,9 +214,20 @@ final class ServingState {
             notes.accept(new ReplicaNote.NotServing(missedNanos));
             drain();
         }
+        boolean isDiverged = !serving
+                && !log.core().matching().divergedMembers(checkedAtNanos).isEmpty();
+        if (isDiverged && (isReadOnly || isDraining)) {
+            isReadOnly = false;
+            stop();
+        }
         // During a replay, the state is older than the one that this server has shown before its start.
-        boolean beginsReadOnly =
-                !serving && !isReadOnly && !isOver && !isHeld && missedNanos >= readOnlyNanos && !log.isReplaying();
+        boolean beginsReadOnly = !serving
+                && !isReadOnly
+                && !isOver
+                && !isDiverged
+                && !isHeld
+                && missedNanos >= readOnlyNanos
+                && !log.isReplaying();
         if (isDraining && (beginsReadOnly || !clients.closeSessionless())) {
             // Each client decides for itself whether it accepts a server that only reads, so it has to connect again.
             stop();

@@ -133,8 +133,8 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
                 }
                 case IDENTIFIED ->
                     found.identified(((Record.Identified) entry).identity().generations());
-                case CHOSEN_UP_TO, EARLY_VOTES -> {
-                    // Neither is a promise.
+                case CHOSEN_UP_TO, EARLY_VOTES, ADOPTED -> {
+                    // None is a promise.
                 }
             }
         }
@@ -197,7 +197,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             }
             case IDENTIFIED ->
                 ledger.identified(number, ((Record.Identified) entry).identity().generations());
-            case EARLY_VOTES -> {}
+            case EARLY_VOTES, ADOPTED -> {}
             case CHOSEN_UP_TO -> cluster.memberships().onStored(this, ((Record.ChosenUpTo) entry).slot());
         }
     }

@@ -94,7 +94,8 @@ final class MembershipChecker {
                     NEW_GENERATION,
                     MEMBERSHIP_STORED,
                     WRITTEN,
-                    EARLY_VOTES_STORED -> {}
+                    EARLY_VOTES_STORED,
+                    LINEAGE_REPORT -> {}
         }
     }
 

@@ -249,7 +249,8 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                     IDENTITY_REQUEST,
                     IDENTITY_REPLY,
                     MEMBERSHIP_STORED,
-                    EARLY_VOTES_STORED -> new Words("", Tone.PLAIN, false);
+                    EARLY_VOTES_STORED,
+                    LINEAGE_REPORT -> new Words("", Tone.PLAIN, false);
         };
     }
 
@@ -258,7 +259,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     }
 
     private static String word(Ballot ballot) {
-        return ballot.equals(Ballot.ZERO) ? "none" : ballot.round() + ".n" + ballot.node();
+        return ballot.equals(Ballot.ZERO) ? "none" : ballot.election() + ".n" + ballot.node();
     }
 
     private static String slots(long first, long last) {
@@ -289,7 +290,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             case COMMAND -> new String(((Value.Command) value).bytes().toArray(), StandardCharsets.UTF_8);
             case LEAD -> "lead";
             case NO_OP -> "no-op";
-            case CONFIGURE, DAMAGED -> "-";
+            case CONFIGURE, DAMAGED, SUPERSEDED -> "-";
         };
     }
 

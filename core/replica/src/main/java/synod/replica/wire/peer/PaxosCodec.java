@@ -44,6 +44,9 @@ final class PaxosCodec {
     private static final int EARLY_VOTES_STORED = 24;
     private static final int PROMISE_IN_DOUBT = 25;
 
+    /** Since feature level 5. */
+    private static final int LINEAGE_REPORT = 26;
+
     /** Minimum size of an entry: slot, ballot, and the kind of the value. */
     private static final int SMALLEST_ENTRY = 8 + 9 + 1;
 
@@ -58,6 +61,10 @@ final class PaxosCodec {
             case EARLY_VOTES_STORED -> {
                 out.writeByte(EARLY_VOTES_STORED);
                 out.writeLong(((Message.EarlyVotesStored) message).upTo());
+            }
+            case LINEAGE_REPORT -> {
+                out.writeByte(LINEAGE_REPORT);
+                LineageCodec.encode((Message.LineageReport) message, out);
             }
             case HEARTBEAT -> write((Message.Heartbeat) message, out);
             case HEARTBEAT_ACK -> write((Message.HeartbeatAck) message, out);
@@ -262,6 +269,7 @@ final class PaxosCodec {
             case TIMEOUT_NOW -> new Message.TimeoutNow(Fields.readBallot(in), Fields.readSlot(in));
             case LEARN_REQUEST -> new Message.LearnRequest(Fields.readSlot(in), Fields.readSlot(in));
             case LEARNED -> decodeLearned(in);
+            case LINEAGE_REPORT -> LineageCodec.decodeReport(in);
             default -> decodeIdentityMessage(kind, in);
         };
     }

@@ -11,6 +11,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.PeerState;
 import synod.multipaxos.ChangeMode;
+import synod.paxos.Ballot;
 import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
 
 /** Encodes and decodes messages between servers. */
@@ -38,6 +39,7 @@ public final class PeerCodec {
     private static final int QUORUM_BARRIER = 121;
     private static final int LEADER_MISSED = 122;
     private static final int PROGRESS_WITH_HEALTH = 123;
+    private static final int PAXOS_WITH_LINEAGE = 124;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -57,7 +59,7 @@ public final class PeerCodec {
     @SuppressWarnings("ReferenceEquality") // A comparison of the content would cost as much as the encoding.
     public static boolean isSame(PeerMessage one, PeerMessage other) {
         if (one instanceof PeerMessage.Paxos first && other instanceof PeerMessage.Paxos second) {
-            return first.message() == second.message();
+            return first.message() == second.message() && first.lineageId() == second.lineageId();
         }
         return one == other;
     }
@@ -65,7 +67,7 @@ public final class PeerCodec {
     /** Appends a message. */
     public static void encode(PeerMessage message, ByteWriter out) {
         switch (message.kind()) {
-            case PAXOS -> PaxosCodec.encode(((PeerMessage.Paxos) message).message(), out);
+            case PAXOS -> write((PeerMessage.Paxos) message, out);
             case SUBMIT -> {
                 out.writeByte(SUBMIT);
                 out.writeSized(((PeerMessage.Submit) message).requestBatch());
@@ -121,6 +123,15 @@ public final class PeerCodec {
                 }
             }
         }
+    }
+
+    private static void write(PeerMessage.Paxos paxos, ByteWriter out) {
+        Ballot lineageId = paxos.lineageId();
+        if (lineageId != null) {
+            out.writeByte(PAXOS_WITH_LINEAGE);
+            Fields.writeBallot(lineageId, out);
+        }
+        PaxosCodec.encode(paxos.message(), out);
     }
 
     private static void write(PeerMessage.DigestReply reply, ByteWriter out) {
@@ -295,6 +306,10 @@ public final class PeerCodec {
                         in.readLong(), Fields.readFlag(in), Fields.readFlag(in), Fields.readFlag(in));
             case PROGRESS, PROGRESS_WITH_HEALTH -> readProgress(in, kind == PROGRESS_WITH_HEALTH);
             case TRANSFER -> new PeerMessage.Transfer(Fields.readFlag(in) ? Fields.readNode(in) : null);
+            case PAXOS_WITH_LINEAGE -> {
+                Ballot lineageId = Fields.readBallot(in);
+                yield new PeerMessage.Paxos(PaxosCodec.decode(in.readByte(), in), lineageId);
+            }
             default -> new PeerMessage.Paxos(PaxosCodec.decode(kind, in));
         };
     }

@@ -9,6 +9,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Message;
+import synod.paxos.Ballot;
 
 /** A message from one server to another. */
 public sealed interface PeerMessage {
@@ -48,8 +49,14 @@ public sealed interface PeerMessage {
      * A message of Multi-Paxos.
      *
      * @param message the message
+     * @param lineageId identifies the lineage of the sender; null below the fifth feature level
      */
-    record Paxos(Message message) implements PeerMessage {
+    record Paxos(Message message, @Nullable Ballot lineageId) implements PeerMessage {
+        /** Creates the message of a server without a lineage. */
+        public Paxos(Message message) {
+            this(message, null);
+        }
+
         @Override
         public Kind kind() {
             return Kind.PAXOS;

@@ -35,6 +35,9 @@ public final class RecordCodec {
     /** The number for {@link Record.EarlyVotes}. It has a slot, and the body is the boot. Needs feature level 4. */
     public static final int EARLY_VOTES = 5;
 
+    /** The number for {@link Record.Adopted}. It has only a body. Needs feature level 5. */
+    public static final int ADOPTED = 6;
+
     private RecordCodec() {}
 
     /** Returns the number for the kind of a record. */
@@ -45,6 +48,7 @@ public final class RecordCodec {
             case CHOSEN_UP_TO -> CHOSEN_UP_TO;
             case IDENTIFIED -> IDENTIFIED;
             case EARLY_VOTES -> EARLY_VOTES;
+            case ADOPTED -> ADOPTED;
         };
     }
 
@@ -54,7 +58,7 @@ public final class RecordCodec {
             case ACCEPTED -> ((Record.Accepted) entry).slot();
             case CHOSEN_UP_TO -> ((Record.ChosenUpTo) entry).slot();
             case EARLY_VOTES -> ((Record.EarlyVotes) entry).upTo();
-            case PROMISED, IDENTIFIED -> 0;
+            case PROMISED, IDENTIFIED, ADOPTED -> 0;
         };
     }
 
@@ -63,7 +67,7 @@ public final class RecordCodec {
         return switch (entry.kind()) {
             case PROMISED -> ((Record.Promised) entry).ballot();
             case ACCEPTED -> ((Record.Accepted) entry).ballot();
-            case CHOSEN_UP_TO, IDENTIFIED, EARLY_VOTES -> Ballot.ZERO;
+            case CHOSEN_UP_TO, IDENTIFIED, EARLY_VOTES, ADOPTED -> Ballot.ZERO;
         };
     }
 
@@ -75,6 +79,7 @@ public final class RecordCodec {
             // Earlier releases ignore this body, so they still read the journal.
             case CHOSEN_UP_TO -> encodeNumber(((Record.ChosenUpTo) entry).above());
             case EARLY_VOTES -> encodeNumber(((Record.EarlyVotes) entry).boot());
+            case ADOPTED -> LineageCodec.encode((Record.Adopted) entry);
             case PROMISED -> Bytes.EMPTY;
         };
     }
@@ -124,6 +129,7 @@ public final class RecordCodec {
                         Fields.slot(slot), body.length() == 0 ? 0 : Fields.slot(new ByteReader(body).readLong()));
             case IDENTIFIED -> new Record.Identified(decodeIdentity(body));
             case EARLY_VOTES -> new Record.EarlyVotes(Fields.slot(slot), new ByteReader(body).readLong());
+            case ADOPTED -> LineageCodec.decodeAdopted(body);
             default -> throw new MalformedBytesException("unknown kind of record: " + kind);
         };
     }

@@ -21,7 +21,8 @@ public final class SubstituteMessages {
         Message content = paxos.message();
         if (content instanceof Message.HeartbeatAck ack) {
             return new PeerMessage.Paxos(
-                    new Message.HeartbeatAck(ack.ballot(), 0, ack.chosenUpTo(), NodeNumbers.NONE, 0, 0));
+                    new Message.HeartbeatAck(ack.ballot(), 0, ack.chosenUpTo(), NodeNumbers.NONE, 0, 0),
+                    paxos.lineageId());
         }
         return content instanceof Message.IdentityRequest || content instanceof Message.LearnRequest ? message : null;
     }

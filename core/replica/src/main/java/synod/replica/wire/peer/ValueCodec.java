@@ -29,6 +29,9 @@ public final class ValueCodec {
     private static final int COMMAND = 3;
     private static final int DAMAGED = 4;
 
+    /** Since feature level 5. */
+    private static final int SUPERSEDED = 5;
+
     private static final int MAJORITY = 0;
     private static final int WEIGHTED = 1;
     private static final int HIERARCHICAL = 2;
@@ -100,6 +103,7 @@ public final class ValueCodec {
                 Fields.writeNumbers(configure.generations(), out);
             }
             case DAMAGED -> out.writeByte(DAMAGED);
+            case SUPERSEDED -> out.writeByte(SUPERSEDED);
         }
     }
 
@@ -130,6 +134,7 @@ public final class ValueCodec {
                         Fields.readSlot(in), decodeConfiguration(in), Fields.readNumbers(in), Fields.readNumbers(in));
             case COMMAND -> new Value.Command(in.readSized());
             case DAMAGED -> Value.DAMAGED;
+            case SUPERSEDED -> Value.SUPERSEDED;
             default -> throw new MalformedBytesException("unknown kind of value: " + kind);
         };
     }

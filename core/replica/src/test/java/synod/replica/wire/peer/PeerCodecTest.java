@@ -28,10 +28,13 @@ import synod.kernel.Quorums;
 import synod.kernel.WeightedQuorums;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Entry;
+import synod.multipaxos.LeaderTerm;
+import synod.multipaxos.Lineage;
 import synod.multipaxos.Message;
 import synod.multipaxos.NodeNumbers;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
+import synod.multipaxos.SlotRange;
 import synod.multipaxos.Value;
 import synod.paxos.Ballot;
 
@@ -131,6 +134,19 @@ class PeerCodecTest {
         return entries;
     }
 
+    private List<SlotRange> ranges() {
+        return random.nextBoolean() ? List.of() : List.of(new SlotRange(slot(), slot()));
+    }
+
+    private Lineage lineage() {
+        List<LeaderTerm> leaderships = new ArrayList<>();
+        for (int i = random.nextInt(3); i > 0; i--) {
+            leaderships.add(
+                    new LeaderTerm(slot(), ballot(), ranges(), random.nextBoolean() ? slot() : LeaderTerm.NO_SLOT));
+        }
+        return new Lineage(leaderships, !leaderships.isEmpty() && random.nextBoolean());
+    }
+
     /** Returns one random message of each kind. */
     private List<PeerMessage> oneOfEach() {
         List<Message> messages = new ArrayList<>();
@@ -166,9 +182,13 @@ class PeerCodecTest {
         messages.add(new Message.NewGeneration(slot()));
         messages.add(new Message.MembershipStored(slot()));
         messages.add(new Message.GenerationReply(slot(), ballot(), slot(), slot(), numbers()));
+        messages.add(new Message.LineageReport(lineage(), slot(), slot(), true, null, false));
+        messages.add(new Message.LineageReport(lineage(), slot(), slot(), false, ballot(), true));
+        messages.add(
+                new Message.Promise(ballot(), 1, List.of(new Entry(1, ballot(), Value.SUPERSEDED)), 0, 0, numbers()));
         List<PeerMessage> all = new ArrayList<>();
         for (Message message : messages) {
-            all.add(new PeerMessage.Paxos(message));
+            all.add(new PeerMessage.Paxos(message, random.nextBoolean() ? null : ballot()));
         }
         all.add(new PeerMessage.Submit(bytes()));
         all.add(new PeerMessage.Touches(random.longs(random.nextInt(6)).toArray()));
@@ -375,6 +395,7 @@ class PeerCodecTest {
                     new Record.ChosenUpTo(slot()),
                     new Record.ChosenUpTo(slot(), slot()),
                     new Record.EarlyVotes(slot(), random.nextLong()),
+                    new Record.Adopted(lineage(), ranges()),
                     new Record.Identified(identity()));
             for (Record entry : records) {
                 Ballot ballot = RecordCodec.ballot(entry);

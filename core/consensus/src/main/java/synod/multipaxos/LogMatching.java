@@ -1,0 +1,318 @@
+package synod.multipaxos;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Effects;
+import synod.kernel.NodeId;
+import synod.kernel.Quorums;
+import synod.paxos.Ballot;
+
+/**
+ * Lets only the messages of peers with the same {@link Lineage} through. It exchanges lineages with all other peers, until one of the two
+ * has adopted that of the other, or has to yield to a quorum. The rules are in {@code docs/decisions/0081-servers-match-their-logs.md}.
+ *
+ * <p>The host sends {@link #lineageId} with each message, as it was when the core ordered that message.
+ */
+public final class LogMatching {
+    /** A report to a peer that cannot match soon is repeated after this many intervals of a retransmission. */
+    private static final int SLOW_REPEAT = 5;
+
+    /** The comparison with one connected peer. */
+    private static final class Comparison {
+        boolean isMatched;
+        boolean isDiverged;
+        Message.@Nullable LineageReport report;
+        long heardAt;
+        long sentAt = Progress.NEVER;
+        long dueAt = Progress.NEVER;
+    }
+
+    private final MembershipIndex members;
+    private final PaxosSettings settings;
+    private final IdentityStore identityStore;
+    private final LineageStore store;
+    private final LongPredicate isInQuorum;
+    private final long salt;
+    private final TreeMap<NodeId, Comparison> peers = new TreeMap<>();
+    private @Nullable Lineage ofSnapshot;
+    private boolean isAllowed;
+
+    /** No report is due before this time. */
+    private long dueAt = Long.MAX_VALUE;
+
+    /**
+     * @param isInQuorum tests whether this replica votes and, at a time, hears its leader or leads a quorum
+     * @param coin 64 random bits, drawn for this start
+     */
+    LogMatching(
+            MembershipIndex members,
+            PaxosSettings settings,
+            IdentityStore identityStore,
+            LineageStore store,
+            LongPredicate isInQuorum,
+            long coin) {
+        this.members = members;
+        this.settings = settings;
+        this.identityStore = identityStore;
+        this.store = store;
+        this.isInQuorum = isInQuorum;
+        this.salt = TickRandom.mixed(coin);
+    }
+
+    /** Takes the lineage of the loaded snapshot. Call it before the first step. */
+    public void onSnapshotLoaded(@Nullable Lineage lineage) {
+        ofSnapshot = lineage;
+    }
+
+    /** Lets this replica begin a lineage. All members must understand lineages, and any two prepare quorums must intersect. */
+    public void allow() {
+        isAllowed = true;
+    }
+
+    /** Returns the lineage, which each snapshot must contain; null until the ensemble matches its logs. */
+    public @Nullable Lineage lineage() {
+        return store.lineage();
+    }
+
+    /** Returns the id of {@link #lineage}, or null. */
+    public @Nullable Ballot lineageId() {
+        Lineage own = store.lineage();
+        return own == null ? null : own.id();
+    }
+
+    /** Returns true if the state of a peer may be copied or compared: it is known to have this lineage, or there is none. */
+    public boolean isMatched(NodeId peer) {
+        Comparison known = peers.get(peer);
+        return store.lineage() == null || (known != null && known.isMatched);
+    }
+
+    /** Returns true if the log of a peer contradicts that of this replica, by its recent report. */
+    public boolean isDiverged(long now, NodeId peer) {
+        Comparison known = peers.get(peer);
+        return known != null && known.isDiverged && now - known.heardAt < settings.longestSilenceNanos();
+    }
+
+    /** Returns the members that {@linkplain #isDiverged have diverged}, in ascending order. */
+    public List<NodeId> divergedMembers(long now) {
+        return peers.keySet().stream()
+                .filter(peer -> isDiverged(now, peer) && members.isMember(peer))
+                .toList();
+    }
+
+    /** Returns a ballot of this node above a known one and above the lineage. With a lineage, not even a restored disk repeats it. */
+    Ballot ballotAbove(Ballot known) {
+        Ballot id = lineageId();
+        int self = members.self().value();
+        return id == null ? new Ballot(known.round() + 1, self) : (id.isAbove(known) ? id : known).next(self, salt);
+    }
+
+    List<Record> standingRecords() {
+        Lineage own = store.lineage();
+        return own == null ? List.of() : List.of(new Record.Adopted(own, List.of()));
+    }
+
+    void begin(Effects<Message, Record, Value> out) {
+        store.restore(ofSnapshot, out);
+    }
+
+    /** Begins the lineage if that is allowed. Not for a candidate: its voters must have stored a lineage before their promises. */
+    void enableIfAllowed(Effects<Message, Record, Value> out) {
+        if (isAllowed && store.lineage() == null && isFormed()) {
+            adopt(Lineage.EMPTY, out);
+        }
+    }
+
+    private boolean isFormed() {
+        return identityStore.identity().isFormed();
+    }
+
+    /** Appends a leadership of this node, and sends the lineage ahead of all its messages. */
+    void onElected(long now, LeaderTerm elected, Effects<Message, Record, Value> out) {
+        if (store.append(elected, out)) {
+            compareAgain();
+            sendDueReports(now, out);
+        }
+    }
+
+    private void adopt(Lineage next, Effects<Message, Record, Value> out) {
+        store.adopt(next, out);
+        compareAgain();
+    }
+
+    private void compareAgain() {
+        for (Comparison peer : peers.values()) {
+            peer.isMatched = false;
+            peer.isDiverged = false;
+            plan(peer, Progress.NEVER);
+        }
+    }
+
+    void onLink(NodeId peer, boolean isUp) {
+        peers.remove(peer);
+        if (isUp) {
+            plan(of(peer), Progress.NEVER);
+        }
+    }
+
+    private Comparison of(NodeId peer) {
+        return peers.computeIfAbsent(peer, absent -> new Comparison());
+    }
+
+    // ---- receiving
+
+    /** Returns true if the roles may handle the message of a peer. The call can change the lineage. */
+    boolean admits(long now, Event.Received event, Effects<Message, Record, Value> out) {
+        if (event.lineageId() == null && store.lineage() == null) {
+            return true;
+        }
+        Comparison peer = of(event.from());
+        Message message = event.message();
+        Ballot theirs = Objects.requireNonNullElse(event.lineageId(), Ballot.ZERO);
+        if (message instanceof Message.LineageReport report) {
+            peer.report = report;
+            peer.heardAt = now;
+            if (isFormed()) {
+                onReport(now, event.from(), report, out);
+            }
+            return false;
+        }
+        if (!isFormed()) {
+            // The sender may belong to another ensemble, so its lineage waits for the message with which this replica
+            // joins.
+            if (!(message instanceof Message.IdentityReply reply) || reply.membership() == null) {
+                return true;
+            }
+            if (peer.report != null && peer.report.lineage().id().equals(theirs)) {
+                onReport(now, event.from(), peer.report, out);
+            }
+        } else if (store.lineage() == null) {
+            adopt(Lineage.EMPTY, out);
+        }
+        if (theirs.equals(store.orEmpty().id())) {
+            peer.isMatched = true;
+            peer.isDiverged = false;
+            return true;
+        }
+        if (!peer.isDiverged) {
+            peer.isMatched = false;
+            plan(peer, peer.sentAt + settings.retransmitNanos());
+        }
+        // A server without data asks these questions, and they change nothing.
+        return message instanceof Message.IdentityRequest || message instanceof Message.BootstrapRequest;
+    }
+
+    private void onReport(long now, NodeId from, Message.LineageReport report, Effects<Message, Record, Value> out) {
+        Lineage theirs = report.lineage();
+        boolean isNewer = store.lineage() == null || theirs.isNewerThan(store.orEmpty());
+        // The bootstrap judges a seed, which is no part of any log yet.
+        boolean isNew = store.lineage() == null && !isFormed();
+        boolean isRefused = isNewer && !isNew && store.contradicts(theirs);
+        if (isNewer && !isRefused) {
+            adopt(theirs, out);
+        } else if (store.lineage() == null) {
+            adopt(Lineage.EMPTY, out);
+        }
+        Comparison peer = of(from);
+        boolean wasDiverged = peer.isDiverged;
+        peer.isMatched = theirs.id().equals(lineageId());
+        // Only the older side judges. Its watermark would be no proof here, because a power loss can take back early
+        // votes.
+        peer.isDiverged = isRefused || store.orEmpty().id().equals(report.refused());
+        if (peer.isDiverged ? !wasDiverged : report.wantsAnswer()) {
+            send(now, from, peer, false, out);
+        }
+        if (!peer.isMatched) {
+            plan(peer, now + SLOW_REPEAT * settings.retransmitNanos());
+        }
+        if (peer.isDiverged) {
+            onDiverged(now, from, report, out);
+        }
+    }
+
+    private void onDiverged(long now, NodeId from, Message.LineageReport report, Effects<Message, Record, Value> out) {
+        Lineage own = store.orEmpty();
+        LineageNote.Diverged divergence = new LineageNote.Diverged(
+                from,
+                own.forkSlot(report.lineage()),
+                new LineageNote.Branch(own.id(), store.settledUpTo()),
+                new LineageNote.Branch(report.lineage().id(), report.chosenUpTo()),
+                isWorking(now));
+        List<NodeId> working = new ArrayList<>();
+        long mask = 0;
+        for (NodeId voter : members.otherVoters()) {
+            if (isWorkingOn(now, voter, report.lineage())) {
+                working.add(voter);
+                mask |= members.bit(voter);
+            }
+        }
+        // The quorums of different members need not intersect, so both sides can be working.
+        boolean hasLaterMembers = working.contains(from) && report.membershipSlot() > members.slot();
+        boolean isOutvoted = hasLaterMembers || (!isWorking(now) && canReplaceThisReplica(mask));
+        out.note(isOutvoted ? new LineageNote.Outvoted(divergence, working) : divergence);
+    }
+
+    private boolean isWorkingOn(long now, NodeId voter, Lineage branch) {
+        Comparison peer = peers.get(voter);
+        return peer != null
+                && peer.isDiverged
+                && now - peer.heardAt < 2L * SLOW_REPEAT * settings.retransmitNanos()
+                && peer.report != null
+                && peer.report.isWorking()
+                && peer.report.lineage().id().equals(branch.id());
+    }
+
+    private boolean canReplaceThisReplica(long voters) {
+        Quorums quorums = members.quorums();
+        return members.isVoter()
+                ? quorums.isRecoveryQuorum(voters, members.indexOf(members.self()))
+                : quorums.isAcceptQuorum(voters);
+    }
+
+    private boolean isWorking(long now) {
+        return isInQuorum.test(now)
+                && store.settledUpTo() >= store.orEmpty().last().leadSlot();
+    }
+
+    // ---- sending
+
+    private void plan(Comparison peer, long at) {
+        peer.dueAt = Math.min(peer.dueAt, at);
+        dueAt = Math.min(dueAt, peer.dueAt);
+    }
+
+    /** Due after each event. A replica with peers has events at short intervals, so the repetitions need no deadline. */
+    void sendDueReports(long now, Effects<Message, Record, Value> out) {
+        if (now < dueAt || store.lineage() == null || !isFormed()) {
+            return;
+        }
+        dueAt = Long.MAX_VALUE;
+        peers.forEach((id, peer) -> {
+            if (!peer.isMatched) {
+                if (now >= peer.dueAt) {
+                    send(now, id, peer, true, out);
+                }
+                dueAt = Math.min(dueAt, peer.dueAt);
+            }
+        });
+    }
+
+    private void send(long now, NodeId to, Comparison peer, boolean wantsAnswer, Effects<Message, Record, Value> out) {
+        peer.sentAt = now;
+        peer.dueAt = now + SLOW_REPEAT * settings.retransmitNanos();
+        Lineage own = store.orEmpty();
+        Ballot refused =
+                peer.isDiverged && peer.report != null && peer.report.lineage().isNewerThan(own)
+                        ? peer.report.lineage().id()
+                        : null;
+        // Safe before the disk: a lineage only says what a completed phase 1 has found, and that stays true after a
+        // crash.
+        out.sendAhead(
+                to,
+                new Message.LineageReport(
+                        own, store.settledUpTo(), members.slot(), isWorking(now), refused, wantsAnswer));
+    }
+}
