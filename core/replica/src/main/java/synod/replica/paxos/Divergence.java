@@ -1,14 +1,15 @@
 package synod.replica.paxos;
 
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
+import synod.paxos.Ballot;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.LogApplier;
 import synod.replica.log.LogNote;
-import synod.replica.log.OrderedLog;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
@@ -21,7 +22,7 @@ final class Divergence {
 
     private final DigestComparison digests;
     private final Ports ports;
-    private final OrderedLog log;
+    private final PaxosLog log;
     private final LogApplier applier;
     private final ServingState serving;
     private final LeaderContact contact;
@@ -30,10 +31,13 @@ final class Divergence {
     private boolean isFound;
     private @Nullable StateRepair repair;
 
+    /** The lineage under which the kept digests were computed. */
+    private @Nullable Ballot lineageId;
+
     Divergence(
             ReplicaSettings settings,
             Ports ports,
-            OrderedLog log,
+            PaxosLog log,
             LogApplier applier,
             ServingState serving,
             LeaderContact contact,
@@ -71,7 +75,7 @@ final class Divergence {
     void onApplied(long slot) {
         if (repair != null) {
             repair.onApplied(slot, applier.digest());
-        } else if (digests.isDue(slot) && !digests.onApplied(slot, applier.digest(), log.membership())) {
+        } else if (digests.isDue(slot) && !digests().onApplied(slot, applier.digest(), log.membership())) {
             onWrongState();
         }
     }
@@ -79,7 +83,7 @@ final class Divergence {
     void onReported(NodeId from, PeerMessage.StateDigest reported) {
         if (repair != null) {
             repair.onReply(from, new PeerMessage.DigestReply(reported.slot(), reported.digest()));
-        } else if (!digests.onReported(from, reported.slot(), reported.digest(), log.membership())) {
+        } else if (!digests().onReported(from, reported.slot(), reported.digest(), log.membership())) {
             onWrongState();
         }
     }
@@ -87,6 +91,16 @@ final class Divergence {
     /** Forgets the digests of other servers, which may belong to slots that were lost. */
     void forgetReports() {
         digests.forget();
+    }
+
+    /** Returns the comparison without the digests of an earlier lineage. After a rollback, their slots can have other values. */
+    private DigestComparison digests() {
+        Ballot present = log.core().matching().lineageId();
+        if (!Objects.equals(present, lineageId)) {
+            lineageId = present;
+            digests.forget();
+        }
+        return digests;
     }
 
     void onRequest(NodeId from) {
@@ -98,7 +112,7 @@ final class Divergence {
     void onReply(NodeId from, PeerMessage.DigestReply reply) {
         if (repair != null) {
             repair.onReply(from, reply);
-        } else if (reply.slot() > 0 && !digests.onReported(from, reply.slot(), reply.digest(), log.membership())) {
+        } else if (reply.slot() > 0 && !digests().onReported(from, reply.slot(), reply.digest(), log.membership())) {
             onWrongState();
         }
     }
@@ -129,7 +143,7 @@ final class Divergence {
     }
 
     private void probe() {
-        digests.beginProbe(applier.appliedSlot(), applier.digest());
+        digests().beginProbe(applier.appliedSlot(), applier.digest());
         linked.forEach((peer, levels) -> {
             if (log.membership().indexOf(peer) >= 0 && levels.supports(FeatureLevel.THIRD)) {
                 ports.send(peer, new PeerMessage.DigestRequest());
