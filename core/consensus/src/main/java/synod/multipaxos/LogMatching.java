@@ -130,6 +130,18 @@ public final class LogMatching {
         return identityStore.identity().isFormed();
     }
 
+    /**
+     * Returns true if a leadership would claim a slot that a peer has just reported as chosen. The candidate then waits for the promise of
+     * that peer, so that restored servers that start together continue with the newest copy.
+     */
+    boolean wouldFork(long now, LeaderTerm term) {
+        return peers.values().stream()
+                .anyMatch(peer -> peer.isMatched
+                        && peer.report != null
+                        && peer.report.chosenUpTo() >= term.firstClaim()
+                        && now - peer.heardAt < settings.longestSilenceNanos());
+    }
+
     /** Appends a leadership of this node, and sends the lineage ahead of all its messages. */
     void onElected(long now, LeaderTerm elected, Effects<Message, Record, Value> out) {
         if (store.append(elected, out)) {

@@ -383,7 +383,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
         if (candidate != null) {
             List<Value> inherited = candidate.valuesToPropose(learner.chosenUpTo(), out);
-            if (inherited != null) {
+            if (inherited != null && !matching.wouldFork(now, candidate.leadership(learner.chosenUpTo(), inherited))) {
                 becomeLeader(now, candidate, inherited, out);
             }
         }

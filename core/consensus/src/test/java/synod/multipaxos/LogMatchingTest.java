@@ -223,4 +223,14 @@ class LogMatchingTest {
         assertThat(records(receive(replica.at(9_000 * MILLISECOND), 2, Lineage.EMPTY, chosen)))
                 .isEmpty();
     }
+
+    @Test
+    void candidateWaitsForAPeerThatKnowsMoreChosenSlotsThanItsQuorum() {
+        TestReplica replica = TestReplica.voter(EMPTY);
+        receive(replica, 3, Lineage.EMPTY, new Message.LineageReport(Lineage.EMPTY, 1, 0, false, null, true));
+        Ballot ballot = replica.lead();
+        assertThat(replica.core.leader()).isNull();
+        receive(replica, 3, Lineage.EMPTY, TestReplica.promise(ballot, 1, 1, entry(1, FIRST, command("a"))));
+        assertThat(replica.core.matching().lineage()).isEqualTo(child(Lineage.EMPTY, ballot, 2));
+    }
 }
