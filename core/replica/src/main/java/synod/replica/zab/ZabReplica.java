@@ -1,6 +1,7 @@
 package synod.replica.zab;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class ZabReplica implements Node {
     private final QuorumMessageCodec codec;
     private final ZabSwitcher switcher;
     private final ZabStorage storage;
+    private final HistoryMatching matching;
 
     /** Messages of the core to its own server, which are events. */
     private final ArrayDeque<Message> own = new ArrayDeque<>();
@@ -84,6 +86,7 @@ public final class ZabReplica implements Node {
      */
     record Stored(
             RestoredHistory history,
+            EpochLineage lineage,
             ZooKeeperCommands commands,
             @Nullable NewEnsemble founding,
             long diskId,
@@ -105,6 +108,7 @@ public final class ZabReplica implements Node {
         this.front = service.front();
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
+        this.matching = new HistoryMatching(core, settings.zab(), stored.lineage, ports::note);
         this.founding = stored.founding;
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
@@ -141,7 +145,9 @@ public final class ZabReplica implements Node {
             founding.onVote(from, vote);
             checkFounding();
         }
-        step(new Event.Received(from, vote));
+        if (matching.admitsVote(vote, now)) {
+            step(new Event.Received(from, vote));
+        }
     }
 
     /** Starts with an empty history if no voter has data. */
@@ -323,6 +329,12 @@ public final class ZabReplica implements Node {
                 service.onReply(packet);
             } else if (current != null) {
                 Message message = QuorumMessageCodec.decode(packet, current.connection);
+                if (message != null
+                        && HistoryMatching.beginsSync(message)
+                        && !matching.admitsSync(leader, packet, now)) {
+                    drop(current.connection);
+                    return false;
+                }
                 if (message != null) {
                     decoded.onMessage(message);
                     if (message instanceof Message.Proposal proposal && service.isServing()) {
@@ -331,7 +343,7 @@ public final class ZabReplica implements Node {
                     }
                     step(new Event.Received(leader, message));
                     if (message.kind() == Message.Kind.SNAP && stream == current) {
-                        storage.beginReceiving(packet.zxid());
+                        storage.beginReceiving(packet.zxid(), matching.offered());
                     }
                 }
                 initialBytes += service.isServing() ? 0 : ZabMemory.cost(packet);
@@ -380,6 +392,9 @@ public final class ZabReplica implements Node {
         if (core.isEstablished() != (leadership != null)) {
             changeLeadership();
         }
+        if (core.isServing()) {
+            matching.onServing();
+        }
         service.serveWith(core, now);
     }
 
@@ -417,6 +432,7 @@ public final class ZabReplica implements Node {
         public void persist(Record record) {
             storage.persist(record);
             if (record.kind() == Record.Kind.REPLACED) {
+                matching.onStateReplaced();
                 service.replaceState(
                         Objects.requireNonNull(received, "the leader has not sent its state"), now, wallMillis);
                 received = null;
@@ -480,6 +496,7 @@ public final class ZabReplica implements Node {
         @Override
         public void deliver(long position, Transaction transaction) {
             limits.onApplied(now, transaction);
+            matching.applied().add(transaction);
             if (switcher.onDelivered(transaction, front.state())) {
                 return;
             }
@@ -523,7 +540,9 @@ public final class ZabReplica implements Node {
             outbox.addOpenProposal(now, codec.encode(message, true));
             return;
         }
-        outbox.add(now, codec.encode(message, true));
+        QuorumPacket packet = codec.encode(message, true);
+        boolean hasLineage = HistoryMatching.beginsSync(message) && !learners.isApache(connection);
+        outbox.add(now, hasLineage ? matching.withLineage(packet) : packet);
         if (message.kind() == Message.Kind.SNAP) {
             outbox.add(
                     new SnapshotStreamWriter(sessions(), tree(), false), SnapshotStreamWriter.approximateBytes(tree()));
@@ -570,7 +589,7 @@ public final class ZabReplica implements Node {
             leadership.confirm();
         }
         if (service.isServing() && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
-            storage.begin(front.state().zxid(), service.snapshot());
+            storage.begin(front.state().zxid(), matching.applied(), service.snapshot());
         }
         storage.advance();
         limits.paceLearners(now, leadership);
@@ -673,6 +692,11 @@ public final class ZabReplica implements Node {
         return active != null
                 ? active
                 : ServerList.of(core.newestMembers().membership()).find(server);
+    }
+
+    @Override
+    public List<NodeId> divergedPeers() {
+        return matching.refused();
     }
 
     @Override

@@ -66,6 +66,18 @@ public sealed interface ZabReplicaNote extends Note {
         }
     }
 
+    /** The history of an elected leader contradicts that of this server, and no quorum follows that leader yet. */
+    record LeaderRefused(String conflict) implements ZabReplicaNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                            "refusing the elected leader, because the histories have diverged after a rollback of disks: {}."
+                                    + " Both keep their data until one side has a quorum. If voters are down, start them",
+                            conflict)
+                    .limited();
+        }
+    }
+
     /** The disk has lost transactions. This server copies the state of a leader and does not help to elect one before. */
     record DataLost() implements ZabReplicaNote {
         @Override

@@ -154,12 +154,13 @@ public final class ZabStart implements DiskReader {
         boolean isVoter = settings.membership().indexOf(settings.self()) >= 0;
         NewEnsemble founding =
                 isEmpty && isVoter && since == null ? new NewEnsemble(settings.membership(), settings.self()) : null;
+        EpochLineage lineage = isLost || header == null ? new EpochLineage() : header.lineage();
         ZabReplica replica = new ZabReplica(
                 settings,
                 ports,
                 start,
                 storage,
-                new ZabReplica.Stored(restored, commands, founding, opened.diskId(), since),
+                new ZabReplica.Stored(restored, lineage, commands, founding, opened.diskId(), since),
                 levels);
         ports.note(new ZabReplicaNote.Loaded(
                 zxid, replica.tree().nodeCount(), replica.status().chosenSlot()));

@@ -163,15 +163,15 @@ final class ZabStorage {
     // State from the leader.
 
     /** A leader begins to send its state. */
-    void beginReceiving(long zxid) {
+    void beginReceiving(long zxid, EpochLineage lineage) {
         if (isSaving || mustWait()) {
-            later.addLast(() -> beginReceiving(zxid));
+            later.addLast(() -> beginReceiving(zxid, lineage));
             return;
         }
         abortSnapshot();
         isReceiving = true;
-        ports.beginReceivedSnapshot(
-                prepare(new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid), journal.written() + 1));
+        ports.beginReceivedSnapshot(prepare(
+                new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid, lineage), journal.written() + 1));
     }
 
     void receive(Bytes block) {
@@ -235,13 +235,13 @@ final class ZabStorage {
     }
 
     /** Begins a snapshot of the state after this transaction. */
-    void begin(long zxid, SnapshotSection state) {
+    void begin(long zxid, EpochLineage lineage, SnapshotSection state) {
         isWanted = false;
         transactionsSince = 0;
         unsavedBytes = bytesSince;
         bytesSince = 0;
         ports.beginSnapshot(
-                prepare(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid), journal.forgetUpTo(zxid)));
+                prepare(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid, lineage), journal.forgetUpTo(zxid)));
         ports.note(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid));
         section = state;
     }
