@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import synod.kernel.MemoryBudget;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.zab.ZabMemory;
@@ -17,11 +18,22 @@ import synod.zab.ZabSettings;
 /** Lets the servers of a world begin with ZAB. */
 public final class ZabEnsemble implements Workload {
     private final ZabSettings zab;
+    private final ZabMemory memory;
     private final Map<NodeId, ZabReplicaSettings> settings = new TreeMap<>();
 
     /** The seed decides if the members can change. */
     public ZabEnsemble(long seed) {
-        zab = ZabSettings.tiny().withReconfiguration(new SplittableRandom(seed ^ 0x2abL).nextBoolean());
+        this(ZabSettings.tiny().withReconfiguration(new SplittableRandom(seed ^ 0x2abL).nextBoolean()), ZabMemory.TINY);
+    }
+
+    private ZabEnsemble(ZabSettings zab, ZabMemory memory) {
+        this.zab = zab;
+        this.memory = memory;
+    }
+
+    /** Returns an ensemble with the timers and limits of a real server. */
+    public static ZabEnsemble withDefaults() {
+        return new ZabEnsemble(ZabSettings.defaults(), ZabMemory.of(MemoryBudget.DEFAULT, 1 << 20));
     }
 
     @Override
@@ -40,7 +52,7 @@ public final class ZabEnsemble implements Workload {
                 common.snapshots(),
                 common.zookeeper().withSecret(Sessions.ZOOKEEPER_SECRET),
                 1 << 20,
-                ZabMemory.TINY);
+                memory);
         settings.put(common.self(), own);
         return ServerProtocols.fromZab(own);
     }

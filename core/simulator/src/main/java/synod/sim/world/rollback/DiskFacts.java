@@ -17,6 +17,8 @@ final class DiskFacts {
 
     long chosenSlot;
     long acceptedSlot;
+
+    /** The highest round of an accepted value, or the current epoch of ZAB. */
     long acceptedRound;
 
     /** Counts the empty disks that the server had got when it began this one. */

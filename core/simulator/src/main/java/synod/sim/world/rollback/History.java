@@ -2,7 +2,6 @@ package synod.sim.world.rollback;
 
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +18,9 @@ import synod.sim.world.SimRequests;
 final class History {
     private record Step(Write write, long zxid) {}
 
-    private final @Nullable History parent;
+    /** The prefixes by their length. The first continuation of a history shares its list. */
+    private final List<History> branch;
+
     private final @Nullable Write last;
     private final Map<Step, History> children = new HashMap<>();
     private final BitSet writes;
@@ -27,18 +28,20 @@ final class History {
 
     /** Creates the empty history of a run. */
     History() {
-        parent = null;
+        branch = new ArrayList<>(List.of(this));
         last = null;
         writes = new BitSet();
         length = 0;
     }
 
     private History(History parent, Write last) {
-        this.parent = parent;
         this.last = last;
         this.length = parent.length + 1;
         this.writes = (BitSet) parent.writes.clone();
         writes.set(last.number);
+        this.branch =
+                parent.branch.size() == length ? parent.branch : new ArrayList<>(parent.branch.subList(0, length));
+        branch.add(this);
     }
 
     /** Returns the history of a tree that has grown from this one. */
@@ -82,25 +85,15 @@ final class History {
 
     /** Returns true if one of the two histories is a prefix of the other. */
     boolean agreesWith(History other) {
-        return prefix(other.length) == other.prefix(length);
-    }
-
-    private History prefix(int maxLength) {
-        History at = this;
-        while (at.length > maxLength) {
-            at = Objects.requireNonNull(at.parent);
-        }
-        return at;
+        int common = Math.min(length, other.length);
+        return branch.get(common) == other.branch.get(common);
     }
 
     /** Returns the writes in their order. */
     List<Write> writes() {
-        List<Write> all = new ArrayList<>();
-        for (History at = this; at.last != null; at = Objects.requireNonNull(at.parent)) {
-            all.add(at.last);
-        }
-        Collections.reverse(all);
-        return all;
+        return branch.subList(1, length + 1).stream()
+                .map(prefix -> Objects.requireNonNull(prefix.last))
+                .toList();
     }
 
     @Override

@@ -14,9 +14,12 @@ import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.service.zookeeper.tree.CanonicalTree;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.World;
+import synod.zab.Zxid;
 
 /** Judges the servers after a rollback by the writes in their trees. It uses neither their lineages nor their own verdicts. */
 final class HistoryChecker {
@@ -38,6 +41,9 @@ final class HistoryChecker {
 
     private long restoredAt = Long.MAX_VALUE;
 
+    /** The highest epoch of ZAB on the disk of a voter after the last restore. */
+    private long restoredEpoch;
+
     /** @param staleNanos the time for which a server may serve reads after it has lost its quorum */
     HistoryChecker(World world, long staleNanos) {
         this.world = world;
@@ -58,6 +64,10 @@ final class HistoryChecker {
         of(server).onDisk(disk);
         restoredAt = world.now();
         kept.clear();
+        restoredEpoch = voters().stream()
+                .mapToLong(voter -> voter.disk.acceptedRound)
+                .max()
+                .orElse(0);
     }
 
     // ---- writes
@@ -112,6 +122,27 @@ final class HistoryChecker {
 
     private boolean hasJoined(WatchedServer watched) {
         return watched.notServingAt > restoredAt && hasNewLeader(watched.server);
+    }
+
+    /**
+     * ZAB stores no commits, and ZooKeeper's election prefers the higher epoch. So an abandoned epoch can win against a write, unless a
+     * quorum still has that write in its trees.
+     */
+    void onEstablished(SimServer leader) {
+        Tree tree = Objects.requireNonNull(leader.node()).tree();
+        if (kept.removeIf(write -> Zxid.epoch(write.zxid) <= restoredEpoch
+                && !tree.find(write.path, new Znode())
+                && !isAppliedByQuorum(write))) {
+            world.count("rollback with an abandoned epoch that wins the election");
+        }
+    }
+
+    private boolean isAppliedByQuorum(Write write) {
+        return 2
+                        * voters().stream()
+                                .filter(voter -> voter.history.contains(write))
+                                .count()
+                > voters().size();
     }
 
     void onQuarantined(SimServer server) {

@@ -35,6 +35,9 @@ import synod.zab.ZabNote;
 final class RollbackWorld {
     private static final long SECOND = 1_000_000_000L;
 
+    /** With default settings, ZAB can wait a minute before it repeats a vote. */
+    private static final int SETTLE_TENTHS = 1_500;
+
     /** A snapshot of a running disk. */
     record Copy(SimServer server, SimDisk disk, DiskFacts facts) {}
 
@@ -94,9 +97,9 @@ final class RollbackWorld {
     void settle() {
         writers.order(5, 1);
         for (int tenths = 0; !writers.isDone() || !isInStep(); tenths++) {
-            if (tenths > 900 && !checker.isQuorumPossible()) {
+            if (tenths > SETTLE_TENTHS && !checker.isQuorumPossible()) {
                 throw new TooManyFaultsException("no history has a quorum");
-            } else if (tenths > 900) {
+            } else if (tenths > SETTLE_TENTHS) {
                 throw new ViolationException("the servers do not reach one tree, although a quorum has one history: "
                         + world.nodes().stream()
                                 .map(server -> "\n" + server + "=" + server.status())
@@ -239,6 +242,8 @@ final class RollbackWorld {
                     || (note instanceof ZabNote.Elected elected
                             && elected.leader().equals(node.id))) {
                 watched.campaignedAt = world.now();
+            } else if (note instanceof ZabNote.Established) {
+                checker.onEstablished(node);
             } else if (note instanceof SnapshotNote.SnapshotSaved saved && !node.usesZab()) {
                 watched.disk.onChosen(saved.slot());
             } else if (note instanceof DurabilityNote.InDoubt || note instanceof DurabilityNote.DoubtEnded) {

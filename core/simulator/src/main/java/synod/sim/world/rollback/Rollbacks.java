@@ -51,7 +51,7 @@ public final class Rollbacks {
         boolean usesZab = seed % ZAB_EVERY == 0;
         boolean votesEarly = !usesZab && random.nextInt(5) == 0;
         if (usesZab) {
-            workloads.add(new ZabEnsemble(seed));
+            workloads.add(isTiny ? new ZabEnsemble(seed) : ZabEnsemble.withDefaults());
         } else if (votesEarly) {
             workloads.add(new EarlyVoteWorkload(seed));
         }
@@ -103,7 +103,7 @@ public final class Rollbacks {
             if (!isBeforeMarks && (!isQuorumFirst || copies.size() >= majority)) {
                 act();
                 if (copies.size() == majority && random.nextBoolean()) {
-                    ensemble.write(isTiny ? 60 : random.nextBoolean() ? MANY_WRITES : 5, 1);
+                    ensemble.write(isTiny ? 60 : random.nextInt(6) == 0 ? MANY_WRITES : 5, 1);
                     ensemble.pass(random.nextLong(3 * SECOND));
                 }
             }
@@ -196,7 +196,7 @@ public final class Rollbacks {
                     ensemble.writers.order(random.nextInt(1, 60), 3);
                     ensemble.pass(random.nextLong(SECOND / 20));
                 }
-                case 4 -> ensemble.write(!isTiny && random.nextInt(4) == 0 ? MANY_WRITES : random.nextInt(30, 120), 1);
+                case 4 -> ensemble.write(!isTiny && random.nextInt(24) == 0 ? MANY_WRITES : random.nextInt(30, 120), 1);
                 default -> ensemble.write(random.nextInt(1, 15), random.nextInt(1, 4));
             }
         }

@@ -94,6 +94,9 @@ final class WatchedServer {
         Status status = node.status();
         notServingAt = status.serving() ? notServingAt : now;
         disk.hasPromises |= server.usesZab() ? status.serving() : status.voting();
+        if (server.usesZab()) {
+            disk.acceptedRound = status.round();
+        }
         if (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE) {
             ledAt = now;
         }

@@ -19,6 +19,9 @@ final class Write {
     /** The time from which no server may submit the write again: it has its reply, or the process that received it has ended. */
     long closedAt = Long.MAX_VALUE;
 
+    /** The zxid of the reply. */
+    long zxid;
+
     Write(int number, long sentAt) {
         this.number = number;
         this.sentAt = sentAt;

@@ -87,6 +87,7 @@ final class Writers {
                     pending--;
                     if (reply.error() == 0 && reply.readMulti().stream().allMatch(part -> part.error() == 0)) {
                         world.trace(server.id, "has acknowledged " + write);
+                        write.zxid = reply.zxid();
                         checker.onAcknowledged(write, hadNewLeader && checker.hasNewLeader(server));
                         ordered--;
                         send();
