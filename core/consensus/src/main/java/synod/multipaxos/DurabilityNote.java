@@ -10,7 +10,8 @@ public sealed interface DurabilityNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.warn(
-                    "the machine has stopped while this server answered before its disk (synod.durability=replicas). The end of its"
+                    "this server stopped while it answered before its disk (synod.durability=replicas), and nothing proves that the"
+                            + " page cache survived, as after a power loss or a remount. The end of its"
                             + " journal may be missing, so it learns the log up to slot {} again",
                     upTo);
         }
@@ -28,10 +29,10 @@ public sealed interface DurabilityNote extends Note {
     record WaitsForAllVoters() implements DurabilityNote {
         @Override
         public LogLine logLine() {
-            return LogLine.warn(
-                            "all voters in reach may have lost their last writes with the power (synod.durability=replicas)."
-                                    + " Waiting for the others, which may have them. Start them; if they or their data are gone for good,"
-                                    + " use synod recover")
+            return LogLine.warn("all voters in reach may have lost their last writes in a power loss or volume failure"
+                            + " (synod.durability=replicas)."
+                            + " Waiting for the others, which may have them. Start them; if they or their data are gone for good,"
+                            + " use synod recover")
                     .limited();
         }
     }

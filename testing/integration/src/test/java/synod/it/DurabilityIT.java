@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,7 +63,7 @@ class DurabilityIT {
     }
 
     /** Returns the last answer. Writes that waited for the disks would each need an fsync on two servers. */
-    private static Stat writeAheadOfDisksAndKill(Cluster cluster) throws Exception {
+    static Stat writeAheadOfDisksAndKill(Cluster cluster) throws Exception {
         try (ZooKeeper client = Clients.connect(cluster.connectString())) {
             cluster.servers().forEach(server -> server.inject("slow 200"));
             Await.await("writes are answered without an fsync").until(() -> {
@@ -70,9 +71,15 @@ class DurabilityIT {
                 write(client);
                 return fsyncs(cluster) - before < WRITES;
             });
+            // The last writes then stay in the page cache. If a pause has ended the early votes, they still get their
+            // answers.
+            cluster.servers().forEach(server -> server.inject("slow 800"));
             Stat last = write(client);
             // A server that sees another one end would sync its journal, and then have no doubt.
-            cluster.servers().forEach(ServerProcess::pause);
+            // So would one that runs for another second, which is why one command stops all.
+            List<String> stop = new ArrayList<>(List.of("kill", "-STOP"));
+            cluster.servers().forEach(server -> stop.add(Long.toString(server.pid())));
+            assertThat(new ProcessBuilder(stop).start().waitFor()).isZero();
             cluster.servers().forEach(ServerProcess::kill);
             return last;
         }

@@ -4,7 +4,7 @@ package synod.replica.log;
  * The moment at which one server may vote for a write.
  *
  * @param mode the choice of the operator
- * @param boot changes whenever the kernel may have lost writes, as with each start of the machine; 0 if that cannot be told
+ * @param boot changes whenever the kernel may have lost writes, as after a reboot or a remount; 0 if that cannot be told
  */
 public record Durability(Mode mode, long boot) {
     /** A server that waits for its disk, on an unknown machine. */

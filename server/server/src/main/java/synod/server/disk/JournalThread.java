@@ -142,10 +142,15 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
      * Lets the thread go on writing during each fsync. Call it before {@link #start}.
      *
      * @param written receives, on the journal thread, the position up to which the kernel has everything
-     * @param boot is told if the disk fails, because the kernel may then drop writes
+     * @param boot is told of each such position first, and of a disk failure
      */
     public void writeAhead(LongConsumer written, MachineBoot boot) {
-        ahead = new Ahead(new BackgroundFsync(nanoTime, () -> LockSupport.unpark(thread)), written, boot);
+        LongConsumer witnessed = position -> {
+            if (boot.onWritten(position)) {
+                written.accept(position);
+            }
+        };
+        ahead = new Ahead(new BackgroundFsync(nanoTime, () -> LockSupport.unpark(thread)), witnessed, boot);
     }
 
     /** Starts the thread. */
@@ -264,8 +269,7 @@ public final class JournalThread implements JournalQueue, AutoCloseable {
             fatalExit.stop(
                     ExitCode.DISK,
                     "journal disk failed: " + e.getMessage() + (ahead == null ? ". No acknowledged write is lost" : "")
-                            + ". Repair or replace the disk" + (ahead == null ? "" : ", restart the machine,")
-                            + " and start this server again",
+                            + ". Repair or replace the disk and start this server again",
                     e);
         } catch (Throwable e) {
             fatalExit.stop(ExitCode.UNEXPECTED, "writing the journal failed: " + e, e);

@@ -152,7 +152,6 @@ final class PaxosProtocol implements NodeProtocol {
         services = empty;
         ReplicaStart loader = new ReplicaStart(
                 settings.replica().withMembers(lines), empty, HeapGuard.of(settings, fatalExit), whenLoaded);
-        loader.use(new Durability(settings.durability(), new MachineBoot(settings.journalFolder()).number()));
         if (knowsSwitch) {
             loader.afterSwitch();
         }
@@ -164,6 +163,14 @@ final class PaxosProtocol implements NodeProtocol {
             loader.skipFirstWait();
         }
         ReplicaFiles files = ReplicaFiles.open(settings, journal, keeper, loader);
+        try {
+            MachineBoot boot = new MachineBoot(settings.journalFolder());
+            Durability.Mode mode = settings.durability();
+            loader.use(new Durability(mode, boot.number(mode, files.journal().lastPosition())));
+        } catch (RuntimeException e) {
+            files.close();
+            throw e;
+        }
         start = loader;
         return files;
     }
