@@ -8,12 +8,15 @@ import synod.kernel.NodeId;
  * The votes that this replica gives before its disk has them, and its doubt after it may have lost some.
  *
  * <p>A durable record announces the last slot that may get such a vote, and names the present boot of the machine. A replica that starts in
- * another boot is in doubt until it has learnt all slots up to that one. The reasons are in {@code
- * docs/decisions/0080-all-kernels-count-as-a-quorum-of-disks.md}.
+ * another boot is in doubt until it has learnt all slots up to that one. Here a <i>boot</i> lasts as long as the host can prove that
+ * the kernel has kept all writes. The reasons are in {@code docs/decisions/0080-all-kernels-count-as-a-quorum-of-disks.md}.
  */
 final class EarlyVotes {
     /** A record announces this many slots. So many can be without an fsync, and a leader may have to fill them after a loss of power. */
     private static final int SLOTS = 1_024;
+
+    /** Two commands within this time start the announcements, and this time without a command ends them. */
+    static final long QUIET_NANOS = 1_000_000_000L;
 
     private final NodeId self;
     private final int span;
@@ -31,6 +34,12 @@ final class EarlyVotes {
     private boolean isPending;
 
     private long doubtUpTo;
+
+    /** The last new slot that the present event has offered for an early vote; 0 if there is none. */
+    private long offered;
+
+    private long quietAt = Long.MIN_VALUE;
+    private boolean isBusy;
 
     private long chosenSlots;
 
@@ -81,11 +90,13 @@ final class EarlyVotes {
     }
 
     /**
-     * Announces further slots in time, or ends the early votes. Due after each event.
+     * Announces further slots in time, or ends the early votes. Due after each event. Heartbeats are events, so the quiet period needs
+     * no timer.
      *
      * @param areUseful true if all voters are there. Otherwise the announcement would only make a start after a loss of power harder
      */
-    void review(boolean areUseful, long lastSlot, long chosenUpTo, Effects<Message, Record, Value> out) {
+    void review(long now, boolean areUseful, SlotLog log, long chosenUpTo, Effects<Message, Record, Value> out) {
+        watchCommands(now, log);
         if (doubtUpTo > chosenUpTo) {
             return;
         }
@@ -94,7 +105,8 @@ final class EarlyVotes {
             out.note(new DurabilityNote.DoubtEnded());
             end().forEach(out::persist);
         }
-        if (!isAllowed || !areUseful) {
+        long lastSlot = log.last();
+        if (!isAllowed || !areUseful || !isBusy) {
             end().forEach(out::persist);
         } else if (!isPending && storedUpTo < lastSlot + span / 2) {
             highest = Math.max(highest + 1, lastSlot + span);
@@ -103,6 +115,17 @@ final class EarlyVotes {
             out.persist(announced);
             out.send(self, new Message.EarlyVotesStored(highest));
         }
+    }
+
+    /** A single command starts nothing: it would be durable as soon as its announcement, which would only add a risk and an fsync. */
+    private void watchCommands(long now, SlotLog log) {
+        boolean isRecent = now < quietAt;
+        isBusy &= isRecent;
+        if (offered > 0 && log.valueAt(offered) instanceof Value.Command) {
+            isBusy = isRecent;
+            quietAt = now + QUIET_NANOS;
+        }
+        offered = 0;
     }
 
     void onStored(long upTo) {
@@ -118,6 +141,9 @@ final class EarlyVotes {
      * @param lastBefore the highest slot that this replica had accepted before them
      */
     void vote(NodeId leader, Message.Accepted vote, long lastBefore, Effects<Message, Record, Value> out) {
+        if (isAllowed && vote.lastSlot() > lastBefore) {
+            offered = vote.lastSlot();
+        }
         // An fsync for a later slot must cover these records too. Otherwise a loss could leave a hole below a durable
         // slot.
         if (vote.lastSlot() <= storedUpTo && vote.firstSlot() > lastBefore) {

@@ -319,7 +319,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
             matching.enableIfAllowed(out);
         }
         if (earlyVotes.isInUse()) {
-            earlyVotes.review(areAllVotersThere(now), acceptor.log().last(), learner.chosenUpTo(), out);
+            earlyVotes.review(now, areAllVotersThere(now), acceptor.log(), learner.chosenUpTo(), out);
         }
         disk.onLog(now, learner.memory().isFull());
         if (leader == null && !disk.isAtLeast(DiskPressure.BLOCKED)) {

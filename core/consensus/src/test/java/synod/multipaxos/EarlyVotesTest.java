@@ -44,44 +44,79 @@ final class EarlyVotesTest {
         return !messages(Message.Written.class, effects).isEmpty();
     }
 
-    private static TestReplica announced() {
+    /** Returns a follower that has accepted two commands, and whose announcement is not durable yet. */
+    private static TestReplica busy() {
         TestReplica replica = started(BOOT);
-        replica.receive(
-                1,
-                messages(Message.EarlyVotesStored.class, heartbeat(replica, 1, 3))
-                        .get(0));
+        heartbeat(replica, 1, 3);
+        votesEarly(replica, 1);
+        votesEarly(replica, 2);
         return replica;
+    }
+
+    private static TestReplica announced() {
+        TestReplica replica = busy();
+        replica.receive(1, new Message.EarlyVotesStored(1_026));
+        return replica;
+    }
+
+    private static boolean announces(TestReplica replica) {
+        return replica.core.standingRecords().stream().anyMatch(Record.EarlyVotes.class::isInstance);
     }
 
     @Test
     void aVoterVotesEarlyOnlyWithinADurableAnnouncement() {
-        TestReplica replica = started(BOOT);
-        List<Object> effects = heartbeat(replica, 1, 3);
-        assertThat(effects).contains(new RecordedEffects.Persisted(new Record.EarlyVotes(1_024, BOOT)));
-        assertThat(votesEarly(replica, 1)).isFalse();
-        replica.receive(1, new Message.EarlyVotesStored(1_024));
-        assertThat(votesEarly(replica, 2)).isTrue();
-        assertThat(votesEarly(replica, 1_025)).isFalse();
+        TestReplica replica = busy();
+        assertThat(replica.core.standingRecords()).contains(new Record.EarlyVotes(1_026, BOOT));
+        assertThat(votesEarly(replica, 3)).isFalse();
+        replica.receive(1, new Message.EarlyVotesStored(1_026));
+        assertThat(votesEarly(replica, 4)).isTrue();
+        assertThat(votesEarly(replica, 1_027)).isFalse();
     }
 
     @Test
     void aSlotThatArrivesAfterALaterOneWaitsForTheDisk() {
         TestReplica replica = announced();
-        assertThat(votesEarly(replica, 2)).isTrue();
-        assertThat(votesEarly(replica, 1)).isFalse();
+        assertThat(votesEarly(replica, 4)).isTrue();
+        assertThat(votesEarly(replica, 3)).isFalse();
     }
 
     @Test
     void aMissingVoterEndsTheAnnouncement() {
         TestReplica replica = announced();
         assertThat(heartbeat(replica, 1)).contains(new RecordedEffects.Persisted(Record.EarlyVotes.NONE));
-        assertThat(votesEarly(replica, 1)).isFalse();
+        assertThat(votesEarly(replica, 3)).isFalse();
 
         heartbeat(replica, 1, 3);
-        replica.receive(1, new Message.EarlyVotesStored(1_024));
-        assertThat(votesEarly(replica, 2))
+        replica.receive(1, new Message.EarlyVotesStored(1_026));
+        assertThat(votesEarly(replica, 4))
                 .as("the confirmation of the earlier announcement")
                 .isFalse();
+    }
+
+    @Test
+    void aQuietPeriodEndsTheAnnouncementUntilTwoCommandsComeCloseTogether() {
+        TestReplica replica = announced();
+        heartbeat(replica.at(replica.now + EarlyVotes.QUIET_NANOS - 1), 1, 3);
+        assertThat(announces(replica)).isTrue();
+        assertThat(heartbeat(replica.at(replica.now + 1), 1, 3))
+                .contains(new RecordedEffects.Persisted(Record.EarlyVotes.NONE));
+        for (long slot = 3; slot <= 4; slot++) {
+            heartbeat(replica.at(replica.now + EarlyVotes.QUIET_NANOS), 1, 3);
+            assertThat(votesEarly(replica, slot)).isFalse();
+            assertThat(announces(replica)).isFalse();
+        }
+        votesEarly(replica, 5);
+        assertThat(announces(replica)).isTrue();
+    }
+
+    @Test
+    void repeatedProposalsAndValuesOfTheProtocolStartNoAnnouncement() {
+        TestReplica replica = started(BOOT);
+        heartbeat(replica, 1, 3);
+        replica.receive(2, new Message.Accept(OF_TWO, 1, List.of(new Value.Lead(OF_TWO)), 0));
+        votesEarly(replica, 2);
+        votesEarly(replica, 2);
+        assertThat(announces(replica)).isFalse();
     }
 
     @Test
@@ -122,7 +157,10 @@ final class EarlyVotesTest {
         Ballot ballot = leader.establish();
         leader.receive(2, new Message.HeartbeatAck(ballot, 1, 1, NodeNumbers.NONE));
         leader.receive(3, new Message.HeartbeatAck(ballot, 1, 1, NodeNumbers.NONE));
-        assertThat(leader.core.standingRecords()).hasAtLeastOneElementOfType(Record.EarlyVotes.class);
+        assertThat(announces(leader)).isFalse();
+        leader.step(new Event.Propose(command("a").bytes(), true));
+        leader.step(new Event.Propose(command("b").bytes(), true));
+        assertThat(announces(leader)).isTrue();
         return leader;
     }
 

@@ -49,7 +49,7 @@ final class LessonScenariosTest {
     void earlyVotesOfAMajorityChooseNothing() {
         String text = source("multipaxos-early-votes").replace("deliver Accept", "drop Accept to C\ndeliver Accept");
         assertThat(shown(text.substring(0, text.indexOf("partition A"))))
-                .contains("A <- B: Written 2")
+                .contains("A <- B: Written 4")
                 .doesNotContain("x=1 (chosen and applied)");
     }
 
@@ -63,7 +63,7 @@ final class LessonScenariosTest {
     @Test
     void aLossOfPowerInAllVotersLosesTheWriteAndMarksThePlace() {
         assertThat(shown(source("multipaxos-early-votes").replace("unhold-fsync C", "crash C\nrestart C")))
-                .contains("2: possible-loss (chosen and applied)", "BROKEN      ML10");
+                .contains("4: possible-loss (chosen and applied)", "BROKEN      ML10");
     }
 
     @Test

@@ -36,6 +36,12 @@ final class DurabilityPlantedBugTest {
                         "present != 0 && present == announced.boot()",
                         "present != 0"),
                 PlantedBug.of(
+                        "an idle voter keeps its announcement",
+                        "a majority of an idle site serves",
+                        "multipaxos.EarlyVotes",
+                        "isBusy &= isRecent;",
+                        ""),
+                PlantedBug.of(
                         "an observer learns a value that is on no disk",
                         "but the log goes on after slot",
                         "multipaxos.Learner",

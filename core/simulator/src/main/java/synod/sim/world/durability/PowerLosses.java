@@ -35,6 +35,9 @@ import synod.wire.zookeeper.ClientRequest;
  * Servers with {@code synod.durability=replicas} and slow disks, of which any set loses its power at once, also during a recovery from
  * that. The log's own checker allows a loss only after all voters have lost their power. The clients here check the rest: no session id,
  * sequence number or zxid is issued twice, and each missing write lies behind the zxid that the servers have named.
+ *
+ * <p>The clients pause now and then, so that early votes end and begin again. At the end, the idle site loses power, and a majority must
+ * serve without the others.
  */
 public final class PowerLosses implements Workload {
     private static final long MILLISECOND = 1_000_000L;
@@ -54,6 +57,7 @@ public final class PowerLosses implements Workload {
 
     private final Set<Integer> inDoubt = new TreeSet<>();
     private boolean isOver;
+    private long pausedUntil;
 
     private PowerLosses(long seed) {
         random = new SplittableRandom(seed ^ 0x9043L);
@@ -82,11 +86,7 @@ public final class PowerLosses implements Workload {
 
     @Override
     public void onCreated(World world) {
-        for (SimServer node : world.nodes()) {
-            world.setDisk(
-                    node,
-                    new DiskCondition(10 * MILLISECOND, random.nextLong(20 * MILLISECOND, 120 * MILLISECOND), 0, 0));
-        }
+        world.nodes().forEach(node -> slowDown(world, node));
         for (SimClient client : world.clients()) {
             client.script().offer(12, (key, value) -> create(world, client, "/" + value, CreateMode.PERSISTENT));
             client.script().offer(1, (key, value) -> create(world, client, "/s", CreateMode.PERSISTENT_SEQUENTIAL));
@@ -104,7 +104,15 @@ public final class PowerLosses implements Workload {
         }
     }
 
+    private void slowDown(World world, SimServer node) {
+        world.setDisk(
+                node, new DiskCondition(10 * MILLISECOND, random.nextLong(20 * MILLISECOND, 120 * MILLISECOND), 0, 0));
+    }
+
     private void create(World world, SimClient client, String path, CreateMode mode) {
+        if (world.now() < pausedUntil) {
+            return;
+        }
         client.send(new ClientRequest.Write(SimRequests.create(path, "", mode)), reply -> {
             if (reply.error() == 0) {
                 String created = Paths.text(Objects.requireNonNull(reply.readBuffer()));
@@ -125,6 +133,42 @@ public final class PowerLosses implements Workload {
     @Override
     public void onFormed(World world) {
         planLoss(world);
+        world.timeline().after(random.nextLong(12 * SECOND), () -> pause(world));
+    }
+
+    /** Stops the writes for about the quiet period. */
+    private void pause(World world) {
+        pausedUntil = world.now() + random.nextLong(800 * MILLISECOND, 1_600 * MILLISECOND);
+    }
+
+    /**
+     * Lets the fsyncs of some voters' volumes hang, and then mounts them again without their page caches. The hosts report that as a new boot. The
+     * quiet period can pass meanwhile, but the end of the announcement does not reach the disk.
+     */
+    private void failVolumes(World world) {
+        world.count("volumes mounted again");
+        boolean isShared = random.nextBoolean();
+        List<SimServer> failing = world.nodes().stream()
+                .limit(world.membership().voters().size())
+                .filter(node -> isShared || random.nextInt(3) > 0)
+                .toList();
+        failing.forEach(node -> world.setDisk(node, new DiskCondition(2 * SECOND, 2 * SECOND, 0, 0)));
+        world.timeline().after(200 * MILLISECOND, () -> {
+            if (!isOver) {
+                pause(world);
+            }
+        });
+        world.timeline().after(random.nextLong(200 * MILLISECOND, 2 * SECOND), () -> {
+            if (isOver) {
+                return;
+            }
+            for (SimServer node : failing) {
+                node.losePower(CrashStyle.LOST);
+                slowDown(world, node);
+                world.timeline().after(random.nextLong(20 * MILLISECOND, 600 * MILLISECOND), node::start);
+            }
+            planLoss(world);
+        });
     }
 
     private void planLoss(World world) {
@@ -132,6 +176,10 @@ public final class PowerLosses implements Workload {
         long wait = random.nextLong(100 * MILLISECOND, random.nextInt(3) == 0 ? SECOND : 4 * SECOND);
         world.timeline().after(wait, () -> {
             if (isOver) {
+                return;
+            }
+            if (random.nextInt(3) == 0) {
+                failVolumes(world);
                 return;
             }
             int voters = world.membership().voters().size();
@@ -172,6 +220,46 @@ public final class PowerLosses implements Workload {
             node.disk().capacity(Long.MAX_VALUE);
             node.start();
         }
+        awaitAll(world);
+        losePowerWhileIdle(world);
+    }
+
+    private void losePowerWhileIdle(World world) {
+        pausedUntil = 0;
+        world.runUntil(world.now() + SECOND / 2);
+        pausedUntil = Long.MAX_VALUE;
+        // Sessions can still begin or expire.
+        world.await("two seconds without a write", 60 * SECOND, () -> {
+            List<Long> slots = appliedSlots(world);
+            world.runUntil(world.now() + 2 * SECOND);
+            return slots.equals(appliedSlots(world));
+        });
+        world.nodes().forEach(node -> node.losePower(CrashStyle.LOST));
+        int voters = world.membership().voters().size();
+        List<SimServer> survivors = new ArrayList<>(world.nodes().subList(0, voters));
+        while (survivors.size() > voters / 2 + 1) {
+            survivors.remove(random.nextInt(survivors.size()));
+        }
+        survivors.forEach(SimServer::start);
+        world.await(
+                "a majority of an idle site serves",
+                60 * SECOND,
+                () -> survivors.stream().allMatch(SimServer::isServing));
+        world.count("power loss of an idle site");
+        pausedUntil = 0;
+        world.nodes().forEach(SimServer::start);
+        awaitAll(world);
+    }
+
+    private static List<Long> appliedSlots(World world) {
+        return world.nodes().stream()
+                .map(SimServer::replica)
+                .filter(Objects::nonNull)
+                .map(PaxosReplica::appliedSlot)
+                .toList();
+    }
+
+    private void awaitAll(World world) {
         world.await(
                 "the start of the ensemble when all voters are back",
                 60 * SECOND,
