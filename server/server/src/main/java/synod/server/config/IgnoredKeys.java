@@ -134,7 +134,8 @@ final class IgnoredKeys {
                 Scope.PREFIXED,
                 "forceSync",
                 "yes",
-                "only synod.durability=replicas lets Synod answer before the fsync, and it does so with less risk");
+                "only synod.durability=replicas lets Synod answer before the fsync. If all voters then lose power while clients"
+                        + " write, the last writes can be lost, and the ensemble waits until every voter is back");
         for (String key : List.of(
                 "commitLogCount",
                 "snapshotSizeFactor",

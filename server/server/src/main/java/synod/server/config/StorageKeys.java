@@ -34,7 +34,8 @@ final class StorageKeys {
             "synod.durability",
             Durability.Mode.DISK,
             "`disk`: a write is answered when a quorum has synced it. `replicas`: also when the kernels of all voters have it, so"
-                    + " the last writes can be lost if all voters lose their power at once");
+                    + " the last writes can be lost if all voters lose power while clients write. The ensemble then waits"
+                    + " until every voter is back");
 
     static final List<Key<?>> KEYS = List.of(DATA_DIR, LOG_DIR, AUTOCREATE, SNAP_COUNT, FSYNC_WARNING, DURABILITY);
 
