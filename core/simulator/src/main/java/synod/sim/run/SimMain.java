@@ -134,6 +134,9 @@ public final class SimMain {
     /** Results are printed in the order of their seeds. Each job may be this many seeds ahead of a slow one. */
     private static final int SEEDS_AHEAD = 16;
 
+    /** Other workloads cannot share a world with a rollback, so a campaign of all workloads adds one for some seeds. Odd, to reach both protocols. */
+    private static final int ROLLBACK_EVERY = 15;
+
     private final Options options;
     private final PrintStream out;
     private final AtomicLong usedCpuNanos = new AtomicLong();
@@ -222,6 +225,9 @@ public final class SimMain {
         List<Subject> subjects = options.subject == Subject.MULTIPAXOS
                 ? List.of(Subject.LOG, Subject.REPLICA)
                 : List.of(options.subject);
+        if (options.subject == Subject.ALL && options.seeds > 1 && seed % ROLLBACK_EVERY == 0) {
+            subjects = List.of(Subject.ALL, Subject.ROLLBACK);
+        }
         List<SeedRun> runs =
                 subjects.stream().map(subject -> runSeed(subject, seed)).toList();
         usedCpuNanos.addAndGet(cpuNanos() - began);

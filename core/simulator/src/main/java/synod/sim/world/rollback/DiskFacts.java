@@ -5,15 +5,15 @@ import java.util.TreeMap;
 import synod.journal.JournalRecord;
 import synod.replica.wire.peer.RecordCodec;
 
-/** What the checker knows about one disk, from the records and the states of its server. A copy of the disk gets a copy of these facts. */
+/** The facts about one disk, from the records and the states of its server. A copy of the disk gets a copy of these facts. */
 final class DiskFacts {
-    private record State(History history, long digest) {}
+    private record State(WriteHistory history, long digest) {}
 
     /** The states that the server has had, by slot or zxid. */
     private final TreeMap<Long, State> states = new TreeMap<>();
 
     /** The writes that the disk durably knows as chosen. */
-    History chosen;
+    WriteHistory chosen;
 
     long chosenSlot;
     long acceptedSlot;
@@ -27,7 +27,7 @@ final class DiskFacts {
     /** False from the start with an empty disk until the server votes again. */
     boolean hasPromises;
 
-    DiskFacts(History chosen, int generation) {
+    DiskFacts(WriteHistory chosen, int generation) {
         this.chosen = chosen;
         this.generation = generation;
     }
@@ -42,12 +42,12 @@ final class DiskFacts {
         return copy;
     }
 
-    void onApplied(long slot, History history, long digest) {
+    void onApplied(long slot, WriteHistory history, long digest) {
         states.put(slot, new State(history, digest));
     }
 
     /** A server that starts with this state may apply other values than before in all slots that it does not know as chosen. */
-    void onLoaded(long slot, History history) {
+    void onLoaded(long slot, WriteHistory history) {
         states.tailMap(chosenSlot, false).clear();
         chosenSlot = Math.max(chosenSlot, slot);
         chosen = history.length() > chosen.length() ? history : chosen;

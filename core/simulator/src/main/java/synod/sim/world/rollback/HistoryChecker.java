@@ -48,7 +48,7 @@ final class HistoryChecker {
     HistoryChecker(World world, long staleNanos) {
         this.world = world;
         this.staleNanos = staleNanos;
-        History empty = new History();
+        WriteHistory empty = new WriteHistory();
         world.nodes().forEach(server -> servers.add(new WatchedServer(server, empty, sent)));
     }
 
@@ -189,7 +189,7 @@ final class HistoryChecker {
 
     /** Checks the trees when all servers serve, and have applied the same position. */
     void checkEnd() {
-        History end = servers.get(0).history;
+        WriteHistory end = servers.get(0).history;
         Set<Long> digests = new TreeSet<>();
         for (WatchedServer watched : servers) {
             Node node = Objects.requireNonNull(watched.server.node());

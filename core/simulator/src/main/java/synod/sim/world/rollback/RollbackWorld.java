@@ -43,7 +43,7 @@ final class RollbackWorld {
 
     final World world;
     final HistoryChecker checker;
-    final Writers writers;
+    final WritingClients writers;
 
     /** The last disk that each server has quarantined. */
     final Map<NodeId, SimDisk> quarantined = new TreeMap<>();
@@ -59,7 +59,7 @@ final class RollbackWorld {
         random = new SplittableRandom(seed ^ 0xc091L);
         world = new World(settings, seed, trace, workloads);
         checker = new HistoryChecker(world, (settings.tiny() ? 4 : 10) * SECOND);
-        writers = new Writers(world, checker, random.split());
+        writers = new WritingClients(world, checker, random.split());
     }
 
     /** Bootstraps the ensemble, runs a script, ends all faults, and requires one tree on all servers. */

@@ -1,8 +1,10 @@
 package synod.sim.world.rollback;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -115,20 +117,28 @@ public final class Rollbacks {
         return copies;
     }
 
-    /** Raises the ballots by leaders that choose nothing, and then copies each late server just before its disk knows a new chosen slot. */
+    /** Raises the ballots by candidates that crash, and then copies each late server just before its disk knows a new chosen slot. */
     private void copyBeforeMarks(List<SimServer> late, List<Copy> copies) {
         long common = acceptedSlot(copies);
+        ArrayDeque<SimServer> candidates = new ArrayDeque<>();
         ensemble.beforeRecord = (server, entry) -> {
+            if (entry.kind() == RecordCodec.PROMISED && entry.node() != server.id.value() && entry.node() > 0) {
+                candidates.add(world.nodes().get(entry.node() - 1));
+            }
             if (entry.kind() == RecordCodec.CHOSEN_UP_TO && entry.slot() > common && late.remove(server)) {
                 copies.add(ensemble.copy(server, CrashStyle.KEPT));
             }
         };
-        for (int i = random.nextInt(2, 6); i > 0; i--) {
-            failOver();
+        ensemble.leader().ifPresent(ensemble::restart);
+        for (int i = random.nextInt(2, 7); i > 0; i--) {
+            candidates.clear();
+            ensemble.passUntil(5 * SECOND, () -> !candidates.isEmpty());
+            Optional.ofNullable(candidates.poll()).ifPresent(ensemble::restart);
+            ensemble.pass(SECOND / 20);
         }
         ensemble.write(random.nextInt(1, isTiny ? 25 : 300), random.nextInt(1, 4));
         late.forEach(server -> copies.add(ensemble.copy(server, CrashStyle.KEPT)));
-        late.clear();
+        ensemble.beforeRecord = (server, entry) -> {};
     }
 
     private static long acceptedSlot(List<Copy> copies) {
@@ -156,6 +166,10 @@ public final class Rollbacks {
             if (random.nextInt(6) == 0) {
                 mark("a restart of all servers");
                 world.nodes().forEach(SimServer::crashHere);
+            }
+            if (random.nextInt(5) == 0) {
+                // The late server then meets only a part of the quorum.
+                ensemble.leader().ifPresent(leader -> world.network().isolate(leader.id, 5 * SECOND));
             }
             ensemble.start(server);
             long running = world.nodes().stream().filter(SimServer::isUp).count();

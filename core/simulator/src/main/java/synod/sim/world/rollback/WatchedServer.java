@@ -17,7 +17,7 @@ final class WatchedServer {
     static final long NEVER = Long.MIN_VALUE / 2;
 
     final SimServer server;
-    private final History empty;
+    private final WriteHistory empty;
     private final List<Write> sent;
 
     /** The writes that this process has received. */
@@ -32,7 +32,7 @@ final class WatchedServer {
     private int emptyDisks;
 
     DiskFacts disk;
-    History history;
+    WriteHistory history;
     long campaignedAt = NEVER;
     long ledAt = NEVER;
     long notServingAt;
@@ -41,7 +41,7 @@ final class WatchedServer {
     /** True if the server has refused its disk, because its peers know a later one. */
     boolean isOutdated;
 
-    WatchedServer(SimServer server, History empty, List<Write> sent) {
+    WatchedServer(SimServer server, WriteHistory empty, List<Write> sent) {
         this.server = server;
         this.empty = empty;
         this.sent = sent;
@@ -108,11 +108,11 @@ final class WatchedServer {
     }
 
     private void read(Node node) {
-        History before = history;
+        WriteHistory before = history;
         history = (node.tree() == tree ? history : empty).continuedIn(node.tree(), sent);
         tree = node.tree();
         applied = node.appliedSlot();
-        for (History known : List.of(before, disk.chosen)) {
+        for (WriteHistory known : List.of(before, disk.chosen)) {
             if (!history.agreesWith(known)) {
                 throw new ViolationException(server + " knew " + known + " as chosen, and has replaced them by "
                         + history + " without a quarantine");

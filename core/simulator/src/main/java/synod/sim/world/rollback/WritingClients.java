@@ -13,7 +13,7 @@ import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyDecoder;
 
 /** One client for each server. Together they send as many writes as the run has ordered. */
-final class Writers {
+final class WritingClients {
     private static final long MILLISECOND = 1_000_000L;
 
     private final World world;
@@ -25,7 +25,7 @@ final class Writers {
     private int pending;
     private int maxPending = 1;
 
-    Writers(World world, HistoryChecker checker, SplittableRandom random) {
+    WritingClients(World world, HistoryChecker checker, SplittableRandom random) {
         this.world = world;
         this.checker = checker;
         this.random = random;

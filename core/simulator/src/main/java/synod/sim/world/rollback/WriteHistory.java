@@ -15,26 +15,26 @@ import synod.sim.host.ViolationException;
 import synod.sim.world.SimRequests;
 
 /** A sequence of applied writes. All histories of a run form a tree, so equal histories are the same object. */
-final class History {
+final class WriteHistory {
     private record Step(Write write, long zxid) {}
 
     /** The prefixes by their length. The first continuation of a history shares its list. */
-    private final List<History> branch;
+    private final List<WriteHistory> branch;
 
     private final @Nullable Write last;
-    private final Map<Step, History> children = new HashMap<>();
+    private final Map<Step, WriteHistory> children = new HashMap<>();
     private final BitSet writes;
     private final int length;
 
     /** Creates the empty history of a run. */
-    History() {
+    WriteHistory() {
         branch = new ArrayList<>(List.of(this));
         last = null;
         writes = new BitSet();
         length = 0;
     }
 
-    private History(History parent, Write last) {
+    private WriteHistory(WriteHistory parent, Write last) {
         this.last = last;
         this.length = parent.length + 1;
         this.writes = (BitSet) parent.writes.clone();
@@ -45,7 +45,7 @@ final class History {
     }
 
     /** Returns the history of a tree that has grown from this one. */
-    History continuedIn(Tree tree, List<Write> sent) {
+    WriteHistory continuedIn(Tree tree, List<Write> sent) {
         Znode znode = new Znode();
         int added = (tree.find(SimRequests.bytes(Write.PARENT), znode) ? znode.numChildren() : 0) - length;
         List<Step> steps = new ArrayList<>();
@@ -59,11 +59,11 @@ final class History {
                     "a tree with " + this + " has gained " + added + " znodes by " + steps.size() + " writes");
         }
         steps.sort(Comparator.comparingLong(Step::zxid));
-        History end = this;
+        WriteHistory end = this;
         Map<String, Write> values = new TreeMap<>();
         for (Step step : steps) {
-            History before = end;
-            end = before.children.computeIfAbsent(step, first -> new History(before, step.write));
+            WriteHistory before = end;
+            end = before.children.computeIfAbsent(step, first -> new WriteHistory(before, step.write));
             values.put(step.write.key(), step.write);
         }
         values.forEach((key, write) -> {
@@ -84,7 +84,7 @@ final class History {
     }
 
     /** Returns true if one of the two histories is a prefix of the other. */
-    boolean agreesWith(History other) {
+    boolean agreesWith(WriteHistory other) {
         int common = Math.min(length, other.length);
         return branch.get(common) == other.branch.get(common);
     }

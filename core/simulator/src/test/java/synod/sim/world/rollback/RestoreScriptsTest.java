@@ -1,0 +1,147 @@
+package synod.sim.world.rollback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.kernel.NodeId;
+import synod.replica.Node;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.sim.disk.CrashStyle;
+import synod.sim.host.SimServer;
+import synod.sim.world.Workload;
+import synod.sim.world.WorldResult;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.migration.ZabEnsemble;
+import synod.sim.world.rollback.RollbackWorld.Copy;
+
+/** Three servers with default settings are restored from disk snapshots, of which the third is later than the others. */
+@Tag("full")
+final class RestoreScriptsTest {
+    private static final long SECOND = 1_000_000_000L;
+
+    @ParameterizedTest
+    @EnumSource(ServerProtocol.class)
+    void manyNewWritesSurviveTheLateServerAndAnElection(ServerProtocol protocol) {
+        Restore.play(
+                protocol,
+                restore -> {
+                    restore.fork(0, 1_100, 1_200);
+                    restore.start(3);
+                },
+                3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ServerProtocol.class)
+    void aLongerLogDoesNotOutrankTheQuorum(ServerProtocol protocol) {
+        Restore.play(
+                protocol,
+                restore -> {
+                    restore.fork(0, 1_100, 10);
+                    restore.start(3);
+                },
+                3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ServerProtocol.class)
+    void nobodyGivesUpDataWithoutAQuorumIfTheLateServerStartsFirst(ServerProtocol protocol) {
+        Restore.play(
+                protocol,
+                restore -> {
+                    restore.fork(0, 1_100, 10);
+                    restore.ensemble.world.nodes().forEach(restore.ensemble::stop);
+                    restore.start(3, 1);
+                    restore.ensemble.pass(15 * SECOND);
+                    assertThat(restore.ensemble.quarantined).isEmpty();
+                    assertThat(restore.ensemble.world.nodes()).noneMatch(SimServer::isServing);
+                    assertThat(Objects.requireNonNull(restore.server(3).node()).divergedPeers())
+                            .containsExactly(NodeId.of(1));
+                    restore.start(2);
+                },
+                3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ServerProtocol.class)
+    void moreElectionsDoNotOutrankTheQuorum(ServerProtocol protocol) {
+        Restore.play(
+                protocol,
+                restore -> {
+                    restore.fork(3, 10, 10);
+                    restore.start(3);
+                },
+                3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ServerProtocol.class)
+    void aSingleRestoredServerCatchesUp(ServerProtocol protocol) {
+        Restore.play(protocol, restore -> {
+            Copy old = restore.copy(1);
+            restore.write(50);
+            restore.ensemble.restore(old);
+        });
+    }
+
+    private record Restore(RollbackWorld ensemble) {
+        /** The world itself requires one tree with all new writes, also after a further election. */
+        static void play(ServerProtocol protocol, Consumer<Restore> script, Integer... quarantined) {
+            List<Workload> workloads = protocol == ServerProtocol.ZAB ? List.of(ZabEnsemble.withDefaults()) : List.of();
+            RollbackWorld ensemble =
+                    new RollbackWorld(new WorldSettings(3, 0, 0, 0, 0, false, false), 1, null, workloads);
+            WorldResult result = ensemble.run(() -> script.accept(new Restore(ensemble)));
+            assertThat(result.failure()).isNull();
+            assertThat(result.isUndecided()).isFalse();
+            assertThat(ensemble.quarantined.keySet().stream().map(NodeId::value))
+                    .containsExactly(quarantined);
+        }
+
+        /** Restores all disks, and lets the servers 1 and 2 write. Only the third disk has the elections and the abandoned writes. */
+        void fork(int elections, int abandonedWrites, int newWrites) {
+            List<Copy> copies = new ArrayList<>(List.of(copy(1), copy(2)));
+            for (int i = 0; i < elections; i++) {
+                ensemble.restart(ensemble.leader().orElseThrow());
+                ensemble.settle();
+            }
+            write(abandonedWrites);
+            if (server(3).usesZab() && elections == 0) {
+                // Only a snapshot shows that transactions of ZAB were committed.
+                server(3).toNode(Node::onSnapshotWanted);
+                ensemble.pass(SECOND);
+            }
+            copies.add(copy(3));
+            copies.forEach(ensemble::restore);
+            start(1, 2);
+            write(newWrites);
+        }
+
+        void write(int count) {
+            assertThat(ensemble.write(count, 1))
+                    .as("%d writes are acknowledged", count)
+                    .isTrue();
+            ensemble.pass(3 * SECOND);
+        }
+
+        void start(int... numbers) {
+            for (int number : numbers) {
+                ensemble.start(server(number));
+                ensemble.pass(SECOND);
+            }
+        }
+
+        Copy copy(int number) {
+            return ensemble.copy(server(number), CrashStyle.LOST);
+        }
+
+        SimServer server(int number) {
+            return ensemble.world.nodes().get(number - 1);
+        }
+    }
+}
