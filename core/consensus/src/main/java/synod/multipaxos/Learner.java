@@ -298,7 +298,7 @@ final class Learner {
     /** Keeps the recorded watermark recent. After a rollback of other disks, it tells answered writes from failed proposals. */
     void refreshWatermarkRecord(long now, Effects<Message, Record, Value> out) {
         boolean isWanted = lastWatermarkRecord < chosenUpTo && !members.others().isEmpty();
-        if (recording.isDue(now, log.last(), isWanted && !disk.isStalled() && !disk.isOutOfSpace())) {
+        if (recording.isDue(now, log.lastLive(), isWanted && !disk.isStalled() && !disk.isOutOfSpace())) {
             recordWatermark(out);
         }
     }

@@ -23,19 +23,17 @@ public sealed interface LineageNote extends Note {
     }
 
     /** One branch of a forked log, as one replica has it. */
-    record Branch(Ballot lineage, long chosenUpTo) {
+    record Branch(Ballot lineage, long chosenUpTo, long membershipSlot, boolean isWorking) {
         @Override
         public String toString() {
             return "slot " + chosenUpTo + (lineage.equals(Ballot.ZERO) ? "" : " under ballot " + lineage);
         }
     }
 
-    /**
-     * The log of a peer contradicts that of this replica.
-     *
-     * @param isWorking true if this replica belongs to a working quorum
-     */
-    record Diverged(NodeId peer, long forkSlot, Branch own, Branch other, boolean isWorking) implements LineageNote {
+    /** The log of a peer contradicts that of this replica. */
+    record Diverged(NodeId peer, long forkSlot, Branch own, Branch other) implements LineageNote {
+        private static final String MANUAL = "\"Restore disk snapshots\" in docs/operate/data.md";
+
         private String cause() {
             return "the logs of this server and server " + peer.value() + " have diverged at slot " + forkSlot
                     + ", because a disk was rolled back. This server is at " + own + ", and server " + peer.value()
@@ -44,12 +42,21 @@ public sealed interface LineageNote extends Note {
 
         @Override
         public LogLine logLine() {
-            LogLine line = isWorking
-                    ? LogLine.warn("{}. This server has a quorum, and ignores the other one", cause())
-                    : LogLine.error(
-                            "{}. Both keep their data until one side has a quorum: start the other voters. If no side"
-                                    + " can get one, see \"Restore disk snapshots\" in the manual",
-                            cause());
+            LogLine line;
+            if (other.isWorking && other.membershipSlot != own.membershipSlot) {
+                line = LogLine.error(
+                        "{}. The other side has a quorum of other members. If this lasts, stop the servers of one side, move"
+                                + " their data away, and start them empty. See {}",
+                        cause(),
+                        MANUAL);
+            } else if (own.isWorking) {
+                line = LogLine.warn("{}. This server has a quorum, and ignores the other one", cause());
+            } else {
+                line = LogLine.error(
+                        "{}. This server keeps its data until it reaches a working quorum: start the other voters. See {}",
+                        cause(),
+                        MANUAL);
+            }
             return line.limitedPer(peer.toString());
         }
     }
@@ -58,7 +65,7 @@ public sealed interface LineageNote extends Note {
     record Outvoted(Diverged divergence, List<NodeId> voters) implements LineageNote {
         /** Returns the reason for the operator, without a last full stop. */
         public String reason() {
-            return divergence.cause() + ". The other side has a working quorum with server "
+            return divergence.cause() + ". The other side has a working quorum, with the voters "
                     + voters.stream().map(id -> Integer.toString(id.value())).collect(Collectors.joining(", "));
         }
 

@@ -19,6 +19,9 @@ final class LineageStore {
     /** The highest watermark in the journal. The learner may not have trusted it, but a later start can. */
     private long recordedUpTo;
 
+    /** The generation of this replica when the lineage was last written. */
+    private long recordedGeneration;
+
     /** Null until the ensemble matches its logs. */
     private @Nullable Lineage lineage;
 
@@ -27,9 +30,13 @@ final class LineageStore {
         this.log = log;
         this.learner = learner;
         this.hasLostRecords = restored.damage() == Damage.RECORDS;
+        long generation = 0;
         for (Record entry : restored.records()) {
             if (entry instanceof Record.Adopted adopted) {
                 lineage = adopted.lineage();
+                recordedGeneration = generation;
+            } else if (entry instanceof Record.Identified identified) {
+                generation = identified.identity().generations().of(members.self());
             } else if (entry instanceof Record.ChosenUpTo chosen) {
                 recordedUpTo = Math.max(recordedUpTo, chosen.slot());
             }
@@ -52,12 +59,20 @@ final class LineageStore {
     void restore(@Nullable Lineage ofSnapshot, Effects<Message, Record, Value> out) {
         if (ofSnapshot != null
                 && (lineage == null
-                        || ofSnapshot.isNewerThan(lineage)
+                        || (ofSnapshot.isNewerThan(lineage) && !contradicts(ofSnapshot))
                         || ofSnapshot.forkSlot(lineage) <= learner.chosenUpTo())) {
             adopt(ofSnapshot, out);
         } else if (lineage != null && hasLostRecords) {
             // A lost record may have superseded some values.
             adopt(lineage, out);
+        }
+    }
+
+    /** Writes the lineage again in each new generation, because a start ignores damage to the records of earlier ones. */
+    void onGeneration(long generation, Effects<Message, Record, Value> out) {
+        if (generation > recordedGeneration) {
+            recordedGeneration = generation;
+            out.persist(new Record.Adopted(orEmpty(), List.of()));
         }
     }
 
@@ -67,15 +82,15 @@ final class LineageStore {
         return Math.max(learner.chosenUpTo(), recorded);
     }
 
-    /** Returns true if a newer lineage undoes a decision that this replica knows. Only a rolled-back disk can cause that. */
-    boolean contradicts(Lineage newer) {
+    /** Returns true if another lineage undoes a decision that this replica knows. A newer one does so only after a rollback. */
+    boolean contradicts(Lineage other) {
         Lineage own = orEmpty();
-        long fork = own.forkSlot(newer);
+        long fork = own.forkSlot(other);
         if (fork <= settledUpTo()) {
             return true;
         }
         // A voter that lags behind has delivered nothing of its leader, but clients may rely on its votes.
-        List<LeaderTerm> disputed = own.disputedWith(newer);
+        List<LeaderTerm> disputed = own.disputedWith(other);
         for (long slot = log.last(); slot >= fork; slot--) {
             if (log.valueAt(slot) instanceof Value.Command && isKnown(log.ballotAt(slot))) {
                 LeaderTerm origin = own.originOf(slot);

@@ -21,10 +21,15 @@ public final class LogMatching {
     /** A report to a peer that cannot match soon is repeated after this many intervals of a retransmission. */
     private static final int SLOW_REPEAT = 5;
 
+    private enum Verdict {
+        OPEN,
+        MATCHED,
+        DIVERGED
+    }
+
     /** The comparison with one connected peer. */
     private static final class Comparison {
-        boolean isMatched;
-        boolean isDiverged;
+        Verdict verdict = Verdict.OPEN;
         Message.@Nullable LineageReport report;
         long heardAt;
         long sentAt = Progress.NEVER;
@@ -40,6 +45,11 @@ public final class LogMatching {
     private final TreeMap<NodeId, Comparison> peers = new TreeMap<>();
     private @Nullable Lineage ofSnapshot;
     private boolean isAllowed;
+
+    /** The last watermark of a working quorum with this lineage, and its time. */
+    private long confirmedUpTo;
+
+    private long confirmedAt = Progress.NEVER;
 
     /** No report is due before this time. */
     private long dueAt = Long.MAX_VALUE;
@@ -87,13 +97,15 @@ public final class LogMatching {
     /** Returns true if the state of a peer may be copied or compared: it is known to have this lineage, or there is none. */
     public boolean isMatched(NodeId peer) {
         Comparison known = peers.get(peer);
-        return store.lineage() == null || (known != null && known.isMatched);
+        return store.lineage() == null || (known != null && known.verdict == Verdict.MATCHED);
     }
 
     /** Returns true if the log of a peer contradicts that of this replica, by its recent report. */
     public boolean isDiverged(long now, NodeId peer) {
         Comparison known = peers.get(peer);
-        return known != null && known.isDiverged && now - known.heardAt < settings.longestSilenceNanos();
+        return known != null
+                && known.verdict == Verdict.DIVERGED
+                && now - known.heardAt < settings.longestSilenceNanos();
     }
 
     /** Returns the members that {@linkplain #isDiverged have diverged}, in ascending order. */
@@ -101,6 +113,20 @@ public final class LogMatching {
         return peers.keySet().stream()
                 .filter(peer -> isDiverged(now, peer) && members.isMember(peer))
                 .toList();
+    }
+
+    /**
+     * Returns true if a diverged voter works in a quorum of later members. Quorums of different members need not intersect, so this replica
+     * may have one too. It must serve no clients.
+     */
+    public boolean isOvertaken(long now) {
+        for (NodeId voter : members.otherVoters()) {
+            Message.LineageReport report = ofWorkingQuorum(now, voter, settings.longestSilenceNanos());
+            if (report != null && report.membershipSlot() > members.slot()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a ballot of this node above a known one and above the lineage. With a lineage, not even a restored disk repeats it. */
@@ -136,7 +162,7 @@ public final class LogMatching {
      */
     boolean wouldFork(long now, LeaderTerm term) {
         return peers.values().stream()
-                .anyMatch(peer -> peer.isMatched
+                .anyMatch(peer -> peer.verdict == Verdict.MATCHED
                         && peer.report != null
                         && peer.report.chosenUpTo() >= term.firstClaim()
                         && now - peer.heardAt < settings.longestSilenceNanos());
@@ -156,9 +182,9 @@ public final class LogMatching {
     }
 
     private void compareAgain() {
+        confirmedUpTo = 0;
         for (Comparison peer : peers.values()) {
-            peer.isMatched = false;
-            peer.isDiverged = false;
+            peer.verdict = Verdict.OPEN;
             plan(peer, Progress.NEVER);
         }
     }
@@ -187,62 +213,85 @@ public final class LogMatching {
         if (message instanceof Message.LineageReport report) {
             peer.report = report;
             peer.heardAt = now;
-            if (isFormed()) {
-                onReport(now, event.from(), report, out);
-            }
-            return false;
         }
         if (!isFormed()) {
-            // The sender may belong to another ensemble, so its lineage waits for the message with which this replica
-            // joins.
-            if (!(message instanceof Message.IdentityReply reply) || reply.membership() == null) {
-                return true;
-            }
-            if (peer.report != null && peer.report.lineage().id().equals(theirs)) {
-                onReport(now, event.from(), peer.report, out);
-            }
-        } else if (store.lineage() == null) {
+            return admitsBeforeJoining(now, event, theirs, out);
+        }
+        if (store.lineage() == null) {
             adopt(Lineage.EMPTY, out);
         }
-        if (theirs.equals(store.orEmpty().id())) {
-            peer.isMatched = true;
-            peer.isDiverged = false;
+        if (message instanceof Message.LineageReport report) {
+            onReport(now, event.from(), report, out);
+            return false;
+        }
+        if (theirs.equals(lineageId())) {
+            peer.verdict = Verdict.MATCHED;
+            if (message instanceof Message.Heartbeat heartbeat) {
+                onConfirmed(now, heartbeat.chosenUpTo());
+            }
             return true;
         }
-        if (!peer.isDiverged) {
-            peer.isMatched = false;
+        if (peer.verdict != Verdict.DIVERGED) {
+            peer.verdict = Verdict.OPEN;
             plan(peer, peer.sentAt + settings.retransmitNanos());
         }
         // A server without data asks these questions, and they change nothing.
         return message instanceof Message.IdentityRequest || message instanceof Message.BootstrapRequest;
     }
 
+    /**
+     * The sender may belong to another ensemble, and this replica ignores the log so far. So it takes a lineage only together with a chosen
+     * membership, by which it joins that ensemble.
+     */
+    private boolean admitsBeforeJoining(
+            long now, Event.Received event, Ballot theirs, Effects<Message, Record, Value> out) {
+        if (!(event.message() instanceof Message.IdentityReply reply) || reply.membership() == null) {
+            return true;
+        }
+        Message.LineageReport report = of(event.from()).report;
+        if (report != null && report.lineage().id().equals(theirs)) {
+            if (store.lineage() == null) {
+                adopt(report.lineage(), out);
+            }
+            onReport(now, event.from(), report, out);
+        }
+        return theirs.equals(store.orEmpty().id());
+    }
+
     private void onReport(long now, NodeId from, Message.LineageReport report, Effects<Message, Record, Value> out) {
         Lineage theirs = report.lineage();
-        boolean isNewer = store.lineage() == null || theirs.isNewerThan(store.orEmpty());
-        // The bootstrap judges a seed, which is no part of any log yet.
-        boolean isNew = store.lineage() == null && !isFormed();
-        boolean isRefused = isNewer && !isNew && store.contradicts(theirs);
-        if (isNewer && !isRefused) {
+        boolean isNewer = theirs.isNewerThan(store.orEmpty());
+        boolean isRefused = isNewer && store.contradicts(theirs);
+        if (isNewer && !isRefused && !isRuledOut(now, theirs)) {
             adopt(theirs, out);
-        } else if (store.lineage() == null) {
-            adopt(Lineage.EMPTY, out);
         }
         Comparison peer = of(from);
-        boolean wasDiverged = peer.isDiverged;
-        peer.isMatched = theirs.id().equals(lineageId());
+        boolean wasDiverged = peer.verdict == Verdict.DIVERGED;
         // Only the older side judges. Its watermark would be no proof here, because a power loss can take back early
         // votes.
-        peer.isDiverged = isRefused || store.orEmpty().id().equals(report.refused());
-        if (peer.isDiverged ? !wasDiverged : report.wantsAnswer()) {
+        boolean isDiverged = isRefused || store.orEmpty().id().equals(report.refused());
+        peer.verdict = isDiverged ? Verdict.DIVERGED : theirs.id().equals(lineageId()) ? Verdict.MATCHED : Verdict.OPEN;
+        if (isDiverged ? !wasDiverged : report.wantsAnswer()) {
             send(now, from, peer, false, out);
         }
-        if (!peer.isMatched) {
+        if (peer.verdict != Verdict.MATCHED) {
             plan(peer, now + SLOW_REPEAT * settings.retransmitNanos());
+        } else if (report.isWorking()) {
+            onConfirmed(now, report.chosenUpTo());
         }
-        if (peer.isDiverged) {
+        if (isDiverged) {
             onDiverged(now, from, report, out);
         }
+    }
+
+    private void onConfirmed(long now, long chosenUpTo) {
+        confirmedUpTo = chosenUpTo;
+        confirmedAt = now;
+    }
+
+    /** Returns true if a lineage contradicts slots that this replica is about to learn from its quorum. */
+    private boolean isRuledOut(long now, Lineage other) {
+        return now - confirmedAt < settings.silenceNanos() && store.orEmpty().forkSlot(other) <= confirmedUpTo;
     }
 
     private void onDiverged(long now, NodeId from, Message.LineageReport report, Effects<Message, Record, Value> out) {
@@ -250,31 +299,36 @@ public final class LogMatching {
         LineageNote.Diverged divergence = new LineageNote.Diverged(
                 from,
                 own.forkSlot(report.lineage()),
-                new LineageNote.Branch(own.id(), store.settledUpTo()),
-                new LineageNote.Branch(report.lineage().id(), report.chosenUpTo()),
-                isWorking(now));
+                new LineageNote.Branch(own.id(), store.settledUpTo(), members.slot(), isWorking(now)),
+                new LineageNote.Branch(
+                        report.lineage().id(), report.chosenUpTo(), report.membershipSlot(), report.isWorking()));
         List<NodeId> working = new ArrayList<>();
         long mask = 0;
         for (NodeId voter : members.otherVoters()) {
-            if (isWorkingOn(now, voter, report.lineage())) {
+            Message.LineageReport other = ofWorkingQuorum(now, voter, 2L * SLOW_REPEAT * settings.retransmitNanos());
+            if (other != null && other.lineage().id().equals(report.lineage().id())) {
                 working.add(voter);
                 mask |= members.bit(voter);
             }
         }
-        // The quorums of different members need not intersect, so both sides can be working.
-        boolean hasLaterMembers = working.contains(from) && report.membershipSlot() > members.slot();
-        boolean isOutvoted = hasLaterMembers || (!isWorking(now) && canReplaceThisReplica(mask));
-        out.note(isOutvoted ? new LineageNote.Outvoted(divergence, working) : divergence);
+        if (isWorking(now) || !canReplaceThisReplica(mask)) {
+            out.note(divergence);
+        } else if (store.contradicts(report.lineage())) {
+            out.note(new LineageNote.Outvoted(divergence, working));
+        } else {
+            // This replica has only heard of the abandoned branch, so it has no data to save.
+            adopt(report.lineage(), out);
+            onConfirmed(now, report.chosenUpTo());
+        }
     }
 
-    private boolean isWorkingOn(long now, NodeId voter, Lineage branch) {
-        Comparison peer = peers.get(voter);
-        return peer != null
-                && peer.isDiverged
-                && now - peer.heardAt < 2L * SLOW_REPEAT * settings.retransmitNanos()
-                && peer.report != null
-                && peer.report.isWorking()
-                && peer.report.lineage().id().equals(branch.id());
+    /** Returns the report of a diverged peer that has a working quorum, unless it is older than a time; otherwise null. */
+    private Message.@Nullable LineageReport ofWorkingQuorum(long now, NodeId id, long maxAgeNanos) {
+        Comparison peer = peers.get(id);
+        if (peer == null || peer.verdict != Verdict.DIVERGED || now - peer.heardAt >= maxAgeNanos) {
+            return null;
+        }
+        return peer.report != null && peer.report.isWorking() ? peer.report : null;
     }
 
     private boolean canReplaceThisReplica(long voters) {
@@ -296,14 +350,19 @@ public final class LogMatching {
         dueAt = Math.min(dueAt, peer.dueAt);
     }
 
-    /** Due after each event. A replica with peers has events at short intervals, so the repetitions need no deadline. */
-    void sendDueReports(long now, Effects<Message, Record, Value> out) {
-        if (now < dueAt || store.lineage() == null || !isFormed()) {
+    /** Due after each event, once there is a lineage. A replica with peers has events at short intervals, so the repetitions need no deadline. */
+    void afterEvent(long now, Effects<Message, Record, Value> out) {
+        store.onGeneration(identityStore.generations().of(members.self()), out);
+        sendDueReports(now, out);
+    }
+
+    private void sendDueReports(long now, Effects<Message, Record, Value> out) {
+        if (now < dueAt || !isFormed()) {
             return;
         }
         dueAt = Long.MAX_VALUE;
         peers.forEach((id, peer) -> {
-            if (!peer.isMatched) {
+            if (peer.verdict != Verdict.MATCHED) {
                 if (now >= peer.dueAt) {
                     send(now, id, peer, true, out);
                 }
@@ -316,10 +375,11 @@ public final class LogMatching {
         peer.sentAt = now;
         peer.dueAt = now + SLOW_REPEAT * settings.retransmitNanos();
         Lineage own = store.orEmpty();
-        Ballot refused =
-                peer.isDiverged && peer.report != null && peer.report.lineage().isNewerThan(own)
-                        ? peer.report.lineage().id()
-                        : null;
+        Ballot refused = peer.verdict == Verdict.DIVERGED
+                        && peer.report != null
+                        && peer.report.lineage().isNewerThan(own)
+                ? peer.report.lineage().id()
+                : null;
         // Safe before the disk: a lineage only says what a completed phase 1 has found, and that stays true after a
         // crash.
         out.sendAhead(

@@ -312,8 +312,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         event.handle(this, now, out);
         afterEvent(now, out);
         learner.afterEvent(now);
-        if (!isReplaying() && matching.lineage() != null) {
-            matching.sendDueReports(now, out);
+        if (matching.lineage() != null) {
+            matching.afterEvent(now, out);
             learner.refreshWatermarkRecord(now, out);
         } else if (candidate == null) {
             matching.enableIfAllowed(out);
@@ -375,7 +375,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     /** Does the work that any event may have made possible. */
     private void afterEvent(long now, Effects<Message, Record, Value> out) {
-        detector.onLog(now, acceptor.log().last(), learner.chosenUpTo());
+        detector.onLog(now, acceptor.log().lastLive(), learner.chosenUpTo());
         useNewestMembership(now, out);
         votingStatus.storeMembership(out);
         if (votingStatus.hasBecomeReady(now, out)) {
@@ -412,7 +412,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         boolean isMatch = event.from().equals(self) || matching.admits(now, event, out);
         Ballot after = matching.lineageId();
         if (after != null && !after.equals(before)) {
-            if (!after.equals(Ballot.ZERO)) {
+            if (before != null || !after.equals(Ballot.ZERO)) {
                 stepDown(now, StepDownReason.PREEMPTED, out);
             }
             if (candidate != null) {

@@ -26,6 +26,9 @@ final class SlotLog {
     /** The highest slot with a value, or first - 1. */
     private long last;
 
+    /** The highest slot with a value that is not superseded, or a slot below the log. */
+    private long lastLive;
+
     private long weight;
 
     SlotLog(long first) {
@@ -39,6 +42,11 @@ final class SlotLog {
 
     long last() {
         return last;
+    }
+
+    /** Returns the highest slot that waits for a decision or has one. Superseded slots above it stay free until commands reach them. */
+    long lastLive() {
+        return Math.max(lastLive, first - 1);
     }
 
     /** Returns the approximate heap that a value occupies in the log; 0 for none. */
@@ -90,6 +98,7 @@ final class SlotLog {
         ballots[index] = ballot;
         values[index] = value;
         last = Math.max(last, slot);
+        lastLive = value instanceof Value.Superseded ? lastLive : Math.max(lastLive, slot);
     }
 
     /** Drops the values of these slots, and keeps their ballots. */
@@ -98,6 +107,9 @@ final class SlotLog {
             if (valueAt(slot) != null) {
                 put(slot, ballotAt(slot), Value.SUPERSEDED);
             }
+        }
+        while (lastLive >= first && (valueAt(lastLive) == null || valueAt(lastLive) instanceof Value.Superseded)) {
+            lastLive--;
         }
     }
 

@@ -156,7 +156,7 @@ class LogMatchingTest {
     @Test
     void newerLineageYieldsToAQuorumThatRefusesIt() {
         Lineage own = child(Lineage.EMPTY, ballot(7, 3), 5);
-        TestReplica replica = TestReplica.voter(adopted(own));
+        TestReplica replica = TestReplica.voter(adopted(own), accepted(own.id(), 6, command("answered")));
         for (int peer : List.of(2, 3)) {
             receive(replica, peer, Lineage.EMPTY, new Message.LineageReport(Lineage.EMPTY, 9, 0, true, own.id(), true));
         }
@@ -164,14 +164,15 @@ class LogMatchingTest {
     }
 
     @Test
-    void quorumOfLaterMembersPrevailsOnlyOnTheWordOfAKnownVoter() {
+    void voterInAQuorumOfLaterMembersStopsTheServiceAndTakesNoData() {
         TestReplica replica = withThreeValues(3);
         Lineage grown = Lineage.EMPTY.followedBy(new LeaderTerm(1, ballot(2, 4), List.of(), 2));
         Message report = new Message.LineageReport(grown, 9, 1, true, null, true);
         receive(replica, 4, grown, report);
-        assertThat(replica.notes()).doesNotHaveAnyElementsOfTypes(LineageNote.Outvoted.class);
+        assertThat(replica.core.matching().isOvertaken(replica.now)).isFalse();
         receive(replica, 3, grown, report);
-        assertThat(replica.notes()).hasAtLeastOneElementOfType(LineageNote.Outvoted.class);
+        assertThat(replica.core.matching().isOvertaken(replica.now)).isTrue();
+        assertThat(replica.notes()).doesNotHaveAnyElementsOfTypes(LineageNote.Outvoted.class);
     }
 
     @Test
@@ -232,5 +233,41 @@ class LogMatchingTest {
         assertThat(replica.core.leader()).isNull();
         receive(replica, 3, Lineage.EMPTY, TestReplica.promise(ballot, 1, 1, entry(1, FIRST, command("a"))));
         assertThat(replica.core.matching().lineage()).isEqualTo(child(Lineage.EMPTY, ballot, 2));
+    }
+
+    @Test
+    void replicaThatHasOnlyHeardOfAnAbandonedBranchJoinsTheQuorumAndStays() {
+        Lineage abandoned = child(Lineage.EMPTY, ballot(7, 4), 5);
+        TestReplica replica = TestReplica.voter(adopted(abandoned));
+        for (int peer : List.of(2, 3)) {
+            receive(
+                    replica,
+                    peer,
+                    Lineage.EMPTY,
+                    new Message.LineageReport(Lineage.EMPTY, 9, 0, true, abandoned.id(), true));
+        }
+        report(replica, 4, abandoned, false);
+        assertThat(replica.core.matching().lineage()).isEqualTo(Lineage.EMPTY);
+        assertThat(replica.notes()).doesNotHaveAnyElementsOfTypes(LineageNote.Outvoted.class);
+    }
+
+    @Test
+    void supersededSlotsAreNoOpenRound() {
+        TestReplica replica = withThreeValues(0);
+        Lineage newer = child(Lineage.EMPTY, ballot(2, 2), 1);
+        report(replica, 2, newer, false);
+        receive(replica, 2, newer, new Message.Accept(newer.id(), 1, List.of(new Value.Lead(newer.id())), 0));
+        receive(replica, 2, newer, new Message.Chosen(newer.id(), 1));
+        assertThat(replica.core.isLeaderWorking(replica.now)).isTrue();
+    }
+
+    @Test
+    void recoveryWritesTheLineageAfterItsNewGeneration() {
+        TestReplica replica = TestReplica.voter(PaxosSettings.defaults(), Damage.RECORDS, EMPTY);
+        Message reply = new Message.IdentityReply(TestReplica.DISK_IDS, NodeNumbers.NONE);
+        receive(replica, 2, Lineage.EMPTY, reply);
+        assertThat(records(receive(replica, 3, Lineage.EMPTY, reply)))
+                .extracting(Record::kind)
+                .containsExactly(Record.Kind.IDENTIFIED, Record.Kind.ADOPTED);
     }
 }

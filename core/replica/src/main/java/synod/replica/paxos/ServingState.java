@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.multipaxos.LogMatching;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.catchup.CatchUpNote;
@@ -47,6 +48,13 @@ final class ServingState {
     private boolean isHandingOver;
     private boolean isHeld;
     private boolean isStallLong;
+
+    /** True while a member has another history, and this server has no quorum to vouch for its own. */
+    private boolean isDiverged;
+
+    /** See {@link LogMatching#isOvertaken}. */
+    private boolean isOvertaken;
+
     private long checkedAtNanos;
 
     /** The time without a sign of a leader. */
@@ -114,7 +122,7 @@ final class ServingState {
     void begin(@Nullable NodeId leader) {
         isAsked = false;
         isTooOld = clients.leases().isTooFarBehind();
-        if (serving || leader == null || isOver || isRemoved || isHeld || isTooOld) {
+        if (serving || leader == null || isOver || isRemoved || isOvertaken || isHeld || isTooOld) {
             return;
         }
         isReadOnly = false;
@@ -147,6 +155,7 @@ final class ServingState {
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
         if (!removed) {
+            returns |= checkHistory(log.core().matching(), now) && leader != null;
             returns |= checkAge() && leader != null;
             returns |= checkDisk(log, ranNanos) && isInTouch;
             checkLeader(log, isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
@@ -160,6 +169,18 @@ final class ServingState {
         boolean isCounting = isDraining || ((log.leader() == null || missedNanos > 0) && (serving || awaitsReadOnly));
         boolean isStalled = stall.nanos() > 0 || (serving && waitsForDisk(log));
         return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
+    }
+
+    /** Returns true if a divergence has ended that has kept clients away despite a quorum. */
+    private boolean checkHistory(LogMatching matching, long now) {
+        boolean wasOvertaken = isOvertaken;
+        isOvertaken = matching.isOvertaken(now);
+        isDiverged = isOvertaken || (!serving && !matching.divergedMembers(now).isEmpty());
+        if (isDiverged && (serving || isReadOnly || isDraining)) {
+            isReadOnly = false;
+            stop();
+        }
+        return wasOvertaken && !isOvertaken;
     }
 
     /** Returns true if the state is recent enough again. */
@@ -213,12 +234,6 @@ final class ServingState {
         if (serving && missedNanos >= leaderlessNanos) {
             notes.accept(new ReplicaNote.NotServing(missedNanos));
             drain();
-        }
-        boolean isDiverged = !serving
-                && !log.core().matching().divergedMembers(checkedAtNanos).isEmpty();
-        if (isDiverged && (isReadOnly || isDraining)) {
-            isReadOnly = false;
-            stop();
         }
         // During a replay, the state is older than the one that this server has shown before its start.
         boolean beginsReadOnly = !serving
