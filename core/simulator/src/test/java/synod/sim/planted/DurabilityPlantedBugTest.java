@@ -49,7 +49,7 @@ final class DurabilityPlantedBugTest {
                         "chosenUpTo"),
                 PlantedBug.of(
                         "a sequential znode does not wait for the disks",
-                        "is issued twice",
+                        "although it had to wait for the disks",
                         "PlainWrites",
                         " && !create.mode().isSequential()",
                         ""),

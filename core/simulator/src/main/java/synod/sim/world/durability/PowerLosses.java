@@ -42,6 +42,7 @@ import synod.wire.zookeeper.ClientRequest;
 public final class PowerLosses implements Workload {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
+    private static final String EARLY_REPLY = "reply before the disks";
     private static final List<CrashStyle> STYLES = List.of(CrashStyle.LOST, CrashStyle.TORN, CrashStyle.REORDERED);
 
     private record Answered(String path, boolean isPlain) {}
@@ -171,14 +172,28 @@ public final class PowerLosses implements Workload {
         });
     }
 
+    /** Waits, and mostly goes on waiting for up to a second for an early reply, because a fault has the most to take then. */
+    private void afterEarlyReply(World world, long wait, Runnable fault) {
+        long until = world.now() + wait + (random.nextInt(4) == 0 ? 0 : SECOND);
+        world.timeline().after(wait, () -> watchReplies(world, world.countOf(EARLY_REPLY), until, fault));
+    }
+
+    private void watchReplies(World world, int before, long until, Runnable fault) {
+        if (world.now() >= until || world.countOf(EARLY_REPLY) > before) {
+            world.timeline().after(random.nextLong(15 * MILLISECOND), fault);
+        } else {
+            world.timeline().after(2 * MILLISECOND, () -> watchReplies(world, before, until, fault));
+        }
+    }
+
     private void planLoss(World world) {
         // A short time hits the recovery from the last loss.
         long wait = random.nextLong(100 * MILLISECOND, random.nextInt(3) == 0 ? SECOND : 4 * SECOND);
-        world.timeline().after(wait, () -> {
+        afterEarlyReply(world, wait, () -> {
             if (isOver) {
                 return;
             }
-            if (random.nextInt(3) == 0) {
+            if (random.nextInt(4) == 0) {
                 failVolumes(world);
                 return;
             }
