@@ -260,6 +260,10 @@ final class Candidate {
         return new LeaderTerm(membershipSlot, ballot, gaps, slot);
     }
 
+    boolean hasPromiseOf(NodeId voter) {
+        return (answered & members.bit(voter)) != 0;
+    }
+
     private boolean hasIntactReport(long slot) {
         @Nullable Entry[] slotReports = reports.get(slot);
         return slotReports != null

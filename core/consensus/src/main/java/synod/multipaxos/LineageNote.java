@@ -22,6 +22,19 @@ public sealed interface LineageNote extends Note {
         }
     }
 
+    /** The quorum of this candidate lacks a chosen slot, which these voters may have. */
+    record AwaitsSlot(long slot, List<NodeId> voters) implements LineageNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                            "the election waits for server {}: slot {} was chosen, but the other voters have lost it in a disk"
+                                    + " rollback. Start the missing servers. If their data is gone, start them empty, which gives up that slot",
+                            numbers(voters),
+                            slot)
+                    .limited();
+        }
+    }
+
     /** One branch of a forked log, as one replica has it. */
     record Branch(Ballot lineage, long chosenUpTo, long membershipSlot, boolean isWorking) {
         @Override
@@ -65,8 +78,7 @@ public sealed interface LineageNote extends Note {
     record Outvoted(Diverged divergence, List<NodeId> voters) implements LineageNote {
         /** Returns the reason for the operator, without a last full stop. */
         public String reason() {
-            return divergence.cause() + ". The other side has a working quorum, with the voters "
-                    + voters.stream().map(id -> Integer.toString(id.value())).collect(Collectors.joining(", "));
+            return divergence.cause() + ". The other side has a working quorum, with the voters " + numbers(voters);
         }
 
         @Override
@@ -74,5 +86,9 @@ public sealed interface LineageNote extends Note {
             // The host logs the reason together with the outcome.
             return LogLine.NONE;
         }
+    }
+
+    private static String numbers(List<NodeId> servers) {
+        return servers.stream().map(id -> Integer.toString(id.value())).collect(Collectors.joining(", "));
     }
 }

@@ -116,13 +116,15 @@ public final class LogMatching {
     }
 
     /**
-     * Returns true if a diverged voter works in a quorum of later members. Quorums of different members need not intersect, so this replica
+     * Returns true if a diverged voter works in a quorum of members that this replica lacks. Quorums of different members need not intersect, so this replica
      * may have one too. It must serve no clients.
      */
     public boolean isOvertaken(long now) {
         for (NodeId voter : members.otherVoters()) {
             Message.LineageReport report = ofWorkingQuorum(now, voter, settings.longestSilenceNanos());
-            if (report != null && report.membershipSlot() > members.slot()) {
+            if (report != null
+                    && (report.membershipSlot() > members.slot()
+                            || report.membershipSlot() >= store.orEmpty().forkSlot(report.lineage()))) {
                 return true;
             }
         }
@@ -156,16 +158,13 @@ public final class LogMatching {
         return identityStore.identity().isFormed();
     }
 
-    /**
-     * Returns true if a leadership would claim a slot that a peer has just reported as chosen. The candidate then waits for the promise of
-     * that peer, so that restored servers that start together continue with the newest copy.
-     */
-    boolean wouldFork(long now, LeaderTerm term) {
-        return peers.values().stream()
-                .anyMatch(peer -> peer.verdict == Verdict.MATCHED
-                        && peer.report != null
-                        && peer.report.chosenUpTo() >= term.firstClaim()
-                        && now - peer.heardAt < settings.longestSilenceNanos());
+    /** Returns the slot up to which a peer with this lineage has just reported the log as chosen, or 0. */
+    long reportedUpTo(long now, NodeId id) {
+        Comparison peer = peers.get(id);
+        if (peer == null || peer.verdict != Verdict.MATCHED || peer.report == null) {
+            return 0;
+        }
+        return now - peer.heardAt < settings.longestSilenceNanos() ? peer.report.chosenUpTo() : 0;
     }
 
     /** Appends a leadership of this node, and sends the lineage ahead of all its messages. */

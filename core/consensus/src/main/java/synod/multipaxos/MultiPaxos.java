@@ -39,6 +39,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     private final ChosenPages pages;
     private final JournalRecall recall;
     private final LogMatching matching;
+    private final ForgottenSlots forgotten;
 
     /** The journal reports that every slot up to this one is chosen. They are delivered in the first step. */
     private final long hint;
@@ -85,6 +86,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         this.follower = new Follower(members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler);
         LineageStore lineage = new LineageStore(members, restart.log(), learner, restored);
         this.matching = new LogMatching(members, settings, identityStore, lineage, this::isInQuorum, restored.coin());
+        this.forgotten = new ForgottenSlots(members, learner, matching);
         this.hint = restart.hint();
         this.highest = restart.highestBallot();
         this.steppedAt = now;
@@ -383,7 +385,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
         if (candidate != null) {
             List<Value> inherited = candidate.valuesToPropose(learner.chosenUpTo(), out);
-            if (inherited != null && !matching.wouldFork(now, candidate.leadership(learner.chosenUpTo(), inherited))) {
+            if (inherited != null && !forgotten.mustWait(now, candidate, inherited, out)) {
                 becomeLeader(now, candidate, inherited, out);
             }
         }

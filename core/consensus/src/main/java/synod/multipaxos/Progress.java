@@ -161,6 +161,10 @@ final class Progress {
         return report == null || report.state() != PeerState.UNABLE_TO_WRITE;
     }
 
+    boolean votes() {
+        return votes;
+    }
+
     boolean canVote() {
         return votes && canWrite();
     }

@@ -270,4 +270,25 @@ class LogMatchingTest {
                 .extracting(Record::kind)
                 .containsExactly(Record.Kind.IDENTIFIED, Record.Kind.ADOPTED);
     }
+
+    @Test
+    void candidateFillsNoHoleBelowAnEstablishedLeaderUntilTheLastVoterIsKnownToBeEmpty() {
+        Lineage own = child(Lineage.EMPTY, ballot(2, 3), 2);
+        TestReplica replica = TestReplica.voter(
+                adopted(own),
+                accepted(own.id(), 2, new Value.Lead(own.id())),
+                accepted(own.id(), 3, command("answered")));
+        List<Object> asked = replica.at(replica.core.deadline()).tick();
+        Ballot ballot = messages(Message.PreVote.class, asked).get(0).ballot();
+        receive(replica.at(replica.now + replica.settings.leaseNanos()), 2, own, new Message.PreVoteReply(ballot, 0));
+        replica.receive(
+                1,
+                messages(Message.Promise.class, replica.receive(1, new Message.Prepare(ballot, 1, Ballot.ZERO)))
+                        .get(0));
+        receive(replica, 2, own, TestReplica.promise(ballot, 1, 0));
+        assertThat(replica.core.leader()).isNull();
+        assertThat(replica.notes()).contains(new LineageNote.AwaitsSlot(1, List.of(NodeId.of(3))));
+        replica.step(new Event.Reported(NodeId.of(3), 0, 0, false, null));
+        assertThat(replica.core.leader()).isEqualTo(NodeId.of(1));
+    }
 }

@@ -12,8 +12,13 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
+import synod.multipaxos.LeaderTerm;
+import synod.multipaxos.Lineage;
+import synod.multipaxos.Message;
+import synod.paxos.Ballot;
 import synod.replica.log.LogNote;
 import synod.replica.log.LogSettings;
+import synod.replica.wire.peer.PeerMessage;
 import synod.service.locks.master.LockService;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockCommandCodec;
@@ -67,5 +72,23 @@ class DivergenceTest {
         LockCommandCodec.write(stray, 1, new LockCommand.OpenSession(7, false, List.of(), Bytes.EMPTY, 1_000));
         locks(victim).apply(new AnyTurn(1, 0, 1, 1), new ByteReader(stray.toBytes()));
         victim.hasWrongState = true;
+    }
+
+    @Test
+    void serverStopsServingWhileAVoterWorksInAQuorumOfOtherMembers() {
+        Ensemble ensemble = Ensemble.of(1, 2, 3);
+        ensemble.runUntilServing();
+        Ensemble.Node other = ensemble.follower();
+        other.crash();
+        ensemble.run(500);
+        Ensemble.Node leader = ensemble.leader();
+        Lineage branch = new Lineage(List.of(new LeaderTerm(1, new Ballot(9, 4), List.of(), 2)), false);
+        leader.receive(
+                other.id,
+                new PeerMessage.Paxos(new Message.LineageReport(branch, 9, 1, true, null, true), branch.id()));
+        ensemble.run(200);
+        assertThat(leader.status().serving()).isFalse();
+        assertThat(leader.replica().divergedPeers()).containsExactly(other.id);
+        ensemble.runUntilServing();
     }
 }
