@@ -395,7 +395,7 @@ public final class ZabReplica implements Node {
         if (core.isServing()) {
             matching.onServing();
         }
-        service.serveWith(core, now);
+        service.serveWith(core, now, !core.isServing() && !matching.refused().isEmpty());
     }
 
     private boolean isElecting() {

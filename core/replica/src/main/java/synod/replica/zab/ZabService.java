@@ -141,12 +141,21 @@ final class ZabService {
         writes.endOfBatch(front.clients().figures()::sessionOf);
     }
 
-    /** Serves clients as long as the core is in sync. Some time later it serves clients that only read, if the operator allows it. */
-    void serveWith(Zab core, long now) {
+    /**
+     * Serves clients as long as the core is in sync. Some time later it serves clients that only read, if the operator allows it and
+     * no peer has another history.
+     */
+    void serveWith(Zab core, long now, boolean isDiverged) {
         if (core.isServing() && !isServing) {
             beginServing(core);
         } else if (!core.isServing() && isServing) {
             endServing(now);
+        } else if (isDiverged && !isServing) {
+            leaderlessSince = NEVER;
+            if (isReadOnly) {
+                isReadOnly = false;
+                front.clients().onServing(mode());
+            }
         } else if (now >= deadline()) {
             isReadOnly = true;
             ports.note(new ReplicaNote.ReadOnly(now - leaderlessSince));

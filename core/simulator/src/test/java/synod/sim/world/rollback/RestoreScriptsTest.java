@@ -11,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.kernel.NodeId;
 import synod.replica.Node;
+import synod.replica.ReplicaSettings;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.service.zookeeper.SessionRules;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
 import synod.sim.world.Workload;
@@ -61,6 +63,9 @@ final class RestoreScriptsTest {
                     restore.ensemble.pass(15 * SECOND);
                     assertThat(restore.ensemble.quarantined).isEmpty();
                     assertThat(restore.ensemble.world.nodes()).noneMatch(SimServer::isServing);
+                    assertThat(Objects.requireNonNull(restore.server(3).status())
+                                    .readOnly())
+                            .isFalse();
                     assertThat(Objects.requireNonNull(restore.server(3).node()).divergedPeers())
                             .containsExactly(NodeId.of(1));
                     restore.start(2);
@@ -90,10 +95,19 @@ final class RestoreScriptsTest {
         });
     }
 
+    private record ReadOnlyMode() implements Workload {
+        @Override
+        public ReplicaSettings settings(SimServer node, ReplicaSettings usual) {
+            return usual.withZooKeeper(usual.zookeeper().withSessions(new SessionRules(false, false, 5 * SECOND, 40)));
+        }
+    }
+
     private record Restore(RollbackWorld ensemble) {
         /** The world itself requires one tree with all new writes, also after a further election. */
         static void play(ServerProtocol protocol, Consumer<Restore> script, Integer... quarantined) {
-            List<Workload> workloads = protocol == ServerProtocol.ZAB ? List.of(ZabEnsemble.withDefaults()) : List.of();
+            List<Workload> workloads = protocol == ServerProtocol.ZAB
+                    ? List.of(new ReadOnlyMode(), ZabEnsemble.withDefaults())
+                    : List.of(new ReadOnlyMode());
             RollbackWorld ensemble =
                     new RollbackWorld(new WorldSettings(3, 0, 0, 0, 0, false, false), 1, null, workloads);
             WorldResult result = ensemble.run(() -> script.accept(new Restore(ensemble)));
