@@ -27,6 +27,7 @@ import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.mirror.SiteLockWorld;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
+import synod.sim.world.rollback.Rollbacks;
 import synod.sim.world.upgrade.MixedLevelWorld;
 import synod.sim.world.zookeeper.WorldRun;
 import synod.sim.xa.XaWorld;
@@ -100,6 +101,11 @@ public final class Hunt {
     /** Simulates servers that answer before their disks, and lose their power. */
     public static @Nullable String durability(long seed) {
         return PowerLosses.run(seed, 0, null).failure();
+    }
+
+    /** Simulates disks that return to earlier copies. */
+    public static @Nullable String rollback(long seed) {
+        return Rollbacks.run(seed, 0, null).failure();
     }
 
     /** Simulates a rolling upgrade. Returns the first error, or null. */

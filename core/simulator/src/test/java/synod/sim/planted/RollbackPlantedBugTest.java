@@ -1,0 +1,47 @@
+package synod.sim.planted;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
+
+/** Removes one rule of log matching at a time. The simulation of rollbacks must then fail. */
+@Tag("full")
+final class RollbackPlantedBugTest {
+    static Stream<PlantedBug> bugs() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a server adopts a lineage that contradicts its log",
+                        "fork:",
+                        "LogMatching",
+                        "isNewer && store.contradicts(theirs);",
+                        "false;"),
+                PlantedBug.of(
+                        "accepted values of an abandoned branch stay",
+                        "ML10",
+                        "LineageStore",
+                        "SlotRange.append(superseded, slot);",
+                        "commands = 0;"),
+                PlantedBug.of(
+                        "a restored disk repeats its ballots", "ML10", "LogMatching", "TickRandom.mixed(coin)", "0"),
+                PlantedBug.of(
+                        "a server yields without a quorum",
+                        "have no working quorum",
+                        "LogMatching",
+                        "isWorking(now) || !canReplaceThisReplica(mask)",
+                        "isWorking(now)"),
+                PlantedBug.of(
+                        "a learner of ZAB takes any history",
+                        "without a quarantine",
+                        "HistoryMatching",
+                        "repeated.isEmpty() && !theirs.lacksEndOf(applied)",
+                        "now != Long.MIN_VALUE"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(PlantedBug bug) throws Exception {
+        Hunt.SEARCH.assertFound("rollback", bug);
+    }
+}
