@@ -368,7 +368,8 @@ public final class NodeLifecycle {
     private void remind() {
         Status status = state.loop().status();
         Rivalry rivalry = view.rivalry();
-        if (status != null && (rivalry == null || !rivalry.stopsClients())) {
+        // A diverged node logs its own reminder. This one would blame the network.
+        if (status != null && view.divergence() == null && (rivalry == null || !rivalry.stopsClients())) {
             operator.remind(status, awaited(), System.nanoTime());
         }
     }
