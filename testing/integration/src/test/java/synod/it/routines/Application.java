@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.client.ZKClientConfig;
-import org.apache.zookeeper.data.Stat;
 
 /** The clients of a routine. Each request has a new session at one server, and is repeated until it succeeds. */
 final class Application {
@@ -58,30 +59,51 @@ final class Application {
     }
 
     /**
-     * Creates a znode with a new name.
+     * Creates znodes with new names. Each write waits for the previous one, so it has its own slot.
      *
-     * @param mustStay false if the routine gives this write up on purpose
+     * @param mustStay false if the routine gives these writes up on purpose
      */
-    void write(Machine server, boolean mustStay) {
+    void write(Machine server, int count, boolean mustStay) {
+        List<String> written = new ArrayList<>();
         send(server, "a write", client -> {
-            String path = "/write-" + ++attempts;
-            client.create(path, dataOf(path), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-            if (mustStay) {
-                acknowledged.add(path);
+            while (written.size() < count) {
+                String path = "/write-" + ++attempts;
+                written.add(client.create(path, dataOf(path), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
             }
+        });
+        if (mustStay) {
+            acknowledged.addAll(written);
+        }
+    }
+
+    /** Makes the log grow, and leaves the tree small. */
+    void churn(Machine server, int megabytes) {
+        send(server, "large writes", client -> {
+            for (int i = 0; i < megabytes; i++) {
+                client.setData("/", new byte[1_000_000], -1);
+            }
+            sync(client);
         });
     }
 
-    /** Fails unless a server has every write that any server has acknowledged. */
-    void assertAllData(Machine server) {
-        send(server, "all data", client -> {
-            sync(client);
-            for (String path : acknowledged) {
-                Stat stat = client.exists(path, false);
-                assertThat(stat).as("%s at %s", path, server.name()).isNotNull();
-                assertThat(client.getData(path, false, null)).isEqualTo(dataOf(path));
-            }
-        });
+    /** Fails unless the servers list the same znodes, and have every write that any server has acknowledged. */
+    void assertOneTree(List<Machine> servers) {
+        Set<Set<String>> trees = new HashSet<>();
+        for (Machine server : servers) {
+            send(server, "all data", client -> {
+                sync(client);
+                Set<String> names = Set.copyOf(client.getChildren("/", false));
+                System.out.println("        " + server.name() + " lists " + names.size() + " znodes");
+                for (String path : acknowledged) {
+                    assertThat(names.contains(path.substring(1)))
+                            .as("%s at %s", path, server.name())
+                            .isTrue();
+                    assertThat(client.getData(path, false, null)).isEqualTo(dataOf(path));
+                }
+                trees.add(names);
+            });
+        }
+        assertThat(trees.size()).as("different trees").isOne();
     }
 
     /** In ZooKeeper only a write orders a read after all earlier writes. */

@@ -54,8 +54,8 @@ final class Ending {
 
     private void checkOneEnsemble() {
         leader();
-        network.running().forEach(server -> application.write(server, true));
-        network.running().forEach(application::assertAllData);
+        network.running().forEach(server -> application.write(server, 1, true));
+        application.assertOneTree(network.running());
     }
 
     private void awaitMembership(Machine server) {

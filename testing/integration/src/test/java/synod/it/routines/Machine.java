@@ -94,6 +94,15 @@ final class Machine {
         return Shell.run(inside(List.of("sh", "-ec", script)));
     }
 
+    /** Runs a script while the server is suspended, so that the script sees the files of one moment. */
+    void runFrozen(String script) throws IOException, InterruptedException {
+        run(
+                mustRun
+                        ? "kill -STOP %1$d; %2$s; kill -CONT %1$d"
+                                .formatted(process().pid(), script)
+                        : script);
+    }
+
     private ProcessBuilder inside(List<String> program) {
         List<String> words = new ArrayList<>(List.of("nsenter", "--target", Long.toString(holder.pid())));
         words.addAll(List.of("--net", "--mount", "--uts", "env", "-C", home().toString()));

@@ -140,7 +140,7 @@ final class Replay {
             case SUPERVISE -> machine.supervise();
             case WIPE ->
                 machine.run("rm -rf " + (step.words().size() > 1 ? step.word(1) : "data log") + "; mkdir -p data log");
-            case COPY -> machine.run("mkdir copy; cp -a data log copy");
+            case COPY -> machine.runFrozen("mkdir copy; cp -a data log copy");
             case RESTORE -> machine.run("rm -r data log; cp -a copy/data copy/log .");
             case RUN -> System.out.print(machine.run(step.textFrom(1)).indent(8));
             case RESOLVE -> machine.resolveOwnName(step.word(1).equals("own") ? machine.address() : step.word(1));
@@ -150,7 +150,13 @@ final class Replay {
                         .isNotBlank();
             case RECONFIG -> reconfig(machine, step.word(1), step.word(2));
             case WAIT -> await(machine, step);
-            case WRITE -> application.write(machine, !step.textFrom(1).equals("expendable"));
+            case WRITE -> application.write(machine, 1, !step.textFrom(1).equals("expendable"));
+            case FILL ->
+                application.write(
+                        machine,
+                        Integer.parseInt(step.word(1)),
+                        !step.textFrom(2).equals("expendable"));
+            case CHURN -> application.churn(machine, Integer.parseInt(step.word(1)));
             case LOGS -> awaitLine(machine, step.textFrom(1));
             case EACH -> {
                 for (Step inner : step.stepsFor(machine.number())) {

@@ -35,6 +35,8 @@ record Step(String text, @Nullable Product only, Verb verb, List<String> words) 
         RECONFIG(3),
         WAIT(2),
         WRITE(1),
+        FILL(2),
+        CHURN(2),
         LOGS(2),
         REFUSES(2),
         NEEDS_KEY(1),
