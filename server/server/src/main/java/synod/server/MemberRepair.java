@@ -63,7 +63,11 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         }
         RepairObjection objection = new RepairObjection(aside.paths());
         DataProblem problem = DataChecks.firstProblem(configuration, features.all());
-        if (problem == null || !problem.isLoss()) {
+        if (problem == null) {
+            objection.forget();
+            return;
+        }
+        if (!problem.isLoss()) {
             return;
         }
         Remains remains = examine(problem, ensemble);
@@ -115,10 +119,12 @@ record MemberRepair(ServerConfiguration configuration, HostEnvironment environme
         }
         log.warn(
                 "set the data of this server aside in {}, because the other voters have a quorum and can replace it. This"
-                        + " server copies their data, and votes again afterwards. Correct the cause, and delete the copy:"
-                        + " with {} copies, the server refuses to start instead",
+                        + " server copies their data, and votes again afterwards. Correct the cause:"
+                        + " with {} copies, the server refuses to start instead. If other disks were rolled back, this copy"
+                        + " may have writes that the ensemble lacks. {}",
                 places,
-                SetAside.MAX_COPIES);
+                SetAside.MAX_COPIES,
+                SetAside.ADVICE);
     }
 
     private static void refuse(DataProblem problem, @Nullable String reason) {

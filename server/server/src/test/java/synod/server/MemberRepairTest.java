@@ -25,6 +25,7 @@ import synod.journal.JournalExtent;
 import synod.replica.paxos.RecoveryPlan;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
+import synod.server.data.RepairObjection;
 import synod.server.data.SetAside;
 import synod.server.files.Directories;
 import synod.server.process.HostEnvironment;
@@ -429,11 +430,14 @@ final class MemberRepairTest {
     }
 
     @Test
-    void objectionOutlastsAStartWithWholeData() throws IOException {
+    void wholeDataEndsOnlyTheObjectionOfTheServer() throws IOException {
         Machine machine = running("site", 3, 3).get(2);
         machine.close();
         Path mark = Files.writeString(machine.paths().root().resolve("no-repair"), "a reason");
         repair(machine, new SetAside(machine.paths()), SHORT);
         assertThat(mark).exists();
+        new RepairObjection(machine.paths()).keep("a reason");
+        repair(machine, new SetAside(machine.paths()), SHORT);
+        assertThat(mark).doesNotExist();
     }
 }

@@ -14,10 +14,13 @@ import synod.server.files.ShellWord;
 
 /**
  * A reason against {@link SetAside} that outlasts a restart. Its file is in each remaining directory {@code synod}, because only one of
- * them may be on a volume. An operator can create the file too, and only an operator deletes it.
+ * them may be on a volume. An operator can create the file too.
  */
 public record RepairObjection(DataPaths paths) {
     private static final Logger log = LoggerFactory.getLogger("disk");
+
+    /** Ends the files that the server has written. It deletes no others. */
+    private static final String OWN_MARK = "(the server deletes this file when its data is whole again)";
 
     private List<Path> files() {
         return Stream.of(paths.root(), paths.journalRoot())
@@ -31,7 +34,7 @@ public record RepairObjection(DataPaths paths) {
     public String keep(String reason) {
         for (Path file : files()) {
             try {
-                DurableFile.of(file).replace(reason + "\n");
+                DurableFile.of(file).replace(reason + "\n" + OWN_MARK + "\n");
             } catch (IOException e) {
                 log.warn("cannot write {}: {}. A later start may set this data aside", file, e.toString());
             }
@@ -43,7 +46,7 @@ public record RepairObjection(DataPaths paths) {
     public @Nullable String read() throws IOException {
         for (Path file : files()) {
             if (Files.exists(file)) {
-                String reason = Files.readString(file).strip();
+                String reason = Files.readString(file).replace(OWN_MARK, "").strip();
                 return withAdvice(reason.isEmpty() ? "the file no-repair forbids that" : reason);
             }
         }
@@ -53,5 +56,18 @@ public record RepairObjection(DataPaths paths) {
     private String withAdvice(String reason) {
         String names = files().stream().filter(Files::exists).map(ShellWord::of).collect(Collectors.joining(" "));
         return names.isEmpty() ? reason : reason + ". To allow the move, run \"rm " + names + "\"";
+    }
+
+    /** Deletes the reason that the server has stored, when the data is whole again. */
+    public void forget() {
+        for (Path file : files()) {
+            try {
+                if (Files.exists(file) && Files.readString(file).contains(OWN_MARK)) {
+                    Files.delete(file);
+                }
+            } catch (IOException e) {
+                log.warn("cannot delete {}: {}", file, e.toString());
+            }
+        }
     }
 }
