@@ -110,9 +110,13 @@ public final class LogMatching {
 
     /** Returns the members that {@linkplain #isDiverged have diverged}, in ascending order. */
     public List<NodeId> divergedMembers(long now) {
-        return peers.keySet().stream()
-                .filter(peer -> isDiverged(now, peer) && members.isMember(peer))
-                .toList();
+        List<NodeId> diverged = new ArrayList<>();
+        for (NodeId peer : peers.keySet()) {
+            if (isDiverged(now, peer) && members.isMember(peer)) {
+                diverged.add(peer);
+            }
+        }
+        return diverged;
     }
 
     /**

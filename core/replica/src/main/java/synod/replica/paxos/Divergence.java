@@ -27,7 +27,7 @@ final class Divergence {
     private final ServingState serving;
     private final LeaderContact contact;
     private final SortedMap<NodeId, LevelRange> linked;
-    private long probeAt = Long.MIN_VALUE;
+    private long probeAt;
     private boolean isFound;
     private @Nullable StateRepair repair;
 
@@ -43,6 +43,8 @@ final class Divergence {
             LeaderContact contact,
             SortedMap<NodeId, LevelRange> linked) {
         this.linked = linked;
+        // A replica with the levels of an earlier release behaves as that release.
+        this.probeAt = settings.upgrade().levels().supports(FeatureLevel.FIFTH) ? Long.MIN_VALUE : Long.MAX_VALUE;
         this.digests = new DigestComparison(settings.self(), settings.log(), ports, ports::note);
         this.ports = ports;
         this.log = log;

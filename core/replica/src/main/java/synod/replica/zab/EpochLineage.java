@@ -93,6 +93,9 @@ final class EpochLineage {
     }
 
     void write(ByteWriter out) {
+        if (epochs.isEmpty()) {
+            return;
+        }
         out.writeInt(epochs.size());
         for (Epoch epoch : epochs) {
             out.writeLong(epoch.lastZxid);

@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -16,6 +18,7 @@ import synod.replica.log.DivergedException;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.zab.Message;
 import synod.zab.ServerState;
+import synod.zab.Transaction;
 import synod.zab.Zab;
 import synod.zab.ZabSettings;
 
@@ -33,6 +36,7 @@ final class HistoryMatching {
     private final Zab core;
     private final Consumer<Note> notes;
     private final long refusalNanos;
+    private final boolean isSupported;
 
     /** The leaders that this server has refused since it last served, and the time until which it ignores votes for them. */
     private final Map<NodeId, Long> refusedUntil = new TreeMap<>();
@@ -42,15 +46,23 @@ final class HistoryMatching {
     /** The lineage of the state that the leader is sending. */
     private EpochLineage offered = new EpochLineage();
 
-    HistoryMatching(Zab core, ZabSettings settings, EpochLineage ofSnapshot, Consumer<Note> notes) {
+    /** @param levels with those of an earlier release, this server behaves as that release, and keeps no lineage */
+    HistoryMatching(Zab core, ZabSettings settings, LevelRange levels, EpochLineage ofSnapshot, Consumer<Note> notes) {
+        this.isSupported = levels.supports(FeatureLevel.FIFTH);
         this.core = core;
         this.notes = notes;
         this.refusalNanos = REFUSED_INIT_LIMITS * settings.initNanos();
-        this.applied = ofSnapshot;
+        this.applied = isSupported ? ofSnapshot : new EpochLineage();
     }
 
     static boolean beginsSync(Message message) {
         return message instanceof Message.Diff || message instanceof Message.Trunc || message instanceof Message.Snap;
+    }
+
+    void onApplied(Transaction transaction) {
+        if (isSupported) {
+            applied.add(transaction);
+        }
     }
 
     EpochLineage applied() {
@@ -68,6 +80,9 @@ final class HistoryMatching {
 
     /** Adds the history of this leader to the first packet of a synchronization. */
     QuorumPacket withLineage(QuorumPacket first) {
+        if (!isSupported) {
+            return first;
+        }
         ByteWriter out = new ByteWriter(64);
         out.writeBoolean(core.isEstablished());
         applied.with(core.undelivered()).write(out);
@@ -82,7 +97,7 @@ final class HistoryMatching {
     boolean admitsSync(NodeId leader, QuorumPacket first, long now) throws MalformedBytesException {
         ByteReader in = new ByteReader(Objects.requireNonNullElse(first.data(), Bytes.EMPTY));
         boolean isEstablished = in.remaining() > 0 && in.readByte() != 0;
-        EpochLineage theirs = EpochLineage.read(in);
+        EpochLineage theirs = isSupported ? EpochLineage.read(in) : new EpochLineage();
         OptionalLong repeated = theirs.repeatedEpoch(applied.with(core.undelivered()));
         if (repeated.isEmpty() && !theirs.lacksEndOf(applied)) {
             offered = theirs.upTo(first.zxid());

@@ -108,7 +108,7 @@ public final class ZabReplica implements Node {
         this.front = service.front();
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
-        this.matching = new HistoryMatching(core, settings.zab(), stored.lineage, ports::note);
+        this.matching = new HistoryMatching(core, settings.zab(), levels, stored.lineage, ports::note);
         this.founding = stored.founding;
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
@@ -496,7 +496,7 @@ public final class ZabReplica implements Node {
         @Override
         public void deliver(long position, Transaction transaction) {
             limits.onApplied(now, transaction);
-            matching.applied().add(transaction);
+            matching.onApplied(transaction);
             if (switcher.onDelivered(transaction, front.state())) {
                 return;
             }
