@@ -51,7 +51,7 @@ public final class BugSearch {
         Method run = simulation(simulation, bug);
         for (long seed : seeds.toArray()) {
             if (run.invoke(null, seed) != null) {
-                assertPassesWithoutBug(simulation, seed);
+                assertPassesWithoutBug(simulation, bug, seed);
                 return OptionalLong.of(seed);
             }
         }
@@ -69,7 +69,7 @@ public final class BugSearch {
         RememberedSeeds remembered = RememberedSeeds.read();
         OptionalLong known = HUNTS ? OptionalLong.empty() : remembered.seed(key);
         if (known.isPresent() && bug.isShownBy(run.invoke(null, known.getAsLong()))) {
-            assertPassesWithoutBug(simulation, known.getAsLong());
+            assertPassesWithoutBug(simulation, bug, known.getAsLong());
             return;
         }
         long seed = 1;
@@ -82,7 +82,7 @@ public final class BugSearch {
                                 + " is rare: CONTRIBUTING.md has the command that searches longer and records the seed",
                         bug, bug.rule(), SEEDS, simulation)
                 .isLessThanOrEqualTo(SEEDS);
-        assertPassesWithoutBug(simulation, seed);
+        assertPassesWithoutBug(simulation, bug, seed);
         if (REWRITES) {
             remembered.record(key, seed);
         } else if (!HUNTS) {
@@ -92,10 +92,13 @@ public final class BugSearch {
         }
     }
 
-    private void assertPassesWithoutBug(String simulation, long seed) throws ReflectiveOperationException {
-        if (passing.add(simulation + " " + seed)) {
-            assertThat((@Nullable Object)
-                            simulations.getMethod(simulation, long.class).invoke(null, seed))
+    private void assertPassesWithoutBug(String simulation, PlantedBug bug, long seed)
+            throws ReflectiveOperationException {
+        PlantedBug control = bug.control();
+        if (passing.add(simulation + " " + seed + " " + control)) {
+            Method run =
+                    control == null ? simulations.getMethod(simulation, long.class) : simulation(simulation, control);
+            assertThat((@Nullable Object) run.invoke(null, seed))
                     .as("seed %d without the bug", seed)
                     .isNull();
         }

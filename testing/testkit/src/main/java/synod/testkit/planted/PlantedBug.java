@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param edits the changes of the sources
  */
 public record PlantedBug(String name, String rule, List<Edit> edits) {
+    private static final Edit LEVEL_FOUR = new Edit("FeatureLevel", "(FIRST, FIFTH)", "(FIRST, FOURTH)");
+
     /**
      * A change of a class.
      *
@@ -37,6 +39,20 @@ public record PlantedBug(String name, String rule, List<Edit> edits) {
         List<Edit> more = new java.util.ArrayList<>(edits);
         more.add(new Edit(type, healthy, broken));
         return new PlantedBug(name, rule, List.copyOf(more));
+    }
+
+    /**
+     * Returns this bug among servers of feature level 4. Later levels do not change their runs, so a seed that took a long search stays
+     * valid.
+     */
+    public PlantedBug atLevelFour() {
+        return and(LEVEL_FOUR.type, LEVEL_FOUR.healthy, LEVEL_FOUR.broken);
+    }
+
+    /** Returns the edits that a run without the bug needs too; null if there are none. */
+    @Nullable
+    PlantedBug control() {
+        return edits.contains(LEVEL_FOUR) ? new PlantedBug("feature level 4", rule, List.of(LEVEL_FOUR)) : null;
     }
 
     /** Returns true if this result of a simulation is a failure of the rule. */

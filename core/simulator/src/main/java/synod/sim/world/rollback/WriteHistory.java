@@ -68,7 +68,7 @@ final class WriteHistory {
         }
         values.forEach((key, write) -> {
             if (!tree.find(SimRequests.bytes(key), znode)
-                    || !SimRequests.bytes(write.toString()).equals(znode.data())) {
+                    || !Objects.equals(znode.data(), SimRequests.bytes(write.toString()))) {
                 throw new ViolationException(key + " lacks the value of " + write + ", which is its last one");
             }
         });
