@@ -199,6 +199,8 @@ final class CatchUpTest {
     void aValueThatASnapshotHasReplacedIsNotServed() {
         TestClient writer = start();
         write(writer, 1);
+        // Each disk records all slots so far as chosen, so the late server will ask for exactly the replaced one.
+        ensemble.run(2_500);
         Ensemble.Node former = ensemble.leader();
         Ensemble.Node late = ensemble.follower();
         former.cut = true;

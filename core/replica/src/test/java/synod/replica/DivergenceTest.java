@@ -18,6 +18,7 @@ import synod.multipaxos.Message;
 import synod.paxos.Ballot;
 import synod.replica.log.LogNote;
 import synod.replica.log.LogSettings;
+import synod.replica.log.UpgradeSettings;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.locks.master.LockService;
 import synod.service.locks.state.LockCommand;
@@ -60,6 +61,12 @@ class DivergenceTest {
     void idleEnsembleFindsWrongStateWithinSeconds(int level) throws MalformedBytesException {
         Ensemble ensemble = Levels.serveAt(level, Ensemble.of(1, 2, 3));
         Ensemble.Node victim = ensemble.follower();
+        victim.crash();
+        victim.settings =
+                victim.settings.withUpgrade(new UpgradeSettings(FeatureLevel.SUPPORTED, UpgradeSettings.NEVER));
+        victim.start();
+        ensemble.runUntilServing();
+        ensemble.run(1_000);
         damage(victim);
         ensemble.run(5_500);
         assertThat(victim.notes).hasAtLeastOneElementOfType(LogNote.Diverged.class);
