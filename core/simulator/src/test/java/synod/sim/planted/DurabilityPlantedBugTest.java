@@ -13,7 +13,7 @@ final class DurabilityPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a quorum in doubt elects a leader",
-                        "that of others",
+                        "but no disk was rolled back",
                         "multipaxos.Candidate",
                         "? answered : answered & ~inDoubt;",
                         "? answered : answered;"),

@@ -100,11 +100,12 @@ final class GuaranteePlantedBugTest {
     private static List<PlantedBug> ofLocalSessions() {
         return List.of(
                 bug(
-                        "a local session returns before its lost write",
-                        Guarantee.NO_LATE_WRITE,
-                        "SessionHandshake",
-                        "log.pendingBytes() > 0",
-                        "false"),
+                                "a local session returns before its lost write",
+                                Guarantee.NO_LATE_WRITE,
+                                "SessionHandshake",
+                                "log.pendingBytes() > 0",
+                                "false")
+                        .atLevelFour(),
                 bug(
                         "the write of a refused local session lands",
                         Guarantee.NO_LATE_WRITE,

@@ -73,11 +73,12 @@ final class LockPlantedBugTest {
     private static Stream<PlantedBug> ofFences() {
         return Stream.of(
                 PlantedBug.of(
-                        "a fence does not grow when its lock ends",
-                        "write of a former holder",
-                        "LockTable",
-                        "if (!isSame) {",
-                        "if (!isSame && after != null) {"),
+                                "a fence does not grow when its lock ends",
+                                "write of a former holder",
+                                "LockTable",
+                                "if (!isSame) {",
+                                "if (!isSame && after != null) {")
+                        .atLevelFour(),
                 PlantedBug.of(
                                 "a fence is tested on arrival",
                                 "write of a former holder",
@@ -124,11 +125,12 @@ final class LockPlantedBugTest {
                         "lease.extend(now, table.cell().stretch());",
                         "lease.untilNanos = now;"),
                 PlantedBug.of(
-                        "a client counts the waiting time twice",
-                        "while another holds it",
-                        MASTER,
-                        "lease.untilNanos - lease.keepAlive.arrivedNanos",
-                        "lease.untilNanos + askedNanos - 2 * lease.keepAlive.arrivedNanos"),
+                                "a client counts the waiting time twice",
+                                "while another holds it",
+                                MASTER,
+                                "lease.untilNanos - lease.keepAlive.arrivedNanos",
+                                "lease.untilNanos + askedNanos - 2 * lease.keepAlive.arrivedNanos")
+                        .atLevelFour(),
                 PlantedBug.of(
                                 "a new holder has the generation of the former one",
                                 "a new holder has",
@@ -180,21 +182,23 @@ final class LockPlantedBugTest {
                         "changing.containsKey(path) || ",
                         ""),
                 PlantedBug.of(
-                        "a late copy of a request acquires a lock",
-                        "request that it has refused",
-                        CLIENTS,
-                        "if (isActive && lease != null && lease.isClosed(acquire.handle())) {",
-                        "if (isActive && lease != null && acquire.handle() < 0) {"));
+                                "a late copy of a request acquires a lock",
+                                "request that it has refused",
+                                CLIENTS,
+                                "if (isActive && lease != null && lease.isClosed(acquire.handle())) {",
+                                "if (isActive && lease != null && acquire.handle() < 0) {")
+                        .atLevelFour());
     }
 
     private static Stream<PlantedBug> ofClient() {
         return Stream.of(
                 PlantedBug.of(
-                        "a client counts its lease from the answer",
-                        "a new holder has",
-                        SESSION,
-                        "lease.extend(sent, ",
-                        "lease.extend(process.now(), "),
+                                "a client counts its lease from the answer",
+                                "a new holder has",
+                                SESSION,
+                                "lease.extend(sent, ",
+                                "lease.extend(process.now(), ")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "a client keeps an invalidated file",
                         "from a cache after the write",

@@ -36,11 +36,12 @@ final class MemoryPlantedBugTest {
                         "if (backlog.bytes() > limit) {",
                         "if (backlog.bytes() < 0) {"),
                 PlantedBug.of(
-                        "watches have no limit",
-                        "bytes of watches",
-                        "WatchBudget",
-                        "if (total <= limit / 2) {",
-                        "if (total >= 0) {"),
+                                "watches have no limit",
+                                "bytes of watches",
+                                "WatchBudget",
+                                "if (total <= limit / 2) {",
+                                "if (total >= 0) {")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "a read waits for room while a later write is applied",
                         "got a reply with xid",
@@ -54,11 +55,12 @@ final class MemoryPlantedBugTest {
                         "if (backpressure.follows(connection, frame, isLate)) {",
                         "if (header.type() != OpCode.GET_DATA && backpressure.follows(connection, frame, isLate)) {"),
                 PlantedBug.of(
-                        "a blocked write is never released",
-                        "after the election of a new leader",
-                        "RequestRouter",
-                        "        backpressure.onReadsAnswered(connection);\n",
-                        ""));
+                                "a blocked write is never released",
+                                "after the election of a new leader",
+                                "RequestRouter",
+                                "        backpressure.onReadsAnswered(connection);\n",
+                                "")
+                        .atLevelFour());
     }
 
     @ParameterizedTest

@@ -20,11 +20,12 @@ final class MirrorPlantedBugTest {
                         "mirror.copy.add(entry, tree::find);",
                         "mirror.copy.position = entry.position();"),
                 PlantedBug.of(
-                        "entries are applied at any position",
-                        "goes back from",
-                        "MirrorApplier",
-                        "mirror == null || mirror.position().zxid() != batch.from().zxid()",
-                        "mirror == null"),
+                                "entries are applied at any position",
+                                "goes back from",
+                                "MirrorApplier",
+                                "mirror == null || mirror.position().zxid() != batch.from().zxid()",
+                                "mirror == null")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "a gap between batches is skipped",
                         "that its source did not have",

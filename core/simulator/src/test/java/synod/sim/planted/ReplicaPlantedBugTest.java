@@ -25,6 +25,7 @@ final class ReplicaPlantedBugTest {
                                 "ValueSelection",
                                 "                return new Selected(intact, Ballot.ZERO);",
                                 "                return new Selected(Value.NO_OP, Ballot.ZERO);")
+                        .atLevelFour()
                         .and("Candidate", "            requireHighest(slot, slotReports, value);\n", ""),
                 PlantedBug.of(
                         "an answer leaves before the force",
@@ -68,17 +69,19 @@ final class ReplicaPlantedBugTest {
                         "        MissedEvents.tell(tree, past, connection.id, set.relativeZxid(), set.lists(), filter, missed);\n",
                         ""),
                 PlantedBug.of(
-                        "a torn tail is taken for good",
-                        "cannot be read",
-                        "SegmentScan",
-                        "        if (whole >= 0 && format.isBodyGood(reader.window(), whole)) {",
-                        "        if (whole >= 0) {"),
+                                "a torn tail is taken for good",
+                                "cannot be read",
+                                "SegmentScan",
+                                "        if (whole >= 0 && format.isBodyGood(reader.window(), whole)) {",
+                                "        if (whole >= 0) {")
+                        .atLevelFour(),
                 PlantedBug.of(
-                        "corruption is cut as if it were a torn tail",
-                        "there before its restart",
-                        "SegmentScan",
-                        "        return wanted <= proven;",
-                        "        return false;"),
+                                "corruption is cut as if it were a torn tail",
+                                "there before its restart",
+                                "SegmentScan",
+                                "        return wanted <= proven;",
+                                "        return false;")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "the journal is trimmed and the promise goes with it",
                         "a new leader after the loss",
@@ -86,11 +89,12 @@ final class ReplicaPlantedBugTest {
                         "        core.standingRecords().forEach(journal::persist);\n",
                         ""),
                 PlantedBug.of(
-                        "a voter that lost what it promised votes",
-                        "there before its restart",
-                        "ReplayedRecords",
-                        "            identity = identity.withVoting(false);",
-                        "            identity = identity.withVoting(true);"),
+                                "a voter that lost what it promised votes",
+                                "there before its restart",
+                                "ReplayedRecords",
+                                "            identity = identity.withVoting(false);",
+                                "            identity = identity.withVoting(true);")
+                        .atLevelFour(),
                 // The leader skips repeated batches, and so does each server when it applies a slot. One check is
                 // enough, so the bug removes both.
                 PlantedBug.of(

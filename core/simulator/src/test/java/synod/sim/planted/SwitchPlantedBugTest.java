@@ -13,11 +13,12 @@ final class SwitchPlantedBugTest {
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
-                        "SW1, SW17: a replaced voter keeps only its snapshot",
-                        "has lost /",
-                        "ZabStart",
-                        "core.undelivered()",
-                        "List.of()"),
+                                "SW1, SW17: a replaced voter keeps only its snapshot",
+                                "has lost /",
+                                "ZabStart",
+                                "core.undelivered()",
+                                "List.of()")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "SW4: sessions lose their passwords at a switch",
                         "rule SW13 ",
@@ -57,11 +58,12 @@ final class SwitchPlantedBugTest {
                         "journal.exists(CURRENT) ? read(CURRENT) : null;",
                         "journal.exists(CURRENT) ? read(CURRENT) : null; journal.delete(CURRENT);"),
                 PlantedBug.of(
-                        "SW9: the log waits for every voter",
-                        "rule SW9 ",
-                        "NextProtocol",
-                        "log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));",
-                        ""),
+                                "SW9: the log waits for every voter",
+                                "rule SW9 ",
+                                "NextProtocol",
+                                "log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));",
+                                "")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "SW10: a late server ignores the switch",
                         "rule SW10 ",
@@ -75,11 +77,12 @@ final class SwitchPlantedBugTest {
                         "if (!end.isNamed()) {",
                         "if (!end.isNamed() && change.to() == ServerProtocol.ZAB) {"),
                 PlantedBug.of(
-                        "SW11: an empty disk votes in ZAB",
-                        "has lost /",
-                        "ZabStart",
-                        "isLost || isEmpty ? Zxid.UNKNOWN",
-                        "isLost ? Zxid.UNKNOWN"),
+                                "SW11: an empty disk votes in ZAB",
+                                "has lost /",
+                                "ZabStart",
+                                "isLost || isEmpty ? Zxid.UNKNOWN",
+                                "isLost ? Zxid.UNKNOWN")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "SW12: ZAB begins again with its first epoch",
                         "rule I14 ",
@@ -92,13 +95,15 @@ final class SwitchPlantedBugTest {
                                 "LogApplier",
                                 "if (end != null) {",
                                 "if (false) {")
+                        .atLevelFour()
                         .and("replica.paxos.Proposer", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
-                        "SW14: a server leaves the log before a quorum has stored the switch",
-                        "rule SW9 ",
-                        "LogSwitcher",
-                        "hasStored(voter) && change.names(voter, diskOf(voter))",
-                        "true"),
+                                "SW14: a server leaves the log before a quorum has stored the switch",
+                                "rule SW9 ",
+                                "LogSwitcher",
+                                "hasStored(voter) && change.names(voter, diskOf(voter))",
+                                "true")
+                        .atLevelFour(),
                 PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",
                         "rule SW13 ",

@@ -31,11 +31,12 @@ final class UpgradePlantedBugTest {
                         "            common = Math.min(common, highestOf(voter.id()));\n",
                         ""),
                 PlantedBug.of(
-                        "a snapshot is without the feature level",
-                        "operation of a later level",
-                        "StateSnapshot",
-                        "        out.writeInt(applier.featureLevel());\n",
-                        "        out.writeInt(FeatureLevel.FIRST);\n"));
+                                "a snapshot is without the feature level",
+                                "operation of a later level",
+                                "StateSnapshot",
+                                "        out.writeInt(applier.featureLevel());\n",
+                                "        out.writeInt(FeatureLevel.FIRST);\n")
+                        .atLevelFour());
     }
 
     @ParameterizedTest

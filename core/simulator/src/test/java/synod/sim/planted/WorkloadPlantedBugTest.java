@@ -36,17 +36,19 @@ final class WorkloadPlantedBugTest {
                                         "tellOfChildren(EventType.DELETED, path, zxid, acl, true, filter, sink);",
                                         ""),
                                 PlantedBug.of(
-                                        "a change of data during a reconnect is lost",
-                                        "reads a change before the event",
-                                        "Watches",
-                                        "node.mzxid() > relativeZxid",
-                                        "node.czxid() > relativeZxid"),
+                                                "a change of data during a reconnect is lost",
+                                                "reads a change before the event",
+                                                "Watches",
+                                                "node.mzxid() > relativeZxid",
+                                                "node.czxid() > relativeZxid")
+                                        .atLevelFour(),
                                 PlantedBug.of(
-                                        "a reconnect reports a known change",
-                                        "event without a change",
-                                        "Watches",
-                                        "node.pzxid() > relativeZxid",
-                                        "node.pzxid() >= relativeZxid"))),
+                                                "a reconnect reports a known change",
+                                                "event without a change",
+                                                "Watches",
+                                                "node.pzxid() > relativeZxid",
+                                                "node.pzxid() >= relativeZxid")
+                                        .atLevelFour())),
                 new BugList(
                         "access",
                         List.of(
@@ -82,11 +84,12 @@ final class WorkloadPlantedBugTest {
                 new BugList(
                         "journalSpace",
                         List.of(PlantedBug.of(
-                                "a new segment is sparse",
-                                "without space for it",
-                                "NextSegment",
-                                "file.preallocate(size);",
-                                "file.extend(size);"))),
+                                        "a new segment is sparse",
+                                        "without space for it",
+                                        "NextSegment",
+                                        "file.preallocate(size);",
+                                        "file.extend(size);")
+                                .atLevelFour())),
                 new BugList(
                         "all",
                         List.of(
