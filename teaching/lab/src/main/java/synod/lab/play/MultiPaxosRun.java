@@ -647,7 +647,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         }
         return List.of(
                 isEstablished(node)
-                        ? "leads with " + word(core(node).ballot())
+                        ? "leads, ballot " + word(core(node).ballot())
                         : leader == null || index(leader) == node ? "has no leader" : "follows " + leader,
                 "data: " + server.state);
     }

@@ -24,6 +24,7 @@ public final class SiteBuild {
             "run.js",
             "stage.js",
             "logs.js",
+            "beginner.js",
             "panels.js",
             "play.js",
             "progress.js",

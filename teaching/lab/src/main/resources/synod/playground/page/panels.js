@@ -24,8 +24,7 @@ const panels = {
     const number = panels.challenges().indexOf(exercise) + 1;
     const kickers = {challenge: `Challenge ${number} of ${panels.challenges().length}`, free: "Free play", tour: "Tour"};
     document.body.className = exercise.kind;
-    // A tour without hints has one sentence for each part, and is for beginners.
-    document.body.classList.toggle("brief", exercise.kind === "tour" && exercise.hints.length === 0);
+    document.body.classList.toggle("brief", beginner.applies(exercise));
     byId("stage").classList.toggle("alone", run.moments[0].nodes.length === 1);
     document.title = run.title + " · Be the network";
     panels.text("kicker", kickers[exercise.kind] ?? "Recorded run");
@@ -104,7 +103,7 @@ const panels = {
     && moment.nodes.some(node => node.moves.some(move => move.usual)),
 
   above(state) {
-    const moment = state.run.moments[state.index];
+    const moment = beginner.moment(state, state.index);
     const broken = moment.rules.filter(rule => rule.finding === "broken").map(rule => rule.id);
     if (state.viewer >= 0) {
       const text = `You see only what ${moment.nodes[state.viewer].name} knows.`;

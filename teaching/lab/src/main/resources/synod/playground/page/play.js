@@ -162,7 +162,7 @@ const page = {
     page.index = index;
     panels.task(page);
     panels.above(page);
-    logs.draw(moment, page.viewer);
+    logs.draw(beginner.moment(page, index), page.viewer);
     panels.time(page);
     if (isNext) {
       // The list is a large part of the work, so it gets a frame of its own.
@@ -176,7 +176,7 @@ const page = {
     const later = before && moment.events.length > 0 && moment.millis - before.millis >= 20 ? `${moment.millis - before.millis} ms later: ` : "";
     const isTold = page.exercise.kind === "tour" && moment.note;
     page.say(isTold ? "Press Next to continue." : later + (panels.sentences(moment, page.viewer) || "This process notices nothing."));
-    const left = page.stage.draw(moment, before, page.viewer, isNext ? millis : 0);
+    const left = page.drawStage(isNext ? millis : 0);
     byId("idle").className = left > 0 ? "more" : "";
     panels.text("idle", page.viewer >= 0 ? "No process can see the network." : left > 0 ? `${left} newer messages are not drawn.`
       : moment.messages.length === 0 ? "No message is in transit." : "");
@@ -184,6 +184,13 @@ const page = {
       const next = byId("tour").hidden ? byId("chips").querySelector("[data-message]") : byId("tour-end");
       (next ?? byId("step")).focus({preventScroll: true});
     }
+  },
+
+  /** Draws the processes and messages of the shown moment. Returns the number of messages that found no room. */
+  drawStage(millis) {
+    const left = page.stage.draw(beginner.moment(page, page.index), beginner.moment(page, page.index - 1), page.viewer, millis);
+    beginner.drawClient(page);
+    return left;
   },
 
   /** Shows a later moment, and draws attention to a challenge that it decides. Returns true if it does. */
@@ -252,7 +259,8 @@ const page = {
     if (page.exercise.kind === "tour") {
       // The texts of the tour do not fit a changed run.
       page.exercise = synodLibrary.exercises.find(each => each.name === page.run.protocol);
-      page.run.about = ["You have changed the run, and can now play freely."];
+      page.run.about = ["You have changed the run, and can now play freely.",
+        "Step runs the next event, and Play keeps going. Back and the slider rewind. Help explains the terms."];
       page.leftTourAt = page.index;
       panels.heading(page);
     }
@@ -431,9 +439,8 @@ const page = {
       page.tryToOpen(() => page.openLink(location.hash.slice(1) || "first-value"));
     };
     addEventListener("hashchange", follow);
-    const sizes = new ResizeObserver(() =>
-      page.run && page.stage.draw(page.run.moments[page.index], page.run.moments[page.index - 1], page.viewer, 0));
-    ["upper", "air", "lower"].forEach(id => sizes.observe(byId(id)));
+    const sizes = new ResizeObserver(() => page.run && page.drawStage(0));
+    ["stage", "upper", "air", "lower"].forEach(id => sizes.observe(byId(id)));
     document.addEventListener("click", page.onClick);
     document.addEventListener("keydown", page.onKey);
     byId("chips").addEventListener("pointerover", event => page.stage.emphasize(event.target.closest(".chip")?.dataset.message));

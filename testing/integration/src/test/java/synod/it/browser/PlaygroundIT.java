@@ -229,18 +229,42 @@ final class PlaygroundIT {
     }
 
     @Test
+    void theFirstTourShowsEachPartWhenItsTextIntroducesIt() {
+        page.use(Device.MOUSE, false);
+        page.open("play.html#one-server");
+        page.value("byId('speed').value = 40");
+        String visible = "[...document.querySelectorAll('button[id], input, select, #client, #logs')]"
+                + ".filter(each => each.checkVisibility({visibilityProperty: true})).map(each => each.id).join(' ')";
+        assertThat(page.value(visible).asText()).isEqualTo("tour-next");
+        for (String parts : List.of("client", "client", "client logs")) {
+            page.press("#tour-next");
+            page.await("!page.isPlaying");
+            assertThat(page.value(visible).asText()).isEqualTo("tour-back tour-next " + parts);
+        }
+        page.move("crash A");
+        assertThat(page.value(visible).asText())
+                .contains("show-help", "step", "slider")
+                .doesNotContain("client");
+    }
+
+    @Test
     void theFirstTourGoesFromOneServerToThreeEqualLogs() throws IOException {
         page.use(Device.FINGER, false);
         page.open("play.html#one-server");
         assertThat(page.value("document.querySelectorAll('.node').length").asInt())
                 .isEqualTo(1);
         finishTour();
+        assertThat(page.text("#client")).contains("write x=3", "waiting");
         page.press("#tour-end");
         page.await("page.exercise.name === 'three-servers'");
         assertThat(page.value("document.querySelectorAll('.timer progress').length")
                         .asInt())
-                .isEqualTo(3);
+                .isZero();
         finishTour();
+        assertThat(page.value("document.querySelectorAll('.timer progress').length")
+                        .asInt())
+                .isEqualTo(3);
+        assertThat(page.text("#stage")).contains("leads", "write x=3", "done").doesNotContain("2.B");
         assertThat(page.value("[...byId('log-rows').rows].slice(1).map(row => row.textContent).join()")
                         .asText())
                 .matches("A(.x=1x=2.x=3),B\\1,C\\1");
