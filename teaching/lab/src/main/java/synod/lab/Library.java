@@ -73,6 +73,7 @@ public final class Library {
             "3pc-commit",
             "3pc-abort",
             "3pc-coordinator-crash",
+            "3pc-pre-committed-aborts",
             "3pc-textbook-lost-abort",
             "3pc-partition-inconsistent",
             "quorum-3pc-same-partition",

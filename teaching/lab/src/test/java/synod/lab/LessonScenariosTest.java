@@ -112,6 +112,34 @@ final class LessonScenariosTest {
     }
 
     @Test
+    void oneLostPreCommitSplitsTheTextbookVariantIfTheCoordinatorIsSlow() {
+        String oneLoss =
+                "protocol 3pc\nnodes coord A B\nbegin\ndeliver CanCommit\ndeliver Voted\ndrop PreCommit to B\n";
+        assertThat(shown(oneLoss + "run 3s")).doesNotContain("BROKEN");
+        assertThat(shown(oneLoss + "deliver all\ntimer A B")).contains("BROKEN      AC1");
+    }
+
+    @Test
+    void aResourceAcceptsALateWriteUntilItHasSeenTheNextToken() {
+        assertThat(shown(source("chubby-paused-holder").replace("use Q", "")))
+                .contains("NOT MET  R refused 1; found: accepted 1");
+    }
+
+    @Test
+    void semiSyncLosesAnAcknowledgedWriteAfterItsTimeout() {
+        assertThat(shown(source("shipping-semi-sync").replace("crash A", "run 2s\ncrash A")))
+                .contains("BROKEN      KEPT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"chubby-lock", "chubby-fail-over", "chubby-disk-lost", "shipping-consensus-same-faults"})
+    void aMessageWithoutANameIsDescribed(String name) {
+        assertThat(shown(source(name)))
+                .contains("receives a replication message from")
+                .doesNotContain("receives other");
+    }
+
+    @Test
     void aCommitUndoesNothing() {
         assertThat(shown(source("3pc-commit"))).contains("coord -> A: doCommit").doesNotContain("applies undo");
     }

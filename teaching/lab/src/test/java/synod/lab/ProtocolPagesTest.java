@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.lab.Lab.Format;
 import synod.lab.draw.Picture;
+import synod.lab.play.Scenario;
 import synod.lab.trace.Trace;
 
 /** Checks that the pages about the protocols have current pictures and name existing classes. */
@@ -24,6 +25,22 @@ final class ProtocolPagesTest {
 
     /** A phone shrinks a picture up to this width, and its text stays readable. */
     private static final int MAX_SHRINKABLE_WIDTH = 470;
+
+    /** A taller picture needs an excerpt, because the reader loses sight of the names of the processes. */
+    private static final int MAX_HEIGHT = 1800;
+
+    /** Starts a comment of a scenario that is a line {@code hide} or {@code show} for the picture in its lesson only. */
+    private static final String EXCERPT = "#excerpt ";
+
+    private static Trace excerpt(String name) {
+        return Lab.play(Scenario.parse(String.valueOf(Library.text(name)).replace(EXCERPT, "")), null, 0);
+    }
+
+    private static int size(String picture, String dimension) {
+        Matcher found = Pattern.compile(" " + dimension + "=\"(\\d+)\"").matcher(picture);
+        assertThat(found.find()).isTrue();
+        return Integer.parseInt(found.group(1));
+    }
 
     static Stream<String> names() {
         return Library.names().stream();
@@ -40,8 +57,28 @@ final class ProtocolPagesTest {
     @ParameterizedTest
     @MethodSource("names")
     void thePictureIsWhatTheLabMakes(String name) {
-        String picture = Lab.show(Lab.play(Library.scenario(name), null, 0), Format.SVG);
+        String picture = Lab.show(excerpt(name), Format.SVG);
         Docs.assertSays(Docs.PROTOCOLS.resolve(name + ".svg"), picture);
+        assertThat(size(picture, "height"))
+                .as("add lines \"%shide\" and \"%sshow\"", EXCERPT, EXCERPT)
+                .isLessThan(MAX_HEIGHT);
+    }
+
+    @Test
+    void eachExcerptLinksToItsFullRun() throws IOException {
+        List<String> needed = names().filter(
+                        name -> String.valueOf(Library.text(name)).contains(EXCERPT))
+                .toList();
+        for (String name : needed) {
+            Docs.assertSays(
+                    Docs.PROTOCOLS.resolve("full/" + name + ".svg"),
+                    Picture.of(Lab.play(Library.scenario(name), null, 0)));
+        }
+        String all = String.join("", pages().stream().map(Docs::read).toList());
+        assertThat(needed).isNotEmpty().allMatch(name -> all.contains("](full/" + name + ".svg)"));
+        try (Stream<Path> files = Files.list(Docs.PROTOCOLS.resolve("full"))) {
+            assertThat(files).hasSameSizeAs(needed);
+        }
     }
 
     @Test
@@ -49,10 +86,8 @@ final class ProtocolPagesTest {
         String all = String.join("", pages().stream().map(Docs::read).toList());
         List<Path> needed = new ArrayList<>();
         for (String name : Library.names()) {
-            Trace trace = Lab.play(Library.scenario(name), null, 0);
-            Matcher width = Pattern.compile(" width=\"(\\d+)\"").matcher(Picture.of(trace));
-            assertThat(width.find()).isTrue();
-            if (Integer.parseInt(width.group(1)) > MAX_SHRINKABLE_WIDTH) {
+            Trace trace = excerpt(name);
+            if (size(Picture.of(trace), "width") > MAX_SHRINKABLE_WIDTH) {
                 String file = "narrow/" + name + ".svg";
                 needed.add(Docs.PROTOCOLS.resolve(file));
                 Docs.assertSays(Docs.PROTOCOLS.resolve(file), Picture.narrow(trace));

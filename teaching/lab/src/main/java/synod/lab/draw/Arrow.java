@@ -81,10 +81,10 @@ record Arrow(End end, Event sent, int step, int until, Line line) {
         return new Arrow(end, from.event, from.step, step, line(from, layout, distance, layout.arrival(step)));
     }
 
-    /** A lost message ends early enough that its label fits between two processes. */
+    /** A lost message ends just before its receiver. Otherwise it would seem to be meant for a process on the way. */
     private static Arrow loss(Departure from, int step, int number, Layout layout) {
-        int room = layout.pitch() - Label.width(Label.ofLoss(from.event)) - 2 * Layout.BESIDE;
-        int distance = layout.isNarrow() ? layout.pitch() / 2 : Math.min(room, layout.pitch() * 2 / 5);
+        int gap = Math.min(2 * Layout.BESIDE, layout.pitch() / 3);
+        int distance = Math.abs(layout.x(from.event.other()) - layout.x(from.event.node())) - gap;
         int y = layout.loss(step, from.event.node(), number);
         return new Arrow(End.LOST, from.event, from.step, step, line(from, layout, distance, y));
     }

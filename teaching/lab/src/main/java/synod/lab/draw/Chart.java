@@ -96,6 +96,9 @@ final class Chart {
             if (layout.bannerEnd(step) > layout.top(step)) {
                 taken.add(new Box(0, layout.top(step), layout.width(), layout.bannerEnd(step)));
             }
+            if (layout.verdictTop(step) < layout.bottom(step)) {
+                taken.add(new Box(0, layout.verdictTop(step), layout.width(), layout.bottom(step)));
+            }
         }
     }
 
@@ -133,7 +136,7 @@ final class Chart {
         add(new Label(step, place, place.left() == right ? "start" : "end", lines));
     }
 
-    /** Places the name of a message on its arrow, in front of the receiver, or behind the cross of a loss. */
+    /** Places the name of a message on its arrow, in front of the receiver, or in front of the cross of a loss. */
     private void placeMessage(Arrow arrow) {
         if (arrow.end() == End.OPEN) {
             return;
@@ -145,7 +148,7 @@ final class Chart {
         Line line = arrow.line();
         List<Box> places = new ArrayList<>();
         if (isLost) {
-            places.add(Box.around(line.x2() + line.direction() * (width / 2 + 8), line.y2(), width, height));
+            places.add(Box.around(line.x2() - line.direction() * (width / 2 + 8), line.y2(), width, height));
         } else {
             int length = Math.max(Math.abs(line.x2() - line.x1()), line.y2() - line.y1());
             for (int at = 0; at < length; at += 3) {

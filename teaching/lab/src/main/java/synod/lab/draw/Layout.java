@@ -80,7 +80,7 @@ final class Layout {
         int y = TOP;
         for (int step = 0; step < trace.steps().size(); step++) {
             rows.add(y);
-            y += rowHeight(step);
+            y += bannerHeight(remarks(step)) + rowHeight(step) + bannerHeight(verdicts(step));
         }
         this.height = y + extra[trace.steps().size()] + ROW / 2;
     }
@@ -96,16 +96,35 @@ final class Layout {
         }
         if (isNarrow) {
             int lines = TextSize.LINE * column(step).size();
-            return bannerHeight(step) + extra[step] + TextSize.LINE + Math.max(lines, stay + losses * LOSS);
+            return extra[step] + TextSize.LINE + Math.max(lines, stay + losses * LOSS);
         }
         int fan = sent - losses > 1 ? FAN : 0;
-        return bannerHeight(step) + Math.max(ROW, TextSize.LINE + stay + losses * LOSS + 8) + fan + extra[step];
+        return Math.max(ROW, TextSize.LINE + stay + losses * LOSS + 8) + fan + extra[step];
     }
 
-    private int bannerHeight(int step) {
+    /** Returns the events whose banners are above a step. */
+    List<Event> remarks(int step) {
+        return trace.steps().get(step).events().stream()
+                .filter(event -> event.node() < 0 && event.kind() != Kind.RULE_BROKEN)
+                .toList();
+    }
+
+    /** Returns the rules that a step breaks. Their banners are below it, so that they follow their cause. */
+    List<Event> verdicts(int step) {
+        return trace.steps().get(step).events().stream()
+                .filter(event -> event.kind() == Kind.RULE_BROKEN)
+                .toList();
+    }
+
+    /** Returns the top of the banners below a step. */
+    int verdictTop(int step) {
+        return bottom(step) - bannerHeight(verdicts(step));
+    }
+
+    private int bannerHeight(List<Event> events) {
         int height = 0;
-        for (Event event : trace.steps().get(step).events()) {
-            height += event.node() < 0 ? wrapped(banner(event)).size() * (TextSize.LINE + 2) + 10 : 0;
+        for (Event event : events) {
+            height += wrapped(banner(event)).size() * (TextSize.LINE + 2) + 10;
         }
         return height;
     }
@@ -173,7 +192,7 @@ final class Layout {
 
     /** Returns the end of what is described across the picture at the top of a step. */
     int bannerEnd(int step) {
-        return top(step) + bannerHeight(step);
+        return top(step) + bannerHeight(remarks(step));
     }
 
     /** Returns the height at which messages of a step arrive. */

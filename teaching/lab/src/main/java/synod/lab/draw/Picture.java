@@ -243,10 +243,12 @@ public final class Picture {
     private void step(int step) {
         svg.open("g", "class", "step", "data-step", step).newLine();
         int y = layout.top(step) + 4;
-        for (Event event : at(step).events()) {
-            if (event.node() < 0) {
-                y = banner(event, step, y);
-            }
+        for (Event event : layout.remarks(step)) {
+            y = banner(event, step, y);
+        }
+        y = layout.verdictTop(step);
+        for (Event event : layout.verdicts(step)) {
+            y = banner(event, step, y);
         }
         for (int node = 0; node < trace.nodes().size(); node++) {
             signs(step, node);

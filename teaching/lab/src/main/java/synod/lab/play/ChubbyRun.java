@@ -125,7 +125,7 @@ final class ChubbyRun extends CoreRun<ChubbyProcess, ChubbyMessage.Input, Chubby
         String kind = message instanceof ChubbyMessage.Frame frame
                 ? frame.name()
                 : content(message).getClass().getSimpleName();
-        return KINDS.contains(kind) ? kind : "other";
+        return KINDS.contains(kind) ? kind : Flight.UNNAMED;
     }
 
     @Override

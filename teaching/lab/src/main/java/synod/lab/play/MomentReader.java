@@ -124,8 +124,8 @@ final class MomentReader {
             heard.add(
                     last == null
                             ? ""
-                            : (last.name().equals("other") ? "a message" : last.name() + " " + last.text()).strip()
-                                    + ", " + (run.now() - last.dueNanos()) / ScenarioRunner.MILLISECOND + " ms ago");
+                            : (last.phrase() + " " + last.text()).strip() + ", "
+                                    + (run.now() - last.dueNanos()) / ScenarioRunner.MILLISECOND + " ms ago");
         }
         return heard;
     }

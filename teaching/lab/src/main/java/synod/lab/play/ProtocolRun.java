@@ -39,7 +39,15 @@ abstract class ProtocolRun {
      * @param isShown true if the picture shows it
      * @param dueNanos the time of its arrival, unless the scenario changes it
      */
-    record Flight(long number, int from, int to, String name, String text, Tone tone, boolean isShown, long dueNanos) {}
+    record Flight(long number, int from, int to, String name, String text, Tone tone, boolean isShown, long dueNanos) {
+        /** Name of all messages of a replicated log that a protocol on top of it does not draw. */
+        static final String UNNAMED = "other";
+
+        /** Returns the words for this message in a sentence. */
+        String phrase() {
+            return name.equals(UNNAMED) ? "a replication message" : name;
+        }
+    }
 
     /** Expectation of a scenario, with a description of the actual result. */
     record Expectation(BooleanSupplier isTrue, java.util.function.Supplier<String> found) {}

@@ -264,7 +264,7 @@ public final class ScenarioRunner {
         for (Flight next = next(choice::has); next != null && delivered < choice.max(); next = next(choice::has)) {
             Flight flight = next;
             if (again && run.isOrdered(flight)) {
-                throw line.wrong(flight.name() + " belongs to a connection, which makes no copies");
+                throw line.wrong(flight.phrase() + " belongs to a connection, which makes no copies");
             }
             if (isHeld(flight)) {
                 lastFaultNanos = run.now();
@@ -287,7 +287,7 @@ public final class ScenarioRunner {
     private String inTransit() {
         List<String> found = new ArrayList<>();
         for (Flight flight : run.inTransit()) {
-            found.add(flight.name() + " from " + run.names.get(flight.from()) + " to " + run.names.get(flight.to())
+            found.add(flight.phrase() + " from " + run.names.get(flight.from()) + " to " + run.names.get(flight.to())
                     + (run.isWaiting(flight) ? " (behind an earlier message)" : ""));
         }
         return found.isEmpty() ? "none" : String.join(", ", found);
@@ -296,9 +296,9 @@ public final class ScenarioRunner {
     private void arrive(Flight flight, boolean again) {
         step(
                 run.isUp(flight.to())
-                        ? run.names.get(flight.to()) + " receives " + flight.name() + " from "
+                        ? run.names.get(flight.to()) + " receives " + flight.phrase() + " from "
                                 + run.names.get(flight.from())
-                        : flight.name() + " to " + run.names.get(flight.to()) + " is lost",
+                        : flight.phrase() + " to " + run.names.get(flight.to()) + " is lost",
                 () -> {
                     if (run.isUp(flight.to())) {
                         run.deliver(flight, again);
@@ -337,7 +337,7 @@ public final class ScenarioRunner {
 
     private void drop(Line line) {
         for (Flight flight : matching(line)) {
-            step(flight.name() + " to " + run.names.get(flight.to()) + " is lost", () -> {
+            step(flight.phrase() + " to " + run.names.get(flight.to()) + " is lost", () -> {
                 dropped++;
                 run.lose(flight);
                 run.gone(flight, "lost");
@@ -351,13 +351,13 @@ public final class ScenarioRunner {
             return;
         }
         String what = isHeld ? " is held" : " is let go";
-        step(chosen.get(0).name() + " to " + run.names.get(chosen.get(0).to()) + what, () -> {
+        step(chosen.get(0).phrase() + " to " + run.names.get(chosen.get(0).to()) + what, () -> {
             for (Flight flight : chosen) {
                 held.remove(flight.number());
                 if (isHeld) {
                     held.add(flight.number());
                 }
-                String name = flight.name() + " to " + run.names.get(flight.to()) + what;
+                String name = flight.phrase() + " to " + run.names.get(flight.to()) + what;
                 recorder.event(Kind.NOTE, flight.from(), -1, flight.number(), name, "", Tone.PLAIN);
             }
         });

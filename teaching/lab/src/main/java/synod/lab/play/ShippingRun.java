@@ -173,15 +173,15 @@ final class ShippingRun
         Object content = content(message);
         String kind = content == null ? "Close" : content.getClass().getSimpleName();
         boolean isShipped = message instanceof ShippingMessage.Shipped;
-        return isShipped || KINDS.indexOf(kind) > KINDS.indexOf("Close") ? kind : "other";
+        return isShipped || KINDS.indexOf(kind) > KINDS.indexOf("Close") ? kind : Flight.UNNAMED;
     }
 
     @Override
     Words words(ShippingMessage message) {
         Object content = content(message);
         String detail = "";
-        boolean isShown =
-                !List.of("other", "Ping", "Heartbeat", "Ask", "Chunk", "Close").contains(kind(message));
+        boolean isShown = !List.of(Flight.UNNAMED, "Ping", "Heartbeat", "Ask", "Chunk", "Close")
+                .contains(kind(message));
         if (content instanceof MirrorMessage.Batch batch) {
             detail = ShippingServer.names(batch);
         } else if (content instanceof MirrorMessage.Follow follow) {

@@ -95,6 +95,10 @@ final class ProtocolPages extends AbstractVisitor {
             link.setDestination(IN_THE_SITE.get(target));
             return;
         }
+        if (target.startsWith("full/")) {
+            link.setDestination(target.replace("full/", "../scenarios/").replace(".svg", ".html"));
+            return;
+        }
         if (!target.startsWith("../")) {
             link.setDestination(target.contains("://") ? target : htmlName(target));
             return;
