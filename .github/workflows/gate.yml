@@ -40,7 +40,7 @@ jobs:
           java-version: ${{ matrix.java }}
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: reports-${{ matrix.java }}
           path: |

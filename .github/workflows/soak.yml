@@ -47,14 +47,14 @@ jobs:
           distribution: temurin
           java-version: 17
       - if: matrix.part == 'kubernetes' || matrix.part == 'javas'
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
       - run: .ci/soak "$PART"
         env:
           PART: ${{ matrix.part }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: soak-${{ matrix.part }}
           path: target/soak
