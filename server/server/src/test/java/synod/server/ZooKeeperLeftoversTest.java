@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -81,7 +83,8 @@ final class ZooKeeperLeftoversTest {
         Await.until(() -> Files.isRegularFile(version) && Files.isRegularFile(logs));
         machine.close();
         for (Path block : List.of(version, logs)) {
-            assertThat(Files.getPosixFilePermissions(block)).isEmpty();
+            assertThat(Files.getPosixFilePermissions(block))
+                    .contains(PosixFilePermission.OWNER_READ, PosixFilePermission.GROUP_READ);
             assertThat(Files.size(block)).isPositive();
         }
     }
@@ -138,6 +141,19 @@ final class ZooKeeperLeftoversTest {
         Files.move(version, old);
         Files.move(logs, logs.resolveSibling("old-zookeeper-files"));
         machine.start();
+        awaitFinal();
+    }
+
+    @Test
+    void unreadableFilesOfAnEarlierReleaseBecomeReadable() throws IOException {
+        startDaysLater();
+        awaitFinal();
+        Directories.delete(old);
+        Files.setPosixFilePermissions(version, Set.of());
+        Files.setPosixFilePermissions(logs, Set.of());
+
+        machine.start();
+
         awaitFinal();
     }
 

@@ -59,6 +59,7 @@ final class FinalMove {
                         leftovers.usual());
                 context.loop().scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
+            leftovers.makeReadable();
         } catch (IOException e) {
             giveUp(String.valueOf(e.getMessage()));
         }

@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
+import synod.server.files.Portable;
 
 /**
  * The snapshots and logs that Apache ZooKeeper has left in the directories of a server. In {@code version-2} they look like present data
@@ -19,6 +21,7 @@ import synod.server.files.DurableFile;
 public record ApacheLeftovers(DataPaths paths) {
     private static final String USUAL = "version-2";
     private static final String RETIRED = "old-zookeeper-files";
+    private static final String READABLE = "rw-r--r--";
     private static final String NOTE = "Synod has replaced Apache ZooKeeper, whose files were moved to " + RETIRED
             + ". This file keeps ZooKeeper from starting without data.\n";
 
@@ -73,8 +76,19 @@ public record ApacheLeftovers(DataPaths paths) {
                 rename(usual, directory.resolve(RETIRED));
             }
             if (Files.exists(directory.resolve(RETIRED)) && Files.notExists(usual, LinkOption.NOFOLLOW_LINKS)) {
-                // Without any rights, so that a job that copies it fails unless it runs as root.
-                DurableFile.of(usual).orNewWith("---------").replace(NOTE);
+                DurableFile.of(usual).orNewWith(READABLE).replace(NOTE);
+            }
+        }
+    }
+
+    /** Corrects the mode 000 that release 0.2.0 gave those files. It fails a backup of the whole directory. */
+    public void makeReadable() throws IOException {
+        for (Path directory : directories()) {
+            Path usual = directory.resolve(USUAL);
+            if (Portable.isPosix(usual)
+                    && Files.isRegularFile(usual, LinkOption.NOFOLLOW_LINKS)
+                    && Files.getPosixFilePermissions(usual).isEmpty()) {
+                Files.setPosixFilePermissions(usual, PosixFilePermissions.fromString(READABLE));
             }
         }
     }

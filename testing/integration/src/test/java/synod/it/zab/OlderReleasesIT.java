@@ -129,9 +129,9 @@ class OlderReleasesIT {
         for (ServerProcess server : servers) {
             assertThat(server.ask("srvr").orElseThrow()).contains("version: " + release + ".");
         }
-        // A follower of 3.10 reports false mismatches while it catches up on the fuzzy snapshot of a ZooKeeper leader.
-        // A digest
-        // covers the whole tree, so a true mismatch appears again at each write.
+        // These mismatches are ZooKeeper's own: followers of 3.10.0 and 3.9.6 also log them under an Apache leader,
+        // while they load a fuzzy snapshot.
+        // A digest covers the whole tree, so a true mismatch appears again at each write.
         long ofCatchUp = release.equals("3.10") ? digestMismatches() : 0;
         writeAllForms(servers.get(0));
         assertThat(digestMismatches()).isEqualTo(ofCatchUp);
