@@ -45,6 +45,7 @@ import synod.server.http.TokenFile;
             "",
             "Server N uses port P+N-1 for clients, P+100+N-1 for locks, P+200+N-1 for the",
             "web console and other HTTP requests, and P+1000+N-1 for the other servers.",
+            "With a JMX port J in SYNOD_OPTS, server N uses J+10*N.",
             "Only programs on this machine can connect, unless you set --listen.",
             "While it runs, your other commands need no token for its admin ports.",
             "If you start the command again with the same directory, it keeps the data.",
@@ -268,13 +269,17 @@ final class EnsembleVerb implements Callable<Integer> {
         DurableFile.of(file).replace(configuration(home, number));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
+            command.add(MonitorPorts.forServer(number, option));
+        }
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add("synod.server.Main");
         command.add(file.toString());
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // The command has their options already, and an agent must not start twice.
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        Process process = builder.redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.PIPE)
                 .start();
         processes.add(process);

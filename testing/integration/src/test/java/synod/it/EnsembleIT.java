@@ -13,10 +13,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.rmi.registry.LocateRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +119,27 @@ class EnsembleIT {
                 assertThat(each.waitFor(Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
             }
+        }
+    }
+
+    @Test
+    void eachServerGetsItsOwnJmxPort() throws Exception {
+        int port = Ports.rows(0);
+        List<String> options = Stream.of(
+                        "port=" + port, "rmi.port=" + (port + 1), "host=127.0.0.1", "authenticate=false", "ssl=false")
+                .map(option -> "-Dcom.sun.management.jmxremote." + option)
+                .toList();
+        Process ensemble = new Commands(folder, "", options)
+                .start("ensemble", "--servers=2", "--base-port=" + basePort(), "--dir=" + folder.resolve("e"));
+        try (BufferedReader lines = ensemble.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(summary(lines)).containsKey("connect string");
+            for (int own : List.of(port + 10, port + 20)) {
+                assertThat(LocateRegistry.getRegistry("127.0.0.1", own).list()).containsExactly("jmxrmi");
+            }
+        } finally {
+            ensemble.destroy();
+            assertThat(ensemble.waitFor(Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         }
     }
 }
