@@ -33,6 +33,7 @@ start() {
         jmx="$jmx ${JMXHOSTNAME:+-Djava.rmi.server.hostname=$JMXHOSTNAME}"
     fi
     export SYNOD_OPTS="-Dsynod.import=auto $heap $jmx $SERVER_JVMFLAGS $JVMFLAGS $SYNOD_OPTS"
+    unset JVMFLAGS SERVER_JVMFLAGS ZK_SERVER_HEAP JMXPORT
     exec /opt/synod/bin/synod server "$config"
 }
 

@@ -40,6 +40,7 @@ final class ReleaseContents {
         addJars("lib", "teaching/verbs");
         program.copy("bin/synod", project.resolve("bin/synod"))
                 .copy("bin/lock-job.pl", project.resolve("bin/lock-job.pl"))
+                .copy("bin/dns.security", project.resolve("bin/dns.security"))
                 .copy("LICENSE", project.resolve("LICENSE"))
                 .file("NOTICE", notice())
                 .file("sbom.json", SbomComponent.document(version, time, components));

@@ -2,7 +2,10 @@ package synod.server;
 
 import java.security.Security;
 
-/** Settings of libraries that must be made before their classes are loaded. */
+/**
+ * Settings of libraries that must be made before their classes are loaded. JMX and agents can load them before the main class runs, so
+ * {@code bin/synod} passes the same settings on the command line. This class covers a start without that script.
+ */
 final class Libraries {
     private static final String FLIGHT_EVENTS = "io.netty.jfr.enabled";
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";

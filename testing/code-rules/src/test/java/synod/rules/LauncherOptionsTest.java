@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -50,6 +51,7 @@ class LauncherOptionsTest {
         builder.environment().keySet().retainAll(List.of("PATH"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("SYNOD_CACHE", "");
+        builder.environment().put("SYNOD_CLASSPATH", "probe");
         builder.environment().put(variable, options);
         Process process = builder.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -105,5 +107,55 @@ class LauncherOptionsTest {
         assertThat(run("server", "SYNOD_OPTS", "-Xlog:gc:logs/gc.log").output()).contains(STARTED);
 
         assertThat(home.resolve("logs").toFile().list()).containsExactly("gc.log");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JVMFLAGS", "SERVER_JVMFLAGS", "ZK_SERVER_HEAP", "JMXPORT"})
+    void variableOfZooKeeperCausesAWarningWithoutItsValue(String variable) throws Exception {
+        assertThat(run("server", variable, "-Dpassword=hidden").output())
+                .contains("synod: ignoring " + variable, STARTED)
+                .doesNotContain("hidden");
+    }
+
+    /** The main class sets nothing, so it sees the DNS cache that an agent would have initialised. */
+    @ParameterizedTest
+    @CsvSource({
+        "SYNOD_OPTS, -Xmx64m, 5 0 true",
+        "SYNOD_OPTS, @good, 5 0 true",
+        "SYNOD_OPTS, -Dsun.net.inetaddr.ttl=7, 7 0 true",
+        "JAVA_TOOL_OPTIONS, -Djava.security.properties=own, 8 3 true",
+        "JDK_JAVA_OPTIONS, @names-own, 8 3 true"
+    })
+    void javaHasTheSettingsBeforeMainUnlessTheUserHasOthers(String variable, String options, String expected)
+            throws Exception {
+        Files.copy(Path.of("..", "..", "bin", "dns.security"), home.resolve("bin/dns.security"));
+        Files.writeString(home.resolve("own"), "networkaddress.cache.ttl=8\nnetworkaddress.cache.negative.ttl=3");
+        Files.writeString(home.resolve("names-own"), "-Djava.security.properties=own");
+        Path source = Files.writeString(home.resolve("Main.java"), """
+                package synod.server;
+                import static java.security.Security.getProperty;
+                class Main {
+                    public static void main(String[] args) {
+                        String ttl = getProperty("networkaddress.cache.ttl");
+                        throw new Error((ttl == null ? System.getProperty("sun.net.inetaddr.ttl") : ttl)
+                                + " " + getProperty("networkaddress.cache.negative.ttl")
+                                + " " + System.getProperty("jdk.tls.rejectClientInitiatedRenegotiation"));
+                    }
+                }
+                """);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                home.toString(),
+                                "-d",
+                                home.resolve("probe").toString(),
+                                source.toString()))
+                .isZero();
+
+        assertThat(run("server", variable, options).output()).contains("Error: " + expected);
     }
 }

@@ -43,7 +43,7 @@ record TakeoverFolder(Path path) {
             [ "$(id -u)" = %s ] || exec setpriv %s env -i PATH="$PATH" /bin/sh %s "$@"
             umask %s
             cd %s || exit 2
-            unset JAVA_HOME JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+            unset JAVA_HOME JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JVMFLAGS SERVER_JVMFLAGS ZK_SERVER_HEAP JMXPORT
             %s
             [ $# -gt 0 ] || set -- server %s
             [ "$1" != server ] || SYNOD_OPTS="$SYNOD_OPTS @%s"
