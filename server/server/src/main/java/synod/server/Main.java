@@ -110,10 +110,13 @@ public final class Main {
             Logs.flush();
         });
         systemd.follow(server::status);
+        ZooKeeperStartLines startLines = new ZooKeeperStartLines(log, configuration, server);
+        startLines.onListening();
         while (!server.isServing() && !exit.isDue()) {
             pause(SERVING_POLL_MILLIS);
         }
         if (!exit.isDue()) {
+            startLines.onServing();
             logServing(log, configuration, server);
         }
         String line = exit.await();

@@ -290,6 +290,10 @@ public final class Server implements AutoCloseable {
         return ports.plain() == OpenPorts.NONE ? ports.secure() : ports.plain();
     }
 
+    OpenPorts ports() {
+        return ports;
+    }
+
     /** Returns the admin port; -1 if it is not open. */
     public int adminPort() {
         return http == null ? -1 : http.adminPort();
