@@ -6,11 +6,13 @@ import org.jspecify.annotations.Nullable;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
 import synod.replica.Status;
+import synod.server.config.ReleaseDefaults;
 import synod.server.http.AdminPage;
 import synod.server.metrics.JvmMetrics;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsSink;
 import synod.server.metrics.MetricsText;
+import synod.server.metrics.NewerNames;
 import synod.server.metrics.PauseMeter;
 import synod.server.state.PublishedState;
 import synod.server.state.Release;
@@ -46,6 +48,17 @@ final class MetricsPage {
     AdminPage.Text write(@Nullable String accept, boolean hasToken) {
         MetricsText.Format format = MetricsText.Format.preferred(accept);
         MetricsText text = new MetricsText(format, hasToken);
+        if (ReleaseDefaults.areNew(server.configuration())) {
+            NewerNames both = new NewerNames(text);
+            writeAll(both);
+            both.end();
+        } else {
+            writeAll(text);
+        }
+        return new AdminPage.Text(200, format.contentType(), text.end());
+    }
+
+    private void writeAll(MetricsSink text) {
         long now = System.nanoTime();
         ofServer(text, now);
         pauses.write(text, now);
@@ -53,7 +66,6 @@ final class MetricsPage {
         if (withJvm) {
             jvm.write(text, now);
         }
-        return new AdminPage.Text(200, format.contentType(), text.end());
     }
 
     /** Writes the metrics that alerts need. It leaves out those whose reading stops the threads. */

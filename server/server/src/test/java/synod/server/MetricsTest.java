@@ -183,6 +183,25 @@ final class MetricsTest extends ServersTestCase {
     }
 
     @Test
+    void defaultsOfThreeTenAddItsNames() throws Exception {
+        Server server = alone("synod.defaults=3.10\nadmin.enableServer=true\n");
+        session(server).close();
+        awaitLine(server, "\nop_count_create_session_total 1\n");
+
+        String text = scrape(server);
+
+        assertThat(text)
+                .contains(
+                        "\nconnection_request_count 1\n",
+                        "\nconnection_request_count_total 1\n",
+                        "\njvm_memory_used_bytes{area=\"heap\"} ")
+                .doesNotContain("_total_total");
+        assertThat(samples(text))
+                .contains("sync_processor_request_queued_total", "jvm_memory_bytes_used", "op_count_total")
+                .doesNotContain("znode_count_total");
+    }
+
+    @Test
     void everyMetricIsInTheDocumentation() throws IOException {
         String page = read("docs/reference/metrics.md");
         assertThat(Features.ALL.metrics())

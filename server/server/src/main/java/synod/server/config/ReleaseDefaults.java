@@ -25,6 +25,11 @@ public final class ReleaseDefaults {
         return version.matches("3\\.[1-9][0-9]\\b.*");
     }
 
+    /** Returns true if a server runs with the new defaults. */
+    public static boolean areNew(ServerConfiguration configuration) {
+        return configuration.effective().contains(NAME + "=" + NEW);
+    }
+
     /** Returns true if the operator has selected the new defaults. */
     static boolean areNew(ConfigurationValues values) {
         String release = values.get(KEY);

@@ -114,6 +114,7 @@ final class MonitorReport {
         add("tls_handshake_exceeded", 0);
         add("non_mtls_local_conn_count", counters.plainLocal());
         add("non_mtls_remote_conn_count", counters.plainRemote());
+        metrics.putAll(gateway.times().operationCounts());
     }
 
     private void ofLimits() {

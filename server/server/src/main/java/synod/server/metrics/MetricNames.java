@@ -3,6 +3,7 @@ package synod.server.metrics;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ public final class MetricNames {
     static {
         zookeeperGauges();
         zookeeperCounters();
+        zookeeperOperations();
         zookeeperSummaries();
         zookeeperSteps();
         ofJava();
@@ -132,6 +134,36 @@ public final class MetricNames {
         counter("stale_requests", "Requests that waited longer than their client");
         counter("stale_requests_dropped", "Always 0, because the server answers every request");
         counter("quota_exceeded_error_per_namespace", "Requests refused because of a quota");
+    }
+
+    private static void zookeeperOperations() {
+        add(Metric.Type.COUNTER, "op_count_total", "Sum of the counters of all operations");
+        for (String operation : List.of(
+                "create",
+                "delete",
+                "set_data",
+                "set_acl",
+                "reconfig",
+                "multi",
+                "multi_read",
+                "check",
+                "exists",
+                "get_data",
+                "get_acl",
+                "get_children",
+                "get_all_children_number",
+                "get_ephemerals",
+                "who_am_i",
+                "sync",
+                "ping",
+                "add_watch",
+                "check_watches",
+                "remove_watches",
+                "set_watches",
+                "create_session",
+                "close_session")) {
+            counter("op_count_" + operation, "Answered requests of this kind");
+        }
     }
 
     private static void summary(String name, String help) {

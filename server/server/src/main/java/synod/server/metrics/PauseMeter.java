@@ -35,7 +35,7 @@ public final class PauseMeter {
      *
      * @param now monotonic nanoseconds
      */
-    public void write(MetricsText text, long now) {
+    public void write(MetricsSink text, long now) {
         text.begin(MetricNames.of("jvm_pause_time_ms"));
         durations.write(text, MILLISECOND, now, Summary.ADVANCED);
         text.begin(MetricNames.of("synod_pause_seconds"));

@@ -13,6 +13,9 @@ public final class ConnectionStats {
     /** Code of the connect request, which has none in the protocol. */
     private static final int CONNECT = -10;
 
+    /** Position of the session id in a connect request. */
+    private static final int SESSION_OFFSET = 16;
+
     /** Code for a connection without requests. */
     private static final int NONE = Integer.MIN_VALUE;
 
@@ -43,7 +46,9 @@ public final class ConnectionStats {
         received++;
         lastOperation = CONNECT;
         lastXid = 0;
-        arrived(frame, now, RequestClass.SESSION, pool);
+        boolean hasSession = frame.length() >= SESSION_OFFSET + Long.BYTES
+                && (intAt(frame, SESSION_OFFSET) | intAt(frame, SESSION_OFFSET + Integer.BYTES)) != 0;
+        arrived(frame, now, hasSession ? RequestClass.CONTINUE_SESSION : RequestClass.CREATE_SESSION, pool);
     }
 
     public void onRequest(Bytes frame, long now, ArrivalPool pool) {
@@ -112,9 +117,9 @@ public final class ConnectionStats {
         return arrivals == null ? 0 : arrivals.oldestBytes();
     }
 
-    /** Returns the kind of the oldest request in process; that of a read if there is none. */
+    /** Returns the kind of the oldest request in process; {@code OTHER} if there is none. */
     public RequestClass oldestKind() {
-        return arrivals == null ? RequestClass.READ : arrivals.oldestKind();
+        return arrivals == null ? RequestClass.OTHER : arrivals.oldestKind();
     }
 
     /** Returns the total length of the requests in process that are longer than {@code threshold}. */

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import synod.server.gateway.stats.RequestClass.Group;
 import synod.server.metrics.Histogram;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsSink;
@@ -23,13 +24,19 @@ public final class RequestTimes {
         final AtomicLong failed = new AtomicLong();
     }
 
-    private final Map<RequestClass, OfKind> kinds = new EnumMap<>(RequestClass.class);
+    private final Map<Group, OfKind> kinds = new EnumMap<>(Group.class);
+    private final Map<RequestClass, AtomicLong> operations = new EnumMap<>(RequestClass.class);
     private final Summary reads = new Summary();
     private final Summary updates = new Summary();
     private final Summary tokenDeficits = new Summary();
 
     public RequestTimes() {
         for (RequestClass kind : RequestClass.values()) {
+            if (kind.hasCounter()) {
+                operations.put(kind, new AtomicLong());
+            }
+        }
+        for (Group kind : Group.values()) {
             kinds.put(kind, new OfKind());
         }
     }
@@ -40,7 +47,7 @@ public final class RequestTimes {
      * @param isOk false if the reply has an error code
      */
     public void add(RequestClass kind, long nanos, boolean isOk) {
-        OfKind same = kinds.get(kind);
+        OfKind same = kinds.get(kind.group);
         if (same != null) {
             same.times.add(nanos);
             if (!isOk) {
@@ -48,6 +55,21 @@ public final class RequestTimes {
             }
         }
         (kind.isUpdate() ? updates : reads).add(nanos);
+        AtomicLong count = operations.get(kind);
+        // ZooKeeper counts a failed read, but no failed write.
+        if (count != null && (isOk || !kind.isUpdate())) {
+            count.setRelease(count.getPlain() + 1);
+        }
+    }
+
+    /** Returns ZooKeeper's counters {@code op_count_*} by their names. */
+    public Map<String, Long> operationCounts() {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        operations.forEach((kind, count) -> counts.put("op_count_" + name(kind), count.getAcquire()));
+        counts.put(
+                "op_count_total",
+                counts.values().stream().mapToLong(Long::longValue).sum());
+        return counts;
     }
 
     /** Adds the number of tokens that the connection throttle lacks at a request for a session. */
@@ -82,7 +104,7 @@ public final class RequestTimes {
     public Map<String, long[]> counts() {
         Map<String, long[]> counts = new LinkedHashMap<>();
         kinds.forEach((kind, same) -> counts.put(name(kind), same.times.counts()));
-        counts.remove(name(RequestClass.PING));
+        counts.remove(name(Group.PING));
         return counts;
     }
 
@@ -93,7 +115,7 @@ public final class RequestTimes {
                 .sum();
     }
 
-    private static String name(RequestClass kind) {
+    private static String name(Enum<?> kind) {
         return kind.name().toLowerCase(Locale.ROOT);
     }
 }
