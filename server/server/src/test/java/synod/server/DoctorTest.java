@@ -301,6 +301,11 @@ final class DoctorTest {
                             .writeTrust(site.first.data.resolve("other.pem"), StoreType.PEM)
                             .toString());
         });
+        local(FindingKind.CERTIFICATE_NOT_TRUSTED, "server.trustStore lacks CN=synod", site -> {
+            secure(site);
+            Path other = SelfMade.of("CN=other").writeTrust(site.first.data.resolve("other.pem"), StoreType.PEM);
+            site.first.lines.put("ssl.quorum.server.trustStore.location", other.toString());
+        });
         ensemble(FindingKind.CERTIFICATE_NOT_TRUSTED, "certificate of server 1", site -> {
             secure(site);
             useKey(site, SelfMade.of("CN=own", Duration.ofDays(90), "db1"));

@@ -3,7 +3,10 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -116,5 +119,26 @@ final class ProtectionKeysTest {
 
         assertThat(read.hostCheck()).isEqualTo(isChecked ? new Rule(needsAddress, asksDns) : null);
         assertThat(read.settings().checksAddresses()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Server, fips-mode=true",
+        "Server, synod.defaults=3.10",
+        "QuorumServer, fips-mode=true;quorum.auth.enableSasl=true",
+        "QuorumLearner, fips-mode=true;quorum.auth.enableSasl=true"
+    })
+    void fipsModeForbidsPasswords(String section, String mode, @TempDir Path folder) throws IOException {
+        Path jaas = folder.resolve("jaas.conf");
+        String lines = mode + ";java.security.auth.login.config=" + jaas;
+        String kerberos = "com.sun.security.auth.module.Krb5LoginModule";
+        for (String module : List.of("a.DigestLoginModule required", kerberos + " optional")) {
+            Files.writeString(jaas, section + " { " + module + " user_a=\"b\"; };");
+            assertThatThrownBy(() -> parse(lines)).hasMessageContaining("forbids DIGEST-MD5, which section " + section);
+            assertThat(parse(lines + ";fips-mode=false").sasl()).isNotNull();
+        }
+
+        Files.writeString(jaas, section + " { " + kerberos + " required; };");
+        assertThat(parse(lines).sasl()).isNotNull();
     }
 }

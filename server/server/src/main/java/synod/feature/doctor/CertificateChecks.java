@@ -31,7 +31,21 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
-    /** Returns the certificates between servers, in Base64: {@code chain} and {@code trusted}. */
+    /** The side of a connection that shows a certificate. Each has its own key store, and its own trust store at the other side. */
+    enum Role {
+        ACCEPTING("chain", "trusted"),
+        DIALLING("dialling_chain", "dialling_trusted");
+
+        final String chainFact;
+        final String trustedFact;
+
+        Role(String chainFact, String trustedFact) {
+            this.chainFact = chainFact;
+            this.trustedFact = trustedFact;
+        }
+    }
+
+    /** Returns the certificates between servers, in Base64: {@code chain} and {@code trusted}, for each {@link Role}. */
     Map<String, Object> run() {
         Map<String, Object> facts = new TreeMap<>();
         check(setup.clientTls(), null, facts);
@@ -46,8 +60,17 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
         if (settings == null) {
             return;
         }
-        StoreFile keys = settings.keyStore();
-        StoreFile trust = settings.trustStore();
+        List<DoctorFinding> found = new ArrayList<>();
+        for (Role role : Role.values()) {
+            new CertificateChecks(setup, machine, found).check(settings, role, own, facts);
+        }
+        // Usually both roles have the same stores.
+        found.stream().distinct().forEach(findings::add);
+    }
+
+    private void check(TlsSettings settings, Role role, @Nullable ServerLine own, Map<String, Object> facts) {
+        StoreFile keys = role == Role.ACCEPTING ? settings.keyStore() : settings.diallingKeyStore();
+        StoreFile trust = role == Role.ACCEPTING ? settings.trustStore() : settings.acceptingTrustStore();
         try {
             StoreFile.Opened opened = keys.openKeys();
             List<X509Certificate> trusted = trust == null ? List.of() : certificates(trust.openTrust());
@@ -60,9 +83,14 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
                     }
                     checkChain(keys, key, chain);
                     if (own != null && trust != null) {
-                        checkForPeers(settings, own, chain, trusted);
-                        facts.put("chain", encoded(chain));
-                        facts.put("trusted", encoded(trusted));
+                        if (role == Role.ACCEPTING) {
+                            checkHost(settings, own, chain);
+                        }
+                        if (!isTrusted(chain, trusted)) {
+                            findings.add(notTrusted(trust.setting(), "this server", chain));
+                        }
+                        facts.put(role.chainFact, encoded(chain));
+                        facts.put(role.trustedFact, encoded(trusted));
                     }
                 }
             }
@@ -103,8 +131,7 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
         }
     }
 
-    private void checkForPeers(
-            TlsSettings settings, ServerLine own, List<X509Certificate> chain, List<X509Certificate> trusted)
+    private void checkHost(TlsSettings settings, ServerLine own, List<X509Certificate> chain)
             throws GeneralSecurityException {
         String host = own.peerAddress().host();
         if (settings.checksHosts() && !host.equals("0.0.0.0") && !names(chain.get(0), host)) {
@@ -113,17 +140,15 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
                     "Get a certificate with subjectAltName=" + (isAddress(host) ? "IP:" : "DNS:") + host + ".",
                     newStore(settings.keyStore())));
         }
-        if (!isTrusted(chain, trusted)) {
-            findings.add(notTrusted("this server", chain));
-        }
     }
 
-    static DoctorFinding notTrusted(String owner, List<X509Certificate> chain) {
+    static DoctorFinding notTrusted(String setting, String owner, List<X509Certificate> chain) {
         return FindingKind.CERTIFICATE_NOT_TRUSTED.of(
-                "ssl.quorum.trustStore lacks " + chain.get(chain.size() - 1).getIssuerX500Principal()
+                setting.replace(".location", "") + " lacks "
+                        + chain.get(chain.size() - 1).getIssuerX500Principal()
                         + ", which has issued the certificate of " + owner + ".",
                 "Use a trust store with this issuer on all servers.",
-                Fix.set("ssl.quorum.trustStore.location", "/PATH/OF/NEW-TRUST-STORE"));
+                Fix.set(setting, "/PATH/OF/NEW-TRUST-STORE"));
     }
 
     private static Fix newStore(StoreFile keys) {

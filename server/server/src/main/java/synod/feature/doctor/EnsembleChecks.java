@@ -298,12 +298,21 @@ public final class EnsembleChecks {
                             Fix.run("sudo ufw allow " + ShellWord.of(port) + "/tcp")));
         }
         try {
-            List<X509Certificate> chain =
-                    CertificateChecks.decoded(other.fact("chain").texts());
-            List<X509Certificate> trusted =
-                    CertificateChecks.decoded(one.fact("trusted").texts());
-            if (!chain.isEmpty() && !trusted.isEmpty() && !CertificateChecks.isTrusted(chain, trusted)) {
-                add(one, CertificateChecks.notTrusted(other.name(), chain));
+            for (CertificateChecks.Role role : CertificateChecks.Role.values()) {
+                List<X509Certificate> chain =
+                        CertificateChecks.decoded(other.fact(role.chainFact).texts());
+                List<X509Certificate> trusted =
+                        CertificateChecks.decoded(one.fact(role.trustedFact).texts());
+                if (!chain.isEmpty() && !trusted.isEmpty() && !CertificateChecks.isTrusted(chain, trusted)) {
+                    String separate = "ssl.quorum.server.trustStore.location";
+                    boolean isSeparate = role == CertificateChecks.Role.DIALLING
+                            && !value(one, separate).isEmpty();
+                    add(
+                            one,
+                            CertificateChecks.notTrusted(
+                                    isSeparate ? separate : "ssl.quorum.trustStore.location", other.name(), chain));
+                    break;
+                }
             }
         } catch (GeneralSecurityException e) {
             add(

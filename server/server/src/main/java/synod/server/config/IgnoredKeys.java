@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.server.config.Key.Scope;
 import synod.server.config.KnownKeys.Known;
 
-/** The keys of ZooKeeper 3.9 and 3.10 that have no effect in Synod, with the reasons. */
+/** The keys of ZooKeeper 3.4 to 3.10 that have no effect in Synod, with the reasons. */
 final class IgnoredKeys {
     private static final String OWN_ELECTION = "Synod has its own election and its own connections between servers";
     private static final String CLIENT_SIDE = "only clients read it";
@@ -51,6 +51,7 @@ final class IgnoredKeys {
         for (String key : List.of(
                 "connectToLearnerMasterLimit",
                 "cnxTimeout",
+                "ipReachableTimeout",
                 "quorumCnxnTimeoutMs",
                 "tcpKeepAlive",
                 "electionPortBindRetry",
@@ -60,13 +61,13 @@ final class IgnoredKeys {
                 "forward_learner_requests_to_commit_processor_disabled")) {
             noEffect(Scope.PREFIXED, key, null, OWN_ELECTION);
         }
+        noEffect(Scope.BARE, "follower.nodelay", "true", OWN_ELECTION);
         for (String prefix : List.of("fastleader.", "leader.", "learner.", "observer.")) {
             family(Scope.PREFIXED, prefix, OWN_ELECTION);
         }
     }
 
     private void ofSecurity() {
-        noEffect(Scope.PREFIXED, "fips-mode", "true", "Synod always uses Java's own checks");
         ofTls("ssl.");
         ofTls("ssl.quorum.");
         noEffect(
@@ -201,12 +202,17 @@ final class IgnoredKeys {
                 "disableAutoWatchReset",
                 "hostProvider.dnsSrvRefreshIntervalSeconds",
                 "request.timeout",
+                "sasl.client",
                 "shuffleDnsResponse",
                 "server.principal",
                 "server.realm")) {
             noEffect(Scope.PREFIXED, key, null, CLIENT_SIDE);
         }
         family(Scope.PREFIXED, "sasl.client", CLIENT_SIDE);
+        family(Scope.PREFIXED, "ssl.client.keyStore.", CLIENT_SIDE);
+        for (String key : List.of("test.allowDiscontinuousProposals", "testingonly.initialZxid")) {
+            noEffect(Scope.PREFIXED, key, null, "it is meant for ZooKeeper's own tests");
+        }
         ofManual("connectionMaxTokens", "connection_throttle_tokens");
         ofManual("connectionTokenFillTime", "connection_throttle_fill_time");
         ofManual("connectionTokenFillCount", "connection_throttle_fill_count");

@@ -59,6 +59,9 @@ final class PeerSaslKeys {
             // This is no problem yet: commands read this file without the Java options of the server.
             values.warn(ENABLED + "=true needs " + SaslKeys.FILE + ", in this file or as a -D option of the server."
                     + " The server does not start without it");
+        } else {
+            FipsMode.check(values, file.value(), values.get(SERVER_SECTION));
+            FipsMode.check(values, file.value(), values.get(LEARNER_SECTION));
         }
         if (!isRequired) {
             values.warn(REQUIRED + " is false: other servers need no login yet");

@@ -114,6 +114,7 @@ final class SaslKeys {
             warnOfKeysWithoutUse();
             return null;
         }
+        FipsMode.check(values, file.value(), section);
         boolean isInSchemes = requiredSchemes().contains("sasl");
         if (tolerates && isInSchemes) {
             values.warn("allowSaslFailedClients has no effect: clients have to log in");

@@ -37,6 +37,8 @@ final class ServerLines {
     ServerLines(ConfigurationValues values) {
         this.values = values;
         List<Entry> entries = values.withPrefix("server.");
+        // Clients have the settings server.principal and server.realm.
+        entries.removeIf(entry -> !values.isSupported(entry));
         this.lines = entries.size();
         for (Entry entry : entries) {
             Integer number = number(entry, "server.", NodeId.MAX_VALUE);

@@ -33,6 +33,15 @@ record StoreKeys(
                         prefix + ".passwordPath", "", "a file with the password; overrides the password in `zoo.cfg`"));
     }
 
+    /** Returns the keys of a store that replaces the store {@code usual} in one direction. It inherits no type and no password. */
+    static StoreKeys replacing(String usual, String prefix, String content) {
+        return new StoreKeys(
+                Key.text(prefix + ".location", "", content).defaultIs(usual),
+                Key.text(prefix + ".type", "", "the type of that store").defaultIs("from the file name"),
+                Key.text(prefix + ".password", "", "the password of that store"),
+                Key.text(prefix + ".passwordPath", "", "a file with that password"));
+    }
+
     /** Returns the keys of a store of the port for metrics. */
     static StoreKeys ofMetrics(String prefix, String content) {
         return new StoreKeys(
@@ -73,6 +82,16 @@ record StoreKeys(
         return file == null || typeName == null || secret == null
                 ? null
                 : new StoreFile(location.name(), type.name(), file, typeName, secret);
+    }
+
+    /** Returns the store if it is configured, and otherwise {@code usual}. */
+    @Nullable
+    StoreFile readOr(ConfigurationValues values, @Nullable StoreFile usual) {
+        if (isGiven(values)) {
+            return read(values);
+        }
+        values.warnIfGiven(keys(), "has no effect: " + location + " names no file");
+        return usual;
     }
 
     private @Nullable String typeName(ConfigurationValues values, Entry named, Path file) {

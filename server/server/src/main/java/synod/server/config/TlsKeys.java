@@ -62,6 +62,10 @@ final class TlsKeys {
 
     private static final Side CLIENTS = new Side("ssl.");
     private static final Side SERVERS = new Side("ssl.quorum.");
+    private static final StoreKeys DIALLING_KEYS = StoreKeys.replacing(
+            "keyStore",
+            "ssl.quorum.client.keyStore",
+            "the key and the certificates for connections that this server opens");
 
     static final List<Key<?>> KEYS = Stream.<List<Key<?>>>of(
                     List.of(
@@ -79,7 +83,8 @@ final class TlsKeys {
                             ADMIN_UNIFIED,
                             ADMIN_NEEDS_CERTIFICATE),
                     CLIENTS.keys(),
-                    SERVERS.keys())
+                    SERVERS.keys(),
+                    DIALLING_KEYS.keys())
             .flatMap(List::stream)
             .toList();
 
@@ -88,6 +93,7 @@ final class TlsKeys {
         final String prefix;
         final StoreKeys keyStore;
         final StoreKeys trustStore;
+        final StoreKeys acceptingTrust;
         final Key<ClientCertificate> clientAuth;
         final Key<String> protocol;
         final Key<String> protocols;
@@ -103,6 +109,10 @@ final class TlsKeys {
             keyStore = StoreKeys.of(prefix + "keyStore", "the server's private key and certificates");
             trustStore = StoreKeys.of(
                     prefix + "trustStore", "the trusted certificates; optional for clients with `clientAuth=none`");
+            acceptingTrust = StoreKeys.replacing(
+                    "trustStore",
+                    prefix + "server.trustStore",
+                    "the only trusted certificates for connections that this server accepts, except at the admin port");
             clientAuth = Key.choice(
                     prefix + "clientAuth",
                     ClientCertificate.NEED,
@@ -150,9 +160,14 @@ final class TlsKeys {
                     "maximum duration of a TLS handshake");
         }
 
+        boolean hasTrust(ConfigurationValues values) {
+            return trustStore.isGiven(values) || acceptingTrust.isGiven(values);
+        }
+
         List<Key<?>> keys() {
             List<Key<?>> keys = new ArrayList<>(keyStore.keys());
             keys.addAll(trustStore.keys());
+            keys.addAll(acceptingTrust.keys());
             keys.addAll(List.of(
                     protocol, protocols, ciphers, clientAuth, crl, ocsp, checksHosts, checksConnecting, handshake));
             return keys;
@@ -284,11 +299,14 @@ final class TlsKeys {
             return null;
         }
         TlsSettings settings = settings(SERVERS, values.get(QUORUM_RELOAD), needsAddress());
+        if (settings != null && needsCertificate && settings.trustStore() == null) {
+            values.problem(SERVERS.trustStore.location() + " is missing: " + ADMIN_NEEDS_CERTIFICATE + " needs it");
+            return null;
+        }
         return settings == null
                 ? null
                 : new AdminPortTls(
-                        settings.withClientCertificate(
-                                needsCertificate ? ClientCertificate.NEED : ClientCertificate.NONE),
+                        settings.forAdminPort(needsCertificate ? ClientCertificate.NEED : ClientCertificate.NONE),
                         !isForced);
     }
 
@@ -313,7 +331,9 @@ final class TlsKeys {
 
     private @Nullable TlsSettings settings(Side side, boolean isReloaded, boolean checksAddresses) {
         StoreFile keys = side.keyStore.read(values);
+        StoreFile diallingKeys = side == SERVERS ? DIALLING_KEYS.readOr(values, keys) : keys;
         StoreFile trust = side.trustStore.read(values);
+        StoreFile acceptingTrust = side.acceptingTrust.readOr(values, trust);
         ClientCertificate asked = clientCertificate(side);
         List<String> protocols = protocols(side);
         List<String> ciphers = ConfigurationValues.words(values.get(side.ciphers));
@@ -324,7 +344,7 @@ final class TlsKeys {
         boolean checksOcsp = values.get(
                 side.ocsp, followsJava && checksCrl && Boolean.parseBoolean(Security.getProperty("ocsp.enable")));
         int handshakeMillis = handshakeMillis(side.handshake);
-        if (keys == null) {
+        if (keys == null || diallingKeys == null) {
             if (!side.keyStore.isGiven(values)) {
                 values.problem(side.keyStore.location() + " is missing: TLS needs this server's key and certificate");
             }
@@ -334,7 +354,10 @@ final class TlsKeys {
             return new TlsSettings(
                     side.prefix,
                     keys,
-                    trust,
+                    // The client port opens no connections.
+                    side == SERVERS ? trust : acceptingTrust,
+                    diallingKeys,
+                    acceptingTrust,
                     asked,
                     protocols,
                     ciphers,
@@ -345,7 +368,7 @@ final class TlsKeys {
                     handshakeMillis,
                     isReloaded);
         } catch (TlsConfigurationException e) {
-            if (!side.trustStore.isGiven(values)) {
+            if (!side.hasTrust(values)) {
                 values.problem(String.valueOf(e.getMessage()));
             }
             return null;
@@ -359,7 +382,7 @@ final class TlsKeys {
             return ClientCertificate.NEED;
         }
         ClientCertificate asked = values.get(key);
-        if (asked == ClientCertificate.WANT && !side.trustStore.isGiven(values)) {
+        if (asked == ClientCertificate.WANT && !side.hasTrust(values)) {
             values.warn(
                     key + "=want has no effect without " + side.trustStore.location() + ": no certificate is trusted");
             return ClientCertificate.NONE;

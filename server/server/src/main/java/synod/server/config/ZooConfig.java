@@ -49,6 +49,7 @@ public final class ZooConfig {
             TlsKeys.KEYS,
             SaslKeys.KEYS,
             PeerSaslKeys.KEYS,
+            FipsMode.KEYS,
             AdminKeys.KEYS,
             MetricsKeys.KEYS,
             ReleaseDefaults.KEYS);

@@ -97,6 +97,16 @@ public final class SaslLogins {
         return new SaslLogins(settings, users, null);
     }
 
+    /** Returns true if a section has no Kerberos module, or has users for the case that its optional one fails. */
+    public static boolean mayUsePasswords(List<AppConfigurationEntry> section) {
+        List<AppConfigurationEntry> kerberos =
+                section.stream().filter(KerberosLogin::isUsedBy).toList();
+        boolean hasUsers = section.stream()
+                .flatMap(entry -> entry.getOptions().keySet().stream())
+                .anyMatch(option -> option.startsWith(USER));
+        return kerberos.isEmpty() || (hasUsers && kerberos.stream().allMatch(SaslLogins::mayFail));
+    }
+
     private static boolean mayFail(AppConfigurationEntry entry) {
         return List.of(LoginModuleControlFlag.OPTIONAL, LoginModuleControlFlag.SUFFICIENT)
                 .contains(entry.getControlFlag());

@@ -17,10 +17,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -52,7 +53,18 @@ public final class Tls {
 
     /** Contexts with the certificates from the last successful load. */
     private record Contexts(
-            SslContext accepting, SslContext dialling, SslContext http2, OwnKeys keys, List<String> warnings) {}
+            SslContext accepting,
+            SslContext dialling,
+            SslContext http2,
+            OwnKeys keys,
+            OwnKeys diallingKeys,
+            List<String> algorithmWarnings) {
+        List<String> keyWarnings() {
+            return Stream.concat(keys.warnings().stream(), diallingKeys.warnings().stream())
+                    .distinct()
+                    .toList();
+        }
+    }
 
     static {
         // As in ZooKeeper, a client must not make the server repeat the costly handshake.
@@ -74,7 +86,7 @@ public final class Tls {
         this.handshakes = handshakes;
         this.lastSeen = fingerprints();
         this.contexts = load(settings, checks);
-        contexts.warnings().forEach(log::warn);
+        warnings().forEach(log::warn);
     }
 
     /**
@@ -96,9 +108,9 @@ public final class Tls {
         return settings;
     }
 
-    /** Returns the time at which the first certificate of the key store expires, in milliseconds since 1970. */
+    /** Returns the time at which the first certificate of the key stores expires, in milliseconds since 1970. */
     public long expiryMillis() {
-        return contexts.keys().expiryMillis();
+        return Math.min(contexts.keys().expiryMillis(), contexts.diallingKeys().expiryMillis());
     }
 
     /** Returns the handler for an accepted connection. */
@@ -173,18 +185,22 @@ public final class Tls {
         }
         try {
             Contexts next = load(settings, checks);
-            if (!next.keys().isValid() && contexts.keys().isValid() && expiryMillis() > System.currentTimeMillis()) {
-                refuse(String.join("; ", next.keys().warnings()));
+            if (isWorse(next.keys(), contexts.keys()) || isWorse(next.diallingKeys(), contexts.diallingKeys())) {
+                refuse(String.join("; ", next.keyWarnings()));
                 return;
             }
             contexts = next;
             lastSeen = seen;
             refusal = "";
             log.info("reloaded {}keyStore and {}trustStore for new connections", settings.prefix(), settings.prefix());
-            next.keys().warnings().forEach(log::warn);
+            next.keyWarnings().forEach(log::warn);
         } catch (TlsConfigurationException e) {
             refuse(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static boolean isWorse(OwnKeys next, OwnKeys present) {
+        return !next.isValid() && present.isValid() && present.expiryMillis() > System.currentTimeMillis();
     }
 
     private void refuse(String reason) {
@@ -194,9 +210,10 @@ public final class Tls {
         }
     }
 
-    /** Returns the problems that did not prevent the last load, for tests. */
+    /** Returns the problems that did not prevent the last load. */
     List<String> warnings() {
-        return contexts.warnings();
+        return Stream.concat(contexts.algorithmWarnings().stream(), contexts.keyWarnings().stream())
+                .toList();
     }
 
     /** Returns an object that is another one after each reload, for tests. */
@@ -206,13 +223,16 @@ public final class Tls {
 
     /** Returns texts that change when a file changes. */
     private List<String> fingerprints() {
-        List<String> seen = new ArrayList<>();
-        seen.add(fingerprint(settings.keyStore().location()));
-        StoreFile trust = settings.trustStore();
-        if (trust != null) {
-            seen.add(fingerprint(trust.location()));
-        }
-        return seen;
+        return Stream.of(
+                        settings.keyStore(),
+                        settings.trustStore(),
+                        settings.diallingKeyStore(),
+                        settings.acceptingTrustStore())
+                .filter(Objects::nonNull)
+                .map(StoreFile::location)
+                .distinct()
+                .map(Tls::fingerprint)
+                .toList();
     }
 
     private static String fingerprint(Path file) {
@@ -226,22 +246,27 @@ public final class Tls {
     private static Contexts load(TlsSettings settings, UnaryOperator<X509ExtendedTrustManager> checks) {
         try {
             OwnKeys keys = OwnKeys.open(settings.keyStore(), Instant.now());
-            TrustManager trust = checks.apply(Trust.of(settings));
+            OwnKeys diallingKeys = settings.diallingKeyStore().equals(settings.keyStore())
+                    ? keys
+                    : OwnKeys.open(settings.diallingKeyStore(), Instant.now());
+            TrustManager trust = checks.apply(Trust.of(settings, settings.acceptingTrustStore()));
+            TrustManager diallingTrust = Objects.equals(settings.trustStore(), settings.acceptingTrustStore())
+                    ? trust
+                    : checks.apply(Trust.of(settings, settings.trustStore()));
             TlsAlgorithms algorithms = TlsAlgorithms.of(settings);
             KeyManagerFactory factory = keys.factory();
             SslContext accepting = common(SslContextBuilder.forServer(factory), algorithms, trust)
                     .clientAuth(clientAuth(settings.clientCertificate()))
                     .build();
-            SslContext dialling = common(SslContextBuilder.forClient().keyManager(factory), algorithms, trust)
+            SslContext dialling = common(
+                            SslContextBuilder.forClient().keyManager(diallingKeys.factory()), algorithms, diallingTrust)
                     .endpointIdentificationAlgorithm(settings.checksHosts() ? HOST_CHECK : null)
                     .build();
             SslContext http2 = common(SslContextBuilder.forServer(factory), algorithms, trust)
                     .clientAuth(clientAuth(settings.clientCertificate()))
                     .applicationProtocolConfig(HTTP2)
                     .build();
-            List<String> warnings = new ArrayList<>(algorithms.warnings());
-            warnings.addAll(keys.warnings());
-            return new Contexts(accepting, dialling, http2, keys, warnings);
+            return new Contexts(accepting, dialling, http2, keys, diallingKeys, algorithms.warnings());
         } catch (GeneralSecurityException | SSLException e) {
             throw new TlsConfigurationException(settings.keyStore().label() + " cannot be used: " + reason(e));
         }

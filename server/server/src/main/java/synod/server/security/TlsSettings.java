@@ -11,6 +11,8 @@ import synod.client.tls.TlsConfigurationException;
  * @param prefix the prefix of the configuration keys: {@code ssl.} or {@code ssl.quorum.}
  * @param keyStore the key and the certificate of this server
  * @param trustStore the trusted certificates; null if none are requested
+ * @param diallingKeyStore the key for connections that this server opens; usually {@code keyStore}
+ * @param acceptingTrustStore the trusted certificates for connections that it accepts; usually {@code trustStore}
  * @param clientCertificate the rule for the certificate of the connecting side
  * @param protocols the allowed versions of TLS
  * @param cipherSuites the allowed cipher suites; empty for those with forward secrecy
@@ -25,6 +27,8 @@ public record TlsSettings(
         String prefix,
         StoreFile keyStore,
         @Nullable StoreFile trustStore,
+        StoreFile diallingKeyStore,
+        @Nullable StoreFile acceptingTrustStore,
         ClientCertificate clientCertificate,
         List<String> protocols,
         List<String> cipherSuites,
@@ -42,20 +46,53 @@ public record TlsSettings(
             throw new IllegalArgumentException(
                     "the handshake timeout must be positive, not " + handshakeMillis + " ms");
         }
-        if (trustStore == null && clientCertificate != ClientCertificate.NONE) {
+        if (acceptingTrustStore == null && clientCertificate != ClientCertificate.NONE) {
             throw new TlsConfigurationException(
                     prefix + "trustStore.location is missing: set it to a store with the trusted certificates, or set "
                             + prefix + "clientAuth=none");
         }
     }
 
-    /** Returns the same settings with another rule for the certificate of the connecting side. */
-    public TlsSettings withClientCertificate(ClientCertificate other) {
+    /** Creates settings with the same stores for both directions. */
+    public TlsSettings(
+            String prefix,
+            StoreFile keyStore,
+            @Nullable StoreFile trustStore,
+            ClientCertificate clientCertificate,
+            List<String> protocols,
+            List<String> cipherSuites,
+            boolean checksHosts,
+            boolean checksAddresses,
+            boolean checksCrl,
+            boolean checksOcsp,
+            long handshakeMillis,
+            boolean isReloaded) {
+        this(
+                prefix,
+                keyStore,
+                trustStore,
+                keyStore,
+                trustStore,
+                clientCertificate,
+                protocols,
+                cipherSuites,
+                checksHosts,
+                checksAddresses,
+                checksCrl,
+                checksOcsp,
+                handshakeMillis,
+                isReloaded);
+    }
+
+    /** Returns the settings for the admin port. As in ZooKeeper, it checks its callers with {@code trustStore}. */
+    public TlsSettings forAdminPort(ClientCertificate asked) {
         return new TlsSettings(
                 prefix,
                 keyStore,
                 trustStore,
-                other,
+                diallingKeyStore,
+                trustStore,
+                asked,
                 protocols,
                 cipherSuites,
                 checksHosts,

@@ -11,6 +11,7 @@ import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 import synod.client.tls.StoreFile;
 import synod.client.tls.TlsConfigurationException;
 
@@ -21,8 +22,7 @@ final class Trust {
     private Trust() {}
 
     /** @throws TlsConfigurationException if the trust store cannot be used */
-    static X509ExtendedTrustManager of(TlsSettings settings) {
-        StoreFile file = settings.trustStore();
+    static X509ExtendedTrustManager of(TlsSettings settings, @Nullable StoreFile file) {
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(ALGORITHM);
             if (file == null) {
