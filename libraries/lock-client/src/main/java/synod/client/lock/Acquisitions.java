@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockServiceException.Reason;
+import synod.locking.CallPort.Grant;
 import synod.locking.CallPort.LockKind;
 import synod.locking.LockHandle;
 import synod.locking.SessionClient;
@@ -18,6 +19,7 @@ import synod.locks.v1.GetSequencerRequest;
 final class Acquisitions {
     private final MasterCalls calls;
     private final SessionClient<FileState> client;
+    private final LockOwners owners = new LockOwners();
 
     Acquisitions(MasterCalls calls, SessionClient<FileState> client) {
         this.calls = calls;
@@ -30,15 +32,23 @@ final class Acquisitions {
 
     /** Acquires the lock with a path. Returns empty if the time is over. */
     Optional<HeldLock> acquire(String path, LockOptions options, @Nullable Duration limit) throws InterruptedException {
+        owners.onRequest(path, options);
         return CallerThreads.result(client.locks().acquire(path, kind(options), begin(limit)))
-                .map(grant -> new HeldLock(this, path, grant));
+                .map(grant -> held(path, options, grant));
     }
 
     /** Acquires the lock of a node. Returns empty if the time is over. */
     Optional<HeldLock> acquire(NodeMetadata node, LockOptions options, @Nullable Duration limit)
             throws InterruptedException {
+        owners.onRequest(node.path(), options);
         return CallerThreads.result(client.locks().acquire(node.instance(), kind(options), begin(limit)))
-                .map(grant -> new HeldLock(this, node.path(), grant));
+                .map(grant -> held(node.path(), options, grant));
+    }
+
+    private HeldLock held(String path, LockOptions options, Grant grant) {
+        HeldLock lock = new HeldLock(this, path, grant);
+        lock.onRelease(owners.onGrant(path, options));
+        return lock;
     }
 
     private static LockKind kind(LockOptions options) {

@@ -1,8 +1,10 @@
 package synod.client.lock;
 
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** A thread of a client that calls listeners, or that finishes calls for which the caller does not wait. */
 final class ClientTasks implements AutoCloseable {
@@ -14,11 +16,17 @@ final class ClientTasks implements AutoCloseable {
     private final ExecutorService thread;
 
     ClientTasks(String name) {
-        thread = Executors.newSingleThreadExecutor(task -> daemon(task, name));
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+            Thread created = daemon(task, name);
+            created.setContextClassLoader(loader);
+            return created;
+        });
     }
 
+    /** Returns a thread without the inheritable thread-local variables of the caller, because it also works for others. */
     static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
+        Thread thread = new Thread(null, task, name, 0, false);
         thread.setDaemon(true);
         return thread;
     }

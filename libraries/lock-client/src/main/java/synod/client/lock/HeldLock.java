@@ -1,5 +1,7 @@
 package synod.client.lock;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.fencing.FencingToken;
@@ -20,6 +22,7 @@ public final class HeldLock implements AutoCloseable {
 
     private final @Nullable LockFence fence;
     private volatile @Nullable String sequencer;
+    private final List<Runnable> releaseActions = new ArrayList<>(2);
     private boolean isReleased;
 
     HeldLock(Acquisitions client, String path, Grant grant) {
@@ -69,6 +72,15 @@ public final class HeldLock implements AutoCloseable {
         return !isReleased && client.isSafe();
     }
 
+    synchronized boolean isReleased() {
+        return isReleased;
+    }
+
+    /** Adds an action that does not block. */
+    synchronized void onRelease(Runnable action) {
+        releaseActions.add(action);
+    }
+
     /**
      * Releases the lock. Does nothing if the session has ended, because the lock is then free already.
      *
@@ -83,6 +95,7 @@ public final class HeldLock implements AutoCloseable {
                 return;
             }
             isReleased = true;
+            releaseActions.forEach(Runnable::run);
         }
         client.release(handle);
     }

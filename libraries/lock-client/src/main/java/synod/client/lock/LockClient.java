@@ -33,6 +33,7 @@ import synod.locks.v1.RotateKeyRequest;
  *
  * <p>A client has one session. If the lease of the session ends, the state is {@link State#JEOPARDY}: another client may already
  * have the locks. Calls then wait until the client has found a master again, or until the session has expired.
+ * {@link ReconnectingLockClient} then opens the next session.
  *
  * <p>A name is a path such as {@code jobs/report}, or {@code /ls/CELL/jobs/report} with the name of the cell or {@code local}.
  */
@@ -61,16 +62,18 @@ public final class LockClient implements AutoCloseable {
     private final NodeCalls nodes;
     private final Acquisitions locks;
     private final Set<Observation<?>> observations = ConcurrentHashMap.newKeySet();
+    private final Duration lease;
+
+    /** These run on the thread that notices a change of the state, so none of them runs code of the application. */
     private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
+
     private final ClientTasks background = new ClientTasks("synod-lock-events");
 
     /** Releases locks and closes nodes. A listener may wait for that. */
     private final ClientTasks releases = new ClientTasks("synod-lock-releases");
 
-    /** Reports changes of the state. Other tasks can wait for a master, and must not delay the report of jeopardy. */
-    private final ClientTasks notifications = new ClientTasks("synod-lock-state");
-
     private LockClient(LockClientSettings settings) throws InterruptedException {
+        this.lease = settings.lease();
         this.channels = new MasterChannels(settings);
         GrpcCalls port = new GrpcCalls(channels);
         SessionClient<FileState> client = null;
@@ -154,18 +157,36 @@ public final class LockClient implements AutoCloseable {
         return Duration.ofNanos(session.leftNanos());
     }
 
-    /** Calls a listener after each change of the state, on a thread of this client. */
-    public void listen(Consumer<State> listener) {
-        listeners.add(listener);
+    Duration lease() {
+        return lease;
     }
 
-    /** Removes a listener. */
-    void ignore(Consumer<State> listener) {
-        listeners.remove(listener);
+    boolean hasEnded() {
+        return !session.state().isOpen();
+    }
+
+    /** Calls a listener after each change of the state, in order. Each listener has its own thread, so it can delay only itself. */
+    public void listen(Consumer<State> listener) {
+        ClientTasks own = new ClientTasks("synod-lock-state");
+        listeners.add(state -> {
+            own.add(() -> listener.accept(state));
+            if (state == State.EXPIRED || state == State.CLOSED) {
+                own.close();
+            }
+        });
+    }
+
+    /** Runs an action that does not block after each change of the state, until the result is run. */
+    Runnable signal(Runnable action) {
+        Consumer<State> listener = state -> action.run();
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
     }
 
     /**
      * Acquires an exclusive lock, and waits for it without a limit. Clients get the lock in the order of their requests.
+     *
+     * <p>Locks are not reentrant. A thread that requests a lock that it holds waits for itself, and the client logs a warning.
      *
      * @param name the path of the lock, such as {@code jobs/cleaner}. The client creates missing nodes, and the master deletes them when they are no longer used
      * @throws SessionExpiredException if the session ends meanwhile
@@ -316,18 +337,24 @@ public final class LockClient implements AutoCloseable {
      * @return ends the observation
      */
     public AutoCloseable observe(String name, Consumer<Optional<FileState>> listener) {
-        String path = path(name);
+        return watchFile(path(name), listener)::run;
+    }
+
+    Runnable watchFile(String path, Consumer<Optional<FileState>> listener) {
         return start(new Observation<>(path, () -> nodes.observe(path), listener));
     }
 
     /** Observes the nodes in a directory, as {@link #observe} does for a file. This does not keep ephemeral nodes. */
     public AutoCloseable observeChildren(String name, Consumer<List<NodeMetadata>> listener) {
-        String path = path(name);
+        return watchChildren(path(name), listener)::run;
+    }
+
+    Runnable watchChildren(String path, Consumer<List<NodeMetadata>> listener) {
         return start(new Observation<List<NodeMetadata>>(
                 path, () -> nodes.observe(path).isPresent() ? nodes.list(path) : List.of(), listener));
     }
 
-    private AutoCloseable start(Observation<?> observation) {
+    private Runnable start(Observation<?> observation) {
         observations.add(observation);
         background.add(observation::refresh);
         return () -> observations.remove(observation);
@@ -392,8 +419,6 @@ public final class LockClient implements AutoCloseable {
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
-        // The listeners still learn the last state.
-        notifications.close();
         background.close();
         releases.close();
         channels.close();
@@ -413,7 +438,7 @@ public final class LockClient implements AutoCloseable {
 
         @Override
         public void onState(SessionState state) {
-            listeners.forEach(listener -> notifications.add(() -> listener.accept(publicState(state))));
+            listeners.forEach(listener -> listener.accept(publicState(state)));
         }
     }
 }

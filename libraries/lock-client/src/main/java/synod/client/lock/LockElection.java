@@ -1,29 +1,58 @@
 package synod.client.lock;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.client.lock.LockServiceException.Reason;
 
 /**
  * Takes part in the election of a leader. The leader holds an exclusive lock, and its address is the content of the lock's file.
- * Others find it with {@link #leader}, or observe the file with {@link LockClient#observe}.
+ * Others find it with {@link #leader}, or observe the file with {@link ReconnectingLockClient#observe}.
+ *
+ * <p>Start an election with {@link ReconnectingLockClient#elect}, which survives the expiry of a session.
  */
 public final class LockElection implements AutoCloseable {
-    /** Learns about the own leadership. The methods are called one after the other. */
+    /** Refusals that another attempt would get too. */
+    private static final Set<Reason> LASTING = Set.of(
+            Reason.NO_PERMISSION,
+            Reason.BAD_NAME,
+            Reason.BAD_ARGUMENT,
+            Reason.NO_DIRECTORY,
+            Reason.TOO_LONG,
+            Reason.UNKNOWN_CELL);
+
+    /**
+     * Learns about the own leadership. A candidate is elected again only after all its earlier calls have returned. If they still
+     * run one lease after the leadership was lost, the lock goes to the next candidate.
+     */
     public interface Listener {
         /**
-         * This client is the leader now.
+         * This client is the leader now, until {@link #onLost}. The method may return at once, or do the work of the leader: it has a
+         * thread of its own, which is interrupted as soon as the leadership ends. An exception ends the leadership,
+         * and so does closing the lock.
          *
          * @param lock has the sequencer and the fence for the requests of the leader
          */
         void onElected(HeldLock lock);
 
-        /** This client must stop to act as the leader. It may become the leader again. */
+        /**
+         * This client must stop to act as the leader. It may become the leader again.
+         *
+         * <p>If {@link #onElected} still runs 100 ms after its interrupt, this method is called concurrently, and once more after
+         * {@code onElected} has returned.
+         */
         void onLost();
 
-        /** This client has left the election before it was elected. By default, all reasons except the end of the session are thrown. */
+        /**
+         * This client has left the election for good: the master has refused it, or the session of {@link #join} has ended. By
+         * default, all reasons except the end of the session are thrown.
+         */
         default void onFailed(LockServiceException failure) {
             if (!(failure instanceof SessionExpiredException)) {
                 throw failure;
@@ -31,35 +60,55 @@ public final class LockElection implements AutoCloseable {
         }
     }
 
-    private final LockClient client;
+    /** Supplies the session for each request of the lock. */
+    interface Sessions {
+        LockClient await() throws InterruptedException;
+    }
+
+    private final Sessions sessions;
+    private final boolean rejoins;
     private final String name;
     private final String address;
     private final Listener listener;
-    private final Consumer<LockClient.State> observer = this::onState;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = new Thread(this::run, "synod-lock-election");
-    private @Nullable HeldLock lock;
-    private boolean isLeader;
+    private final Consumer<LockElection> onEnd;
+    private final Semaphore changes = new Semaphore(0);
 
-    private LockElection(LockClient client, String name, String address, Listener listener) {
-        this.client = client;
+    /** Runs no callback while it holds the lock, so it always notices the end of the lease. */
+    private final Thread thread = ClientTasks.daemon(this::run, "synod-lock-election");
+
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile @Nullable LeaderTerm lastTerm;
+
+    /** @param rejoins true to queue again after a failure that can pass */
+    LockElection(
+            Sessions sessions,
+            boolean rejoins,
+            String name,
+            String address,
+            Listener listener,
+            Consumer<LockElection> onEnd) {
+        this.sessions = sessions;
+        this.rejoins = rejoins;
         this.name = name;
         this.address = address;
         this.listener = listener;
-        thread.setDaemon(true);
+        this.onEnd = onEnd;
     }
 
     /**
-     * Takes part in an election until the result is closed, or until the session of the client expires.
+     * Takes part in an election until the result is closed, the session of the client expires, or {@link Listener#onElected} throws an
+     * exception. {@link ReconnectingLockClient#elect} continues in the last two cases.
      *
      * @param name the path of the lock, such as {@code leaders/billing}
      * @param address the text that others get, usually the host and the port of this process
      */
     public static LockElection join(LockClient client, String name, String address, Listener listener) {
-        LockElection election = new LockElection(client, name, address, listener);
-        client.listen(election.observer);
-        election.thread.start();
-        return election;
+        return new LockElection(() -> client, false, name, address, listener, ended -> {}).start();
+    }
+
+    LockElection start() {
+        thread.start();
+        return this;
     }
 
     /** Returns the address of the leader that was elected last. It may have failed since. Empty if there was none. */
@@ -68,15 +117,10 @@ public final class LockElection implements AutoCloseable {
     }
 
     private void run() {
-        try (HeldLock held =
-                client.acquire(name, LockOptions.EXCLUSIVE.withFence(), null).orElseThrow()) {
-            publish(held);
-            try {
-                set(held);
-                closed.await();
-            } finally {
-                // The application must stop before the next leader can begin.
-                set(null);
+        try {
+            RetryPauses pauses = new RetryPauses();
+            while (!isClosed.get() && takeTurn(sessions.await())) {
+                pauses.pause();
             }
         } catch (InterruptedException e) {
             // The application does not take part any longer.
@@ -84,11 +128,106 @@ public final class LockElection implements AutoCloseable {
         } catch (LockServiceException e) {
             listener.onFailed(e);
         } finally {
-            client.ignore(observer);
+            onEnd.accept(this);
         }
     }
 
-    private void publish(HeldLock held) throws InterruptedException {
+    /** Waits for the lock, and leads while it is held. Returns true if the candidate queues again. */
+    private boolean takeTurn(LockClient client) throws InterruptedException {
+        Throwable thrown;
+        boolean hasResigned;
+        Runnable stopSignals = client.signal(changes::release);
+        try (HeldLock held =
+                client.acquire(name, LockOptions.EXCLUSIVE.withFence(), null).orElseThrow()) {
+            held.onRelease(changes::release);
+            publish(client, held);
+            thrown = hold(client, held);
+            hasResigned = held.isReleased();
+        } catch (LockServiceException e) {
+            if (!rejoins || LASTING.contains(e.reason())) {
+                throw e;
+            }
+            if (!(e instanceof SessionExpiredException)) {
+                ClientLog.warn("the candidate for " + name + " tries again: " + e.getMessage(), null);
+            }
+            return true;
+        } finally {
+            stopSignals.run();
+            awaitCallbacks();
+        }
+        if (thrown == null) {
+            // After an expiry, the next request for the lock reports it.
+            return rejoins || (!hasResigned && client.state() != LockClient.State.CLOSED);
+        }
+        if (rejoins) {
+            ClientLog.warn("onElected has failed, so the leader of " + name + " has resigned and queues again", thrown);
+        } else if (thrown instanceof LockServiceException refusal) {
+            throw refusal;
+        } else {
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+        }
+        return rejoins;
+    }
+
+    /** Leads whenever the session is safe, because the lock survives jeopardy. Returns the exception of {@code onElected}, if any. */
+    private @Nullable Throwable hold(LockClient client, HeldLock held) throws InterruptedException {
+        try {
+            while (!isClosed.get() && !client.hasEnded() && !held.isReleased()) {
+                if (!held.isHeld()) {
+                    awaitChange(client.lease());
+                    continue;
+                }
+                LeaderTerm term = lead(client, held);
+                if (!term.stopsWithin(client.lease())) {
+                    ClientLog.warn(
+                            "a callback of the former leader of " + name
+                                    + " still blocks. The candidate gives up the lock, and waits for it to return",
+                            null);
+                    return term.failure();
+                }
+                if (term.failure() != null) {
+                    return term.failure();
+                }
+            }
+            return null;
+        } finally {
+            if (isClosed.get()) {
+                // The application must stop before the next leader can begin.
+                awaitCallbacks();
+            }
+        }
+    }
+
+    /** Runs one term, and returns it when it has ended. */
+    private LeaderTerm lead(LockClient client, HeldLock held) throws InterruptedException {
+        LeaderTerm term = new LeaderTerm(held, listener, changes::release);
+        lastTerm = term;
+        term.begin();
+        try {
+            while (!isClosed.get() && held.isHeld() && term.failure() == null) {
+                // The thread of the session may hang in a DNS lookup when the lease ends.
+                awaitChange(client.leaseLeft());
+            }
+        } finally {
+            term.end();
+        }
+        return term;
+    }
+
+    private void awaitChange(Duration limit) throws InterruptedException {
+        if (changes.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            changes.drainPermits();
+        }
+    }
+
+    private void awaitCallbacks() {
+        LeaderTerm term = lastTerm;
+        if (term != null) {
+            term.awaitStop();
+        }
+    }
+
+    private void publish(LockClient client, HeldLock held) throws InterruptedException {
         while (true) {
             try (NodeHandle file = client.open(name, OpenMode.EXISTING)) {
                 // A late copy of this write must not replace the address of the next leader.
@@ -96,41 +235,31 @@ public final class LockElection implements AutoCloseable {
                 file.write(address.getBytes(StandardCharsets.UTF_8));
                 return;
             } catch (LockServiceException e) {
-                if (e.reason() != LockServiceException.Reason.UNKNOWN_OUTCOME) {
+                if (e.reason() != Reason.UNKNOWN_OUTCOME) {
                     throw e;
                 }
             }
         }
     }
 
-    private synchronized void set(@Nullable HeldLock held) {
-        lock = held;
-        update();
-    }
-
-    private void onState(LockClient.State state) {
-        update();
-    }
-
-    private synchronized void update() {
-        HeldLock held = lock;
-        boolean isNowLeader = held != null && held.isHeld();
-        if (held != null && isNowLeader && !isLeader) {
-            isLeader = true;
-            listener.onElected(held);
-        } else if (!isNowLeader && isLeader) {
-            isLeader = false;
-            listener.onLost();
+    /** Leaves the election without waiting. */
+    void leave() {
+        if (!isClosed.getAndSet(true)) {
+            thread.interrupt();
         }
     }
 
-    /** Leaves the election. If this client is the leader, the next candidate follows at once. */
+    /** Returns true if the caller is the listener. The election cannot end before it returns. */
+    boolean isCalledBack() {
+        LeaderTerm term = lastTerm;
+        return thread.equals(Thread.currentThread()) || (term != null && term.runsOn(Thread.currentThread()));
+    }
+
+    /** Leaves the election. If this client is the leader, the next candidate follows as soon as the callbacks have returned. */
     @Override
     public void close() {
-        closed.countDown();
-        thread.interrupt();
-        if (Thread.holdsLock(this)) {
-            // The caller is the listener, and the thread cannot end before it returns.
+        leave();
+        if (isCalledBack()) {
             return;
         }
         try {

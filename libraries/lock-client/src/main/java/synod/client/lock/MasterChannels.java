@@ -31,6 +31,7 @@ final class MasterChannels implements AutoCloseable {
 
     MasterChannels(LockClientSettings settings) {
         this.settings = settings;
+        GrpcProviders.registerMissing();
     }
 
     /** Uses only the API that all transports of gRPC have, so that the application can choose one. */

@@ -1,0 +1,17 @@
+package synod.client.lock;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Exponential backoff with jitter, so that a lasting failure floods neither the master nor the log. For one thread. */
+final class RetryPauses {
+    private static final long FIRST_MILLIS = 500;
+    private static final long MAX_MILLIS = 5_000;
+
+    private long millis = FIRST_MILLIS;
+
+    void pause() throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextLong(millis / 2, millis));
+        millis = Math.min(2 * millis, MAX_MILLIS);
+    }
+}
