@@ -30,7 +30,8 @@ import synod.wire.zookeeper.KeeperFlag;
  * <p>If the {@link Servers} have a chroot, all paths of calls, replies, errors and events are relative to it. A path that does
  * not begin with a slash then causes an {@link IllegalArgumentException}.
  *
- * <p>Thread-safe. The client calls the listener on its own thread, so the listener must not wait for replies.
+ * <p>Thread-safe. The client calls the listener on its own thread, so the listener must not block or wait for replies. That
+ * thread also sends the pings, and notices a lost connection.
  *
  * <p>{@link #call} has a budget: all calls together get one retry for ten calls, and one in each second. {@link #send} repeats nothing,
  * so it suits several requests in a fixed order.
@@ -115,7 +116,7 @@ public final class Client implements AutoCloseable {
             Servers servers, Transport transport, int timeoutMillis, List<Auth> auths, Listener listener)
             throws InterruptedException {
         Client client = new Client(servers, transport, timeoutMillis, auths, listener);
-        Thread thread = new Thread(client::run, "synod-client");
+        Thread thread = new Thread(null, client::run, "synod-client", 0, false);
         thread.setDaemon(true);
         thread.start();
         try {

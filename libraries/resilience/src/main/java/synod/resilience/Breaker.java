@@ -1,14 +1,6 @@
 package synod.resilience;
 
-import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Circuit breaker: stops calls to a service that fails or is slow, and probes it from time to time.
  *
- * <p>The windows and the state machine are those of resilience4j. This class adds:
+ * <p>It counts results in a sliding window with one bucket for each second. Besides the usual states, it has:
  *
  * <ul>
  *   <li>random waits that double while the probes fail
@@ -33,16 +25,19 @@ public final class Breaker {
     private static final double WAIT_SPREAD = 0.2;
     private static final Duration MIN_PROBE_TIME = Duration.ofSeconds(5);
 
-    // resilience4j measures slow calls by their duration. Commands with different timeouts share a breaker, so the
-    // command decides, and reports one of these durations.
-    private static final Duration SLOW_LIMIT = Duration.ofMillis(1);
-    private static final long SLOW_MILLIS = 2;
+    // The counters of the window.
+    private static final int CALLS = 0;
+    private static final int FAILED = 1;
+    private static final int SLOW = 2;
 
     private final String name;
     private final BreakerSettings settings;
     private final Environment environment;
     private final Consumer<BreakerChange> listener;
-    private final CircuitBreaker machine;
+    private final long startNanos;
+
+    private BreakerState state = BreakerState.CLOSED;
+    private RollingCounts window;
 
     /** Number of the current state. A result counts only in the state in which its call started. */
     private long generation;
@@ -63,23 +58,18 @@ public final class Breaker {
         this.settings = settings;
         this.environment = environment;
         this.listener = listener;
-        this.closedSinceNanos = environment.nanoTime();
-        this.machine = CircuitBreaker.of(
-                name,
-                CircuitBreakerConfig.custom()
-                        .slidingWindowType(SlidingWindowType.TIME_BASED)
-                        .slidingWindowSize((int) settings.window().toSeconds())
-                        // The lock-free window of resilience4j 2.4.0 ignores the clock below.
-                        .slidingWindowSynchronizationStrategy(SlidingWindowSynchronizationStrategy.SYNCHRONIZED)
-                        .clock(new MonotonicClock(environment))
-                        .minimumNumberOfCalls(settings.minCalls())
-                        .failureRateThreshold(settings.failurePercent())
-                        .slowCallRateThreshold(settings.slowPercent())
-                        .slowCallDurationThreshold(SLOW_LIMIT)
-                        .permittedNumberOfCallsInHalfOpenState(settings.probes())
-                        .waitIntervalFunctionInOpenState(attempt -> nextWaitMillis())
-                        .writableStackTraceEnabled(false)
-                        .build());
+        this.startNanos = environment.nanoTime();
+        this.closedSinceNanos = startNanos;
+        this.window = emptyWindow();
+    }
+
+    private RollingCounts emptyWindow() {
+        return new RollingCounts(
+                ageNanos(), TimeUnit.SECONDS.toNanos(1), (int) settings.window().toSeconds(), SLOW + 1);
+    }
+
+    private long ageNanos() {
+        return environment.nanoTime() - startNanos;
     }
 
     /** Permission for one attempt. */
@@ -94,32 +84,6 @@ public final class Breaker {
         }
     }
 
-    /** Monotonic time for resilience4j, so that changes of the wall clock have no effect. */
-    private static final class MonotonicClock extends Clock {
-        private final Environment environment;
-        private final long startNanos;
-
-        MonotonicClock(Environment environment) {
-            this.environment = environment;
-            this.startNanos = environment.nanoTime();
-        }
-
-        @Override
-        public Instant instant() {
-            return Instant.ofEpochSecond(0, environment.nanoTime() - startNanos);
-        }
-
-        @Override
-        public ZoneId getZone() {
-            return ZoneOffset.UTC;
-        }
-
-        @Override
-        public Clock withZone(ZoneId zone) {
-            throw new UnsupportedOperationException("this clock has no time zone");
-        }
-    }
-
     /** Returns the name of the breaker. */
     public String name() {
         return name;
@@ -127,7 +91,7 @@ public final class Breaker {
 
     /** Returns the current state. */
     public synchronized BreakerState state() {
-        return BreakerState.valueOf(machine.getState().name());
+        return state;
     }
 
     /** Returns the time until the first probe, or zero if the breaker does not wait. */
@@ -143,23 +107,23 @@ public final class Breaker {
 
     /** Lets no call pass until {@link #reset}. */
     public void forceOpen() {
-        change(machine::transitionToForcedOpenState);
+        change(() -> state = BreakerState.FORCED_OPEN);
     }
 
     /** Lets all calls pass and counts nothing until {@link #reset}. */
     public void disable() {
-        change(machine::transitionToDisabledState);
+        change(() -> state = BreakerState.DISABLED);
     }
 
     /** Lets all calls pass and counts their results until {@link #reset}. */
     public void countOnly() {
-        change(machine::transitionToMetricsOnlyState);
+        change(() -> state = BreakerState.METRICS_ONLY);
     }
 
     /** Closes the breaker with an empty window and full concurrency. */
     public void reset() {
         change(() -> {
-            machine.reset();
+            close();
             isWarm = true;
             openingsInARow = 0;
         });
@@ -178,7 +142,7 @@ public final class Breaker {
         change(() -> {
             long now = environment.nanoTime();
             BreakerState before = state();
-            if (machine.tryAcquirePermission()) {
+            if (admits(now)) {
                 boolean isNewState = before != state();
                 long limit = Math.max(2 * timeoutNanos, MIN_PROBE_TIME.toNanos());
                 pass[0] = new Pass(isNewState ? generation + 1 : generation, now + limit);
@@ -188,6 +152,13 @@ public final class Breaker {
             }
         });
         return pass[0];
+    }
+
+    private boolean admits(long now) {
+        if (state == BreakerState.OPEN && now - openUntilNanos > 0) {
+            state = BreakerState.HALF_OPEN;
+        }
+        return state == BreakerState.HALF_OPEN ? probes.size() + probeResults < settings.probes() : !state.isOpen();
     }
 
     /** Counts the result of an attempt. */
@@ -200,12 +171,8 @@ public final class Breaker {
     }
 
     /** Ends an attempt whose result says nothing about the service. Another call can take the place of a probe. */
-    void giveBack(Pass pass) {
-        change(() -> {
-            if (use(pass)) {
-                machine.releasePermission();
-            }
-        });
+    synchronized void giveBack(Pass pass) {
+        use(pass);
     }
 
     /** Returns the share of the full concurrency that the breaker allows. It is below 1 after the breaker has closed. */
@@ -227,36 +194,37 @@ public final class Breaker {
     }
 
     private void count(boolean isFailed, boolean isSlow) {
-        boolean isProbe = state() == BreakerState.HALF_OPEN;
-        long duration = isSlow ? SLOW_MILLIS : 0;
-        if (isProbe) {
+        if (state == BreakerState.HALF_OPEN) {
             probeResults++;
             failedProbes += isFailed ? 1 : 0;
             slowProbes += isSlow ? 1 : 0;
-        }
-        if (isFailed) {
-            machine.onError(duration, TimeUnit.MILLISECONDS, new FailedCallException());
-        } else {
-            machine.onSuccess(duration, TimeUnit.MILLISECONDS);
-        }
-        if (isProbe && state() == BreakerState.HALF_OPEN) {
             decideEarly();
+        } else if (state == BreakerState.CLOSED) {
+            long age = ageNanos();
+            window.add(age, CALLS, 1);
+            window.add(age, FAILED, isFailed ? 1 : 0);
+            window.add(age, SLOW, isSlow ? 1 : 0);
+            long[] totals = window.totals(age);
+            if (totals[CALLS] >= settings.minCalls() && isUnhealthy(totals[CALLS], totals[FAILED], totals[SLOW])) {
+                open();
+            }
         }
     }
 
     /** Leaves the half-open state if the results of the other probes cannot change the decision. */
     private void decideEarly() {
-        int open = settings.probes() - probeResults;
-        if (isAbove(failedProbes, settings.failurePercent()) || isAbove(slowProbes, settings.slowPercent())) {
-            machine.transitionToOpenState();
-        } else if (!isAbove(failedProbes + open, settings.failurePercent())
-                && !isAbove(slowProbes + open, settings.slowPercent())) {
-            machine.transitionToClosedState();
+        // As in the closed state, minCalls results are enough.
+        int total = probeResults >= settings.minCalls() ? probeResults : settings.probes();
+        int missing = total - probeResults;
+        if (isUnhealthy(total, failedProbes, slowProbes)) {
+            open();
+        } else if (!isUnhealthy(total, failedProbes + missing, slowProbes + missing)) {
+            close();
         }
     }
 
-    private boolean isAbove(int count, int percent) {
-        return count * 100 >= percent * settings.probes();
+    private boolean isUnhealthy(long calls, long failed, long slow) {
+        return failed * 100 >= calls * settings.failurePercent() || slow * 100 >= calls * settings.slowPercent();
     }
 
     private void failOverdueProbes() {
@@ -272,8 +240,12 @@ public final class Breaker {
         return probes.isEmpty() ? List.of() : List.copyOf(probes);
     }
 
-    /** Computes the wait of an opening. resilience4j calls this method once each time the breaker opens. */
-    private long nextWaitMillis() {
+    private void close() {
+        state = BreakerState.CLOSED;
+        window = emptyWindow();
+    }
+
+    private void open() {
         long now = environment.nanoTime();
         if (state() == BreakerState.CLOSED
                 && now - closedSinceNanos >= settings.window().toNanos()) {
@@ -286,7 +258,7 @@ public final class Breaker {
         // Processes that lost the same service must not all probe it at the same time.
         waitMillis = Math.max(1, Math.round(wait * (1 + WAIT_SPREAD * (2 * environment.random() - 1))));
         openUntilNanos = now + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        return waitMillis;
+        state = BreakerState.OPEN;
     }
 
     /** Runs an action, and reports a change of the state that it causes. */
@@ -309,10 +281,11 @@ public final class Breaker {
         int failed = failedProbes;
         int slow = slowProbes;
         if (from == BreakerState.CLOSED && to == BreakerState.OPEN) {
-            CircuitBreaker.Metrics window = machine.getMetrics();
-            calls = window.getNumberOfBufferedCalls();
-            failed = window.getNumberOfFailedCalls();
-            slow = window.getNumberOfSlowCalls();
+            // An earlier time leaves the window as it was at the decision.
+            long[] totals = window.totals(0);
+            calls = (int) totals[CALLS];
+            failed = (int) totals[FAILED];
+            slow = (int) totals[SLOW];
         }
         generation++;
         probes.removeIf(probe -> probe.generation != generation);
@@ -325,14 +298,5 @@ public final class Breaker {
         }
         Duration wait = to == BreakerState.OPEN ? Duration.ofMillis(waitMillis) : Duration.ZERO;
         return new BreakerChange(name, from, to, calls, failed, slow, wait);
-    }
-
-    /** Reason for resilience4j, which needs an exception for each failure. */
-    private static final class FailedCallException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        FailedCallException() {
-            super("the call failed", null, false, false);
-        }
     }
 }

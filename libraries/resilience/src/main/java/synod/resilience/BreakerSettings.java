@@ -42,7 +42,7 @@ public record BreakerSettings(
     /** Checks the values. */
     public BreakerSettings {
         check(
-                !window.isZero() && window.equals(Duration.ofSeconds(window.toSeconds())),
+                window.toSeconds() >= 1 && window.equals(Duration.ofSeconds(window.toSeconds())),
                 "window must be whole seconds");
         check(minCalls >= 1, "minCalls must be positive");
         check(failurePercent >= 1 && failurePercent <= 100, "failurePercent must be 1 to 100");

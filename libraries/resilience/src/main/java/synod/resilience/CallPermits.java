@@ -1,11 +1,9 @@
 package synod.resilience;
 
-import io.github.resilience4j.bulkhead.Bulkhead;
-import io.github.resilience4j.bulkhead.BulkheadConfig;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the calls of one command that are in progress at the same time. A call that finds no permit does not wait. */
@@ -13,7 +11,7 @@ final class CallPermits {
     /** Limit for the attempts that still run after they have lost their permit. Each of them blocks a thread. */
     static final int MAX_ABANDONED = 1_000;
 
-    private final Bulkhead bulkhead;
+    private final AtomicInteger taken = new AtomicInteger();
     private final int max;
     private final @Nullable AdaptiveLimit adaptive;
     private volatile boolean wasRefused;
@@ -24,32 +22,19 @@ final class CallPermits {
 
     private int abandoned;
 
-    CallPermits(String name, int max, @Nullable AdaptiveLimit adaptive) {
+    CallPermits(int max, @Nullable AdaptiveLimit adaptive) {
         this.max = max;
         this.adaptive = adaptive;
-        this.bulkhead = Bulkhead.of(
-                name,
-                BulkheadConfig.custom()
-                        .maxConcurrentCalls(max)
-                        .maxWaitDuration(Duration.ZERO)
-                        .writableStackTraceEnabled(false)
-                        .build());
     }
 
     /** Takes a permit, unless the calls in progress use up the given share of all permits. */
     boolean tryTake(double share) {
-        if (!bulkhead.tryAcquirePermission()) {
-            return false;
-        }
-        if (running() > Math.ceil(limit() * share)) {
-            bulkhead.releasePermission();
-            return false;
-        }
-        return true;
+        double allowed = Math.ceil(limit() * share);
+        return taken.getAndUpdate(count -> count < allowed ? count + 1 : count) < allowed;
     }
 
     void giveBack() {
-        bulkhead.releasePermission();
+        taken.decrementAndGet();
     }
 
     /** A permit in the hands of an attempt. */
@@ -97,7 +82,7 @@ final class CallPermits {
     }
 
     int running() {
-        return max - bulkhead.getMetrics().getAvailableConcurrentCalls();
+        return taken.get();
     }
 
     double limit() {

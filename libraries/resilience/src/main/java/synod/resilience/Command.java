@@ -38,7 +38,7 @@ public sealed class Command<A, R> permits AsyncCommand {
      */
     public CallResult<R> call(A argument) {
         if (Thread.currentThread().isInterrupted()) {
-            // The bulkhead gives such a thread no permit, which would look like overload.
+            // The caller would not wait for the answer, so a write must not start.
             throw new CommandException(name(), CallOutcome.CANCELLED, 0, false, null);
         }
         // Later attempts and the fallback may block, so they run on this thread and not on that of a timer.

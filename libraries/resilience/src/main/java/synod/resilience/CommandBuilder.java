@@ -1,6 +1,8 @@
 package synod.resilience;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Definition of a command. {@link #calls} or {@link #starts} completes it. */
 public final class CommandBuilder<A, R> {
     private static final int MAX_ATTEMPTS = 3;
+    private static final int DEFAULT_CONCURRENT = 10;
+    private static final int DEFAULT_LAST_GOOD = 1_000;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
 
     private final Commands commands;
@@ -24,7 +28,10 @@ public final class CommandBuilder<A, R> {
     private boolean isWrite;
     private boolean isIdempotent;
     private boolean hasThreads;
-    private int maxConcurrent = 10;
+    private int maxConcurrent = DEFAULT_CONCURRENT;
+    private @Nullable Integer maxFallbacks;
+    private int maxLastGood = DEFAULT_LAST_GOOD;
+    private final List<ContextPropagator> propagators = new ArrayList<>();
     private @Nullable Fallback<A, R> fallback;
     private Duration lastGood = Duration.ZERO;
     private @Nullable AsyncCode<A, R> otherServer;
@@ -116,10 +123,13 @@ public final class CommandBuilder<A, R> {
 
     /** Sets the maximum number of attempts in progress. The default is 10. Further calls fail at once. */
     public CommandBuilder<A, R> maxConcurrent(int calls) {
-        if (calls < 1) {
-            throw new IllegalArgumentException("maxConcurrent must be positive");
-        }
-        maxConcurrent = calls;
+        maxConcurrent = positive("maxConcurrent", calls);
+        return this;
+    }
+
+    /** Sets the maximum number of fallbacks in progress. The default is the maximum number of attempts, and at least 10. */
+    public CommandBuilder<A, R> maxConcurrentFallbacks(int calls) {
+        maxFallbacks = positive("maxConcurrentFallbacks", calls);
         return this;
     }
 
@@ -183,10 +193,19 @@ public final class CommandBuilder<A, R> {
      * Runs each attempt on a thread of its own, so that the caller returns at the timeout even if the code ignores the interrupt,
      * as a read from a socket does.
      *
-     * <p>The code does not see the thread-local variables of the caller.
+     * <p>The code does not see the thread-local variables of the caller, except those that you {@link #propagate}.
      */
     public CommandBuilder<A, R> onOwnThread() {
         hasThreads = true;
+        return this;
+    }
+
+    /**
+     * Passes a context of the caller to each attempt, hedge and fallback of its call, on whichever thread they run. Call it once for
+     * each kind of context. Joined reads run in the context of their first caller.
+     */
+    public CommandBuilder<A, R> propagate(ContextPropagator propagator) {
+        propagators.add(propagator);
         return this;
     }
 
@@ -205,8 +224,8 @@ public final class CommandBuilder<A, R> {
     /**
      * Supplies a value when the call has failed.
      *
-     * <p>It does not run after {@link CallOutcome#BAD_REQUEST} and {@link CallOutcome#CANCELLED}. If it throws an exception, or if 10
-     * calls are in it already, the caller gets the {@link CommandException}.
+     * <p>It does not run after {@link CallOutcome#BAD_REQUEST} and {@link CallOutcome#CANCELLED}. If it throws an exception, or if
+     * {@link #maxConcurrentFallbacks} calls are in it already, the caller gets the {@link CommandException}.
      */
     public CommandBuilder<A, R> fallback(Fallback<A, R> code) {
         fallback = code;
@@ -220,6 +239,12 @@ public final class CommandBuilder<A, R> {
      * <p>The command keeps the answers for the last 1,000 arguments. They go before a {@link #fallback(Fallback)}.
      */
     public CommandBuilder<A, R> fallbackToLastGood(Duration maxAge) {
+        return fallbackToLastGood(maxAge, DEFAULT_LAST_GOOD);
+    }
+
+    /** Does the same as {@link #fallbackToLastGood(Duration)}, and keeps the answers for this number of arguments. */
+    public CommandBuilder<A, R> fallbackToLastGood(Duration maxAge, int maxArguments) {
+        maxLastGood = positive("maxArguments", maxArguments);
         lastGood = positive(maxAge);
         return this;
     }
@@ -266,13 +291,15 @@ public final class CommandBuilder<A, R> {
 
     private Work<A, R> onThread(BlockingCode<A, R> code) {
         Environment environment = commands.environment();
+        List<ContextPropagator> chosen = List.copyOf(propagators);
         return argument -> {
+            CallerContext context = CallerContext.capture(chosen);
             ThreadCall<R> answer = new ThreadCall<>();
             Duration left = Deadline.remaining();
             long nanos = left == null ? Long.MAX_VALUE / 2 : left.toNanos();
             boolean isRetried = Deadline.isRetriedOutside();
-            environment.execute(
-                    () -> answer.run(() -> Deadline.call(environment, nanos, isRetried, () -> code.call(argument))));
+            environment.execute(() -> answer.run(
+                    () -> Deadline.call(environment, nanos, isRetried, () -> context.call(() -> code.call(argument)))));
             return answer;
         };
     }
@@ -304,8 +331,10 @@ public final class CommandBuilder<A, R> {
                 isIdempotent,
                 hasThreads,
                 limit,
+                maxFallbacks != null ? maxFallbacks : Math.max(DEFAULT_CONCURRENT, limit),
                 isIdempotent ? MAX_ATTEMPTS : 1,
-                isNotExecuted);
+                isNotExecuted,
+                List.copyOf(propagators));
         CommandStats stats = new CommandStats(environment);
         Breaker guard = breaker == null ? null : new Breaker(name, breaker, environment, commands::report);
         AsyncCode<A, R> second = otherServer;
@@ -316,13 +345,13 @@ public final class CommandBuilder<A, R> {
                 isBlocking,
                 guard,
                 commands.budget(group),
-                new CallPermits(
-                        name, limit, limitRule != null ? new AdaptiveLimit(limitRule, environment.nanoTime()) : null),
+                new CallPermits(limit, limitRule != null ? new AdaptiveLimit(limitRule, environment.nanoTime()) : null),
                 stats,
                 new DeadlineRule(environment, stats),
                 fallback == null && lastGood.isZero()
                         ? null
-                        : new GuardedFallback<>(name, environment, stats, fallback, lastGood),
+                        : new GuardedFallback<>(
+                                environment, stats, fallback, lastGood, maxLastGood, settings.maxFallbacks()),
                 second == null
                         ? null
                         : new HedgeRule<>(
@@ -333,6 +362,13 @@ public final class CommandBuilder<A, R> {
                 copy == null ? null : new SharedCalls<>(stats, copy),
                 versions,
                 isCached);
+    }
+
+    private static int positive(String setting, int value) {
+        if (value < 1) {
+            throw new IllegalArgumentException(setting + " must be positive");
+        }
+        return value;
     }
 
     private static Duration positive(Duration duration) {

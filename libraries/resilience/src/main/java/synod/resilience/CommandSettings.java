@@ -1,6 +1,7 @@
 package synod.resilience;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param isIdempotent the command may run twice
  * @param hasThreads each attempt runs on a thread of its own
  * @param maxConcurrent limit for the attempts in progress
+ * @param maxFallbacks limit for the fallbacks in progress
  * @param maxAttempts limit for the attempts of one call
  * @param isNotExecuted accepts the errors that prove that the request had no effect
  */
@@ -28,8 +30,10 @@ record CommandSettings(
         boolean isIdempotent,
         boolean hasThreads,
         int maxConcurrent,
+        int maxFallbacks,
         int maxAttempts,
-        Predicate<Throwable> isNotExecuted) {
+        Predicate<Throwable> isNotExecuted,
+        List<ContextPropagator> propagators) {
     /** Returns true unless the application has declared a read. A command without any mark may be a payment. */
     boolean mayWrite() {
         return isWrite || !isIdempotent;

@@ -25,6 +25,7 @@ final class Execution<A, R> {
     private final CommandParts<A, R> command;
     private final A argument;
     private final Executor runner;
+    private final CallerContext context;
     private final long startNanos;
     private final long deadlineNanos;
     private final boolean mayRetry;
@@ -43,6 +44,7 @@ final class Execution<A, R> {
         this.command = command;
         this.argument = argument;
         this.runner = runner;
+        this.context = CallerContext.capture(command.settings().propagators());
         this.startNanos = command.environment().nanoTime();
         long left = Deadline.currentNanos();
         this.deadlineNanos = left == Long.MAX_VALUE ? startNanos + Long.MAX_VALUE / 2 : startNanos + left;
@@ -232,7 +234,7 @@ final class Execution<A, R> {
         runner.execute(() -> {
             CallResult<R> value;
             try {
-                value = fallback.recover(argument, error);
+                value = fallback.recover(argument, error, context);
             } catch (Error e) {
                 result.completeExceptionally(e);
                 return;
@@ -283,7 +285,8 @@ final class Execution<A, R> {
             }
             CompletableFuture<R> future;
             try {
-                future = Deadline.call(command.environment(), timeoutNanos, mayRetry, () -> work.start(argument));
+                future = Deadline.call(
+                        command.environment(), timeoutNanos, mayRetry, () -> context.call(() -> work.start(argument)));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 future = CompletableFuture.failedFuture(e);

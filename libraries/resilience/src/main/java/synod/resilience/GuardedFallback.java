@@ -3,26 +3,25 @@ package synod.resilience;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import synod.resilience.CallResult.Source;
 import synod.resilience.CommandStats.Counter;
 
-/** Runs the fallback of a command. A fallback that hangs blocks only a few callers. */
+/** Runs the fallback of a command. A fallback that hangs blocks a limited number of callers. */
 final class GuardedFallback<A, R> {
-    static final int MAX_CONCURRENT = 10;
-    private static final int MAX_VALUES = 1_000;
-
     private final Environment environment;
     private final CommandStats stats;
     private final CallPermits permits;
     private final @Nullable Fallback<A, R> fallback;
     private final long maxAgeNanos;
+    private final int maxValues;
     private final Map<A, Kept<R>> lastGood = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<A, Kept<R>> eldest) {
-            return size() > MAX_VALUES;
+            return size() > maxValues;
         }
     };
 
@@ -33,14 +32,16 @@ final class GuardedFallback<A, R> {
      * @param maxAge limit for the age of an earlier answer; zero to keep none
      */
     GuardedFallback(
-            String name,
             Environment environment,
             CommandStats stats,
             @Nullable Fallback<A, R> fallback,
-            Duration maxAge) {
+            Duration maxAge,
+            int maxValues,
+            int maxConcurrent) {
         this.environment = environment;
         this.stats = stats;
-        this.permits = new CallPermits(name + ".fallback", MAX_CONCURRENT, null);
+        this.permits = new CallPermits(maxConcurrent, null);
+        this.maxValues = maxValues;
         this.fallback = fallback;
         this.maxAgeNanos = maxAge.toNanos();
     }
@@ -57,25 +58,37 @@ final class GuardedFallback<A, R> {
 
     /** Returns the value for a failed call, or null if there is none. */
     @Nullable
-    CallResult<R> recover(A argument, CommandException error) {
-        if (!permits.tryTake(1)) {
-            stats.count(Counter.FALLBACK_REJECTION);
-            return null;
-        }
+    CallResult<R> recover(A argument, CommandException error, CallerContext context) {
         try {
-            CallResult<R> result = value(argument, error);
+            // An earlier answer cannot block, so it needs no permit.
+            CallResult<R> result = kept(argument, error);
+            if (result == null && fallback != null) {
+                if (!permits.tryTake(1)) {
+                    error.addSuppressed(new RejectedExecutionException("the fallback did not run, because "
+                            + (int) permits.limit() + " calls are in it; see maxConcurrentFallbacks"));
+                    stats.count(Counter.FALLBACK_REJECTION);
+                    return null;
+                }
+                try {
+                    R value = context.call(() -> fallback.value(argument, error));
+                    result = new CallResult<>(value, Source.FALLBACK, Duration.ZERO, error.attempts());
+                } finally {
+                    permits.giveBack();
+                }
+            }
             stats.count(result == null ? Counter.FALLBACK_FAILURE : Counter.FALLBACK_SUCCESS);
             return result;
         } catch (Exception e) {
-            error.addSuppressed(e);
+            // A fallback may rethrow the error, which cannot suppress itself.
+            if (!e.equals(error)) {
+                error.addSuppressed(e);
+            }
             stats.count(Counter.FALLBACK_FAILURE);
             return null;
-        } finally {
-            permits.giveBack();
         }
     }
 
-    private @Nullable CallResult<R> value(A argument, CommandException error) throws Exception {
+    private @Nullable CallResult<R> kept(A argument, CommandException error) {
         Kept<R> kept;
         synchronized (lastGood) {
             kept = lastGood.get(argument);
@@ -84,8 +97,6 @@ final class GuardedFallback<A, R> {
         if (kept != null && age <= maxAgeNanos) {
             return new CallResult<>(kept.value(), Source.FALLBACK, Duration.ofNanos(age), error.attempts());
         }
-        return fallback == null
-                ? null
-                : new CallResult<>(fallback.value(argument, error), Source.FALLBACK, Duration.ZERO, error.attempts());
+        return null;
     }
 }

@@ -84,7 +84,7 @@ final class HystrixEvents {
                 .put("propertyValue_executionIsolationThreadInterruptOnTimeout", settings.hasThreads())
                 .put("propertyValue_executionIsolationThreadPoolKeyOverride", shown(settings.name()))
                 .put("propertyValue_executionIsolationSemaphoreMaxConcurrentRequests", settings.maxConcurrent())
-                .put("propertyValue_fallbackIsolationSemaphoreMaxConcurrentRequests", GuardedFallback.MAX_CONCURRENT)
+                .put("propertyValue_fallbackIsolationSemaphoreMaxConcurrentRequests", settings.maxFallbacks())
                 .put("propertyValue_requestCacheEnabled", command.isCached())
                 .put("propertyValue_requestLogEnabled", false)
                 .put("propertyValue_metricsRollingStatisticalWindowInMilliseconds", WINDOW_MILLIS)

@@ -49,7 +49,7 @@ public final class MetricsServer implements AutoCloseable {
                 10,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                task -> SystemEnvironment.daemon(task, "resilience-metrics"));
+                new PoolThreads("resilience-metrics"));
     }
 
     /** Starts a server. With port 0 the system chooses one. The stream contains no data of calls, only names and counts. */

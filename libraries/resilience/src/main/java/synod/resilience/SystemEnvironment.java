@@ -13,26 +13,20 @@ final class SystemEnvironment implements Environment {
     private static final long IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor timers =
-            new ScheduledThreadPoolExecutor(1, task -> daemon(task, "resilience-timer"));
+            new ScheduledThreadPoolExecutor(1, new PoolThreads("resilience-timer"));
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            task -> daemon(task, "resilience-worker"));
+            new PoolThreads("resilience-worker"));
 
     SystemEnvironment() {
         timers.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         timers.allowCoreThreadTimeOut(true);
         // Most timers are timeouts of calls that succeed. They must not stay in memory until they are due.
         timers.setRemoveOnCancelPolicy(true);
-    }
-
-    static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

@@ -106,7 +106,7 @@ class BlockingCodeTest {
 
     @Test
     void abandonedAttemptsHaveALimit() {
-        CallPermits permits = new CallPermits("hanging", 1, null);
+        CallPermits permits = new CallPermits(1, null);
         assertThat(permits.tryTake(1)).isTrue();
         CallPermits.Hold first = permits.hold(10);
         permits.abandonOverdue(9);

@@ -364,6 +364,17 @@ class BreakerTest {
         }
     }
 
+    @Test
+    void probesNeedNoMoreResultsThanTheClosedState() {
+        VirtualTime clock = new VirtualTime(1);
+        Breaker eager = new Breaker("eager", BreakerSettings.DEFAULT.opensAt(1, 50, 80), clock, change -> {});
+        eager.end(pass(eager), true, false);
+        assertThat(eager.state()).isEqualTo(BreakerState.OPEN);
+        clock.advance(Duration.ofMinutes(1));
+        eager.end(pass(eager), false, false);
+        assertThat(eager.state()).isEqualTo(BreakerState.CLOSED);
+    }
+
     private static final class ClockOf extends Clock {
         private final Environment environment;
 

@@ -235,6 +235,7 @@ class ReadsTest {
         CountDownLatch release = new CountDownLatch(1);
         Command<String, String> command = real.<String, String>named("hangs")
                 .maxConcurrent(100)
+                .maxConcurrentFallbacks(10)
                 .fallback((argument, error) -> {
                     inFallback.countDown();
                     release.await();

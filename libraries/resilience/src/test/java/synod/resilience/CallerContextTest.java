@@ -1,0 +1,110 @@
+package synod.resilience;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.security.PrivilegedAction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import javax.security.auth.Subject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A call sees the state of its caller only on request, and never that of another caller. */
+@Timeout(120)
+class CallerContextTest {
+    private static final ThreadLocal<String> USER = new InheritableThreadLocal<>();
+
+    @AfterEach
+    void forgetUser() {
+        USER.remove();
+    }
+
+    private static <R> CommandBuilder<String, R> onOwnThread() {
+        return Commands.create()
+                .<String, R>named("who")
+                .timeout(Duration.ofMinutes(1))
+                .onOwnThread();
+    }
+
+    @Test
+    void workersAndTimersInheritNoVariable() throws Exception {
+        USER.set("ann");
+        assertThat(onOwnThread().calls(unused -> String.valueOf(USER.get())).get(""))
+                .isEqualTo("null");
+        FutureTask<String> onTimer = new FutureTask<>(USER::get);
+        Environment.system().schedule(0, onTimer);
+        assertThat(onTimer.get()).isNull();
+    }
+
+    @Test
+    void workersInheritNoClassLoader() throws Exception {
+        Command<String, Object> command =
+                onOwnThread().calls(unused -> Thread.currentThread().getContextClassLoader());
+        FutureTask<Object> call = new FutureTask<>(() -> command.get(""));
+        Thread caller = new Thread(call);
+        caller.setContextClassLoader(new ClassLoader() {});
+        caller.start();
+        assertThat(call.get()).isSameAs(Thread.currentThread().getContextClassLoader());
+    }
+
+    @Test
+    @SuppressWarnings("removal") // Java 17 has no other way to read the subject.
+    void workersInheritNoSubject() {
+        Command<String, Object> command = onOwnThread()
+                .calls(unused -> String.valueOf(
+                        Runtime.version().feature() == 17
+                                ? Subject.getSubject(java.security.AccessController.getContext())
+                                : Subject.class.getMethod("current").invoke(null)));
+        PrivilegedAction<Object> call = () -> command.get("");
+        assertThat(Subject.doAs(new Subject(), call)).isEqualTo("null");
+    }
+
+    @Test
+    void ownThreadSeesThePropagatedValueOfEachCaller() {
+        Command<String, Object> command =
+                onOwnThread().propagate(ContextPropagator.of(USER)).calls(unused -> String.valueOf(USER.get()));
+        for (String user : List.of("ann", "bob")) {
+            USER.set(user);
+            assertThat(command.get("")).isEqualTo(user);
+            assertThat(USER.get()).isEqualTo(user);
+        }
+        USER.remove();
+        assertThat(command.get("")).isEqualTo("null");
+    }
+
+    @Test
+    void retryAndFallbackSeeTheContextFromTheStartOfTheCall() {
+        VirtualTime time = new VirtualTime(1);
+        List<String> seen = new ArrayList<>();
+        AsyncCommand<String, String> command = Commands.with(time)
+                .<String, String>named("who")
+                .idempotent()
+                .propagate(ContextPropagator.of(USER))
+                .fallback((unused, error) -> USER.get() + " " + error.getCause())
+                .starts(unused -> {
+                    seen.add(USER.get());
+                    throw new IOException();
+                });
+        USER.set("ann");
+        CompletableFuture<CallResult<String>> result = command.start("");
+        USER.set("bob");
+        time.advance(Duration.ofSeconds(1));
+        assertThat(result.join().value()).isEqualTo("ann java.io.IOException");
+        assertThat(seen).hasSizeGreaterThan(1).containsOnly("ann");
+        assertThat(USER.get()).isEqualTo("bob");
+    }
+
+    @Test
+    void propagatorThatDropsItsTaskFailsTheCall() {
+        Command<String, Object> command =
+                onOwnThread().propagate(() -> task -> () -> {}).calls(argument -> argument);
+        assertThatThrownBy(() -> command.get("")).hasRootCauseMessage("a ContextPropagator has not run its task");
+        assertThat(command.parts().permits().running()).isZero();
+    }
+}
