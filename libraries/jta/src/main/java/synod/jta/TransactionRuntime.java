@@ -87,9 +87,12 @@ final class TransactionRuntime implements XaHost {
         }
     }
 
+    /** A thread serves all callers, so it takes neither variables nor the class loader from the one that needs it first. */
     static ThreadFactory threads(String name) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return task -> {
-            Thread thread = new Thread(task, "synod-jta-" + name);
+            Thread thread = new Thread(null, task, "synod-jta-" + name, 0, false);
+            thread.setContextClassLoader(loader);
             thread.setDaemon(true);
             return thread;
         };

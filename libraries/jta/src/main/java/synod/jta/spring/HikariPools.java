@@ -39,9 +39,11 @@ final class HikariPools implements DestructionAwareBeanPostProcessor, PriorityOr
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof HikariDataSource original)
-                || StartChecks.resourceOf(original) != null
-                || !beans.containsBean(name)) {
+        if (!(bean instanceof HikariDataSource original) || !beans.containsBean(name)) {
+            return bean;
+        }
+        if (StartChecks.resourceOf(original) != null) {
+            CloudRefresh.exempt(original, environment);
             return bean;
         }
         TransactionProperties properties = beans.getBean(TransactionProperties.class);
@@ -73,6 +75,7 @@ final class HikariPools implements DestructionAwareBeanPostProcessor, PriorityOr
                 driver.source(),
                 original);
         original.close();
+        CloudRefresh.exempt(pool, environment);
         replacements.put(name, pool);
         for (String manager : beans.getBeanNamesForType(SynodTransactions.class, false, false)) {
             beans.registerDependentBean(manager, name);
