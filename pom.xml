@@ -78,7 +78,6 @@
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
     <lz4.version>1.14.1</lz4.version>
-    <micrometer.version>1.17.0</micrometer.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -93,6 +92,13 @@
     <teavm.version>0.16.0</teavm.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <zstd.version>1.5.7-28</zstd.version>
+
+    <!-- The libraries are compiled against these old releases, so that they run in more applications. The server ships none of them. -->
+    <library.curator.version>5.2.0</library.curator.version>
+    <library.micrometer.version>1.9.17</library.micrometer.version>
+    <library.protobuf.version>3.25.9</library.protobuf.version>
+    <!-- Generated code needs a runtime that is at least as new as its protoc. -->
+    <library.protoc.version>3.25.5</library.protoc.version>
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
@@ -499,11 +505,6 @@
       <dependency>
         <groupId>io.github.resilience4j</groupId>
         <artifactId>resilience4j-circuitbreaker</artifactId>
-        <version>${resilience4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.github.resilience4j</groupId>
-        <artifactId>resilience4j-bulkhead</artifactId>
         <version>${resilience4j.version}</version>
       </dependency>
       <dependency>

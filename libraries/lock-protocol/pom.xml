@@ -14,6 +14,7 @@
   <properties>
     <module.name>synod.lock.protocol</module.name>
     <library.skip>false</library.skip>
+    <protobuf.version>${library.protobuf.version}</protobuf.version>
     <!-- There is no code except what protoc generates. -->
     <maven.test.skip>true</maven.test.skip>
   </properties>
@@ -53,7 +54,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>0.6.1</version>
         <configuration>
-          <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+          <protocArtifact>com.google.protobuf:protoc:${library.protoc.version}:exe:${os.detected.classifier}</protocArtifact>
           <pluginId>grpc-java</pluginId>
           <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.generator.version}:exe:${os.detected.classifier}</pluginArtifact>
           <pluginParameter>@generated=omit</pluginParameter>

@@ -15,19 +15,11 @@
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-circuitbreaker</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-bulkhead</artifactId>
-    </dependency>
     <!-- One class needs Curator, and one needs Micrometer. An application that uses them brings its own version. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-framework</artifactId>
-      <version>${curator.version}</version>
+      <version>${library.curator.version}</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -43,8 +35,14 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.version}</version>
+      <version>${library.micrometer.version}</version>
       <scope>provided</scope>
+    </dependency>
+    <!-- The tests compare the two circuit breakers. -->
+    <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-circuitbreaker</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>synod</groupId>

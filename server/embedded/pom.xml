@@ -163,6 +163,48 @@
           </execution>
         </executions>
       </plugin>
+      <!-- An automatic module cannot require SLF4J. The descriptor is added last, because the shading would drop it. -->
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.2.2.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <jvmVersion>17</jvmVersion>
+              <module>
+                <moduleInfoSource>
+                  open module synod.embedded {
+                    requires com.github.luben.zstd_jni;
+                    requires java.logging;
+                    requires java.naming;
+                    requires java.security.jgss;
+                    requires java.security.sasl;
+                    requires jdk.jfr;
+                    requires jdk.management;
+                    requires jdk.unsupported;
+                    requires org.jctools.core;
+                    requires org.slf4j;
+                    requires static org.junit.jupiter.api;
+                    requires transitive synod.client;
+                    requires synod.consensus;
+                    requires synod.protocol;
+                    requires synod.replica;
+                    requires synod.storage;
+                    exports synod.embedded;
+                    uses synod.server.gateway.ServiceGateway;
+                  }
+                </moduleInfoSource>
+              </module>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

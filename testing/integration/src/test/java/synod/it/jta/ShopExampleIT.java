@@ -25,7 +25,7 @@ final class ShopExampleIT {
     static final List<String> VERSIONS = List.of("3.5.16", "4.0.7");
 
     private static final Pattern OWN_LIBRARY =
-            Pattern.compile(".*/(libraries/(jta|client|protocol|resilience)/target/|resilience4j-).*");
+            Pattern.compile(".*/libraries/(jta|client|protocol|resilience)/target/.*");
 
     /** A session with this setting waits after each prepare and commit, for a standby that does not exist. */
     private static final String STALLS =

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -83,8 +83,8 @@ public final class OperatorLog {
     private void write(Note note, long now) {
         leadership.onNote(note, now);
         LogLine line = note.logLine();
-        Level level = levelOf(line);
-        if (level == null || !log.isEnabledForLevel(level)) {
+        Consumer<String> output = outputOf(line);
+        if (output == null) {
             return;
         }
         LogLine.Limit limit = line.limit();
@@ -94,7 +94,7 @@ public final class OperatorLog {
             boolean isFull = note instanceof ClientNote.LimitReached reached && reached.limit() == ClientLimit.DATA;
             String cause = isFull ? fullDataCause.get() : "";
             String text = cause.isEmpty() ? line.text() : line.text() + ". " + cause;
-            log.atLevel(level).log("{}{}", text, isCounted ? " (" + omitted + " similar lines omitted)" : "");
+            output.accept(isCounted ? text + " (" + omitted + " similar lines omitted)" : text);
         }
     }
 
@@ -103,13 +103,14 @@ public final class OperatorLog {
                 note.getClass(), kind -> new RateLimitedLog(TimeUnit.SECONDS.toNanos(limit.seconds())));
     }
 
-    private static @Nullable Level levelOf(LogLine line) {
+    /** Returns null if the level is off. An embedded server may run with SLF4J 1.7, which has no method that takes a level. */
+    private static @Nullable Consumer<String> outputOf(LogLine line) {
         return switch (line.level()) {
             case OFF -> null;
-            case DEBUG -> Level.DEBUG;
-            case INFO -> Level.INFO;
-            case WARN -> Level.WARN;
-            case ERROR -> Level.ERROR;
+            case DEBUG -> log.isDebugEnabled() ? log::debug : null;
+            case INFO -> log.isInfoEnabled() ? log::info : null;
+            case WARN -> log.isWarnEnabled() ? log::warn : null;
+            case ERROR -> log.isErrorEnabled() ? log::error : null;
         };
     }
 
