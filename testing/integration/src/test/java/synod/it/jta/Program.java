@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import synod.testkit.Await;
 
 /** A process that a test has started, with its output in a file. */
-final class Program implements AutoCloseable {
-    static final String JAVA =
+public final class Program implements AutoCloseable {
+    public static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private final Process process;
     private final Path output;
 
-    Program(Path output, Map<String, String> environment, List<String> command) throws IOException {
+    public Program(Path output, Map<String, String> environment, List<String> command) throws IOException {
         this.output = output;
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(output.resolveSibling(".").toFile())
@@ -52,11 +52,11 @@ final class Program implements AutoCloseable {
                 .until(condition);
     }
 
-    String output() throws IOException {
+    public String output() throws IOException {
         return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
     }
 
-    void awaitOutput(String text) {
+    public void awaitOutput(String text) {
         await(text + " in " + output, () -> {
             boolean wasAlive = process.isAlive();
             boolean isThere = output().contains(text);
@@ -66,7 +66,7 @@ final class Program implements AutoCloseable {
     }
 
     /** Waits for a successful end, and returns the output. */
-    String finish() throws IOException, InterruptedException {
+    public String finish() throws IOException, InterruptedException {
         boolean hasEnded = process.waitFor(3, TimeUnit.MINUTES);
         close();
         assertThat(hasEnded && process.exitValue() == 0).as(output()).isTrue();
@@ -78,14 +78,14 @@ final class Program implements AutoCloseable {
         process.getOutputStream().flush();
     }
 
-    void signal(String name) throws IOException, InterruptedException {
+    public void signal(String name) throws IOException, InterruptedException {
         assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                         .start()
                         .waitFor())
                 .isZero();
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 

@@ -1,0 +1,4 @@
+module app {
+    requires synod.client;
+    requires synod.protocol;
+}

@@ -1,0 +1,7 @@
+module app {
+    requires com.h2database;
+    requires jakarta.transaction;
+    requires java.naming;
+    requires java.sql;
+    requires synod.jta;
+}

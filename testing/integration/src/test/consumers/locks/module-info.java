@@ -1,0 +1,5 @@
+module app {
+    requires com.google.common;
+    requires synod.lock.client;
+    requires synod.lock.verifier;
+}

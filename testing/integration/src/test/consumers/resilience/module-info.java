@@ -1,0 +1,5 @@
+module app {
+    requires jdk.httpserver;
+    requires micrometer.core;
+    requires synod.resilience;
+}
