@@ -15,6 +15,9 @@ final class Progress {
     /** A time before all others. Its distance to them does not overflow. */
     static final long NEVER = Long.MIN_VALUE / 2;
 
+    /** A link of 5 Mbit/s carries this within a third of a usual session timeout. */
+    private static final long MAX_OBSERVER_BYTES = 2 << 20;
+
     private final NodeId peer;
     private final PaxosSettings settings;
     private final DeliveryMarks delivered;
@@ -232,6 +235,14 @@ final class Progress {
         proposed = slot;
         check();
         return !isHeld;
+    }
+
+    /**
+     * Returns true if an observer should fetch the next values in pages, which adapt to its link. Further proposals would only queue up
+     * before the heartbeats and the confirmations of its sessions.
+     */
+    boolean needsPages() {
+        return delivered.bytesAfter(learnt) > MAX_OBSERVER_BYTES;
     }
 
     void onAccepted(long now, long lastSlot, long voterGeneration) {

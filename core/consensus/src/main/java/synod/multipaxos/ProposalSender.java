@@ -64,7 +64,8 @@ final class ProposalSender {
         Message.Accept single =
                 first == last ? new Message.Accept(ballot, first, List.of(valueAt(first)), learner.chosenUpTo()) : null;
         for (NodeId peer : members.others()) {
-            if (!learner.peers().of(peer).onProposed(last)) {
+            Progress progress = learner.peers().of(peer);
+            if (!progress.onProposed(last) || (!members.isVoter(peer) && progress.needsPages())) {
                 continue;
             }
             if (single == null || learner.watermarkFor(peer) < single.chosenUpTo()) {
