@@ -95,6 +95,11 @@ public interface Node {
         front().clients().onWritable(connection);
     }
 
+    /** The full socket of a connection has room again, see {@link synod.replica.log.ClientPort#resumeSending}. */
+    default void onClientDraining(long connection) {
+        front().clients().onDraining(connection);
+    }
+
     /** The connection of a client is gone. */
     default void onClientGone(long connection) {
         front().entrance().onGone(connection);

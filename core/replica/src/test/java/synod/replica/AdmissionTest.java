@@ -41,17 +41,15 @@ class AdmissionTest extends AdmissionFixture {
     }
 
     @Test
-    void r56_aPingIsAnsweredWhileRequestsWait() {
+    void r56_aPingIsAnsweredAfterTheRequestsThatWait() {
         operator.create("/a", "", 0);
-        limit("principal/digest:slow", "rate=1");
+        limit("principal/digest:slow", "rate=5");
         TestClient slow = connect("slow");
         sendMany(slow, 10);
         ensemble.run(3);
-        slow.pong = null;
         slow.ping();
-        ensemble.run(3);
-        assertThat(slow.pong).isNotNull();
-        assertThat(slow.answers.size()).isLessThan(3);
+        ensemble.runUntil("the reply to the ping", () -> slow.pong != null);
+        assertThat(slow.answers).hasSize(10);
     }
 
     @Test
@@ -304,7 +302,7 @@ class AdmissionTest extends AdmissionFixture {
         // The client sends no pings, and waits for more than a quarter of its timeout between two answers.
         pass(5L * TIMEOUT);
         assertThat(slow.closed).isFalse();
-        assertThat(slow.pong).isNotNull().extracting(TestClient.Answer::zxid).isEqualTo(0L);
+        assertThat(slow.pong).isNull();
         pass(3_000);
         assertThat(slow.answers).extracting(TestClient.Answer::xid).isEqualTo(sent);
         assertThat(slow.answers).extracting(TestClient.Answer::error).containsOnly(0);

@@ -113,7 +113,8 @@ class ClientLimitsTest extends AdmissionFixture {
         pass(2_000, client);
         // A change of the limit must not forgive the debt.
         operator.set("/synod/limits/principal/digest:ann", "rate=10 burst=9", -1);
-        pass(1_800, client);
+        // An overdue connection may be one second ahead of the rate.
+        pass(800, client);
         assertThat(client.answers).hasSize(1);
         pass(600, client);
         assertThat(client.answers).hasSize(2);

@@ -3,7 +3,6 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteWriter;
@@ -92,6 +91,8 @@ final class SessionLeasesTest {
 
     private void changeAfterSilence(int changes) {
         client.addWatch("/lock", false);
+        ensemble.run(TIMEOUT / 3);
+        client.ping();
         ensemble.run(TIMEOUT / 2);
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
         for (int i = 0; i < changes; i++) {
@@ -157,23 +158,52 @@ final class SessionLeasesTest {
                 .isFalse();
     }
 
-    @Test
-    void attemptsAtAServerThatLagsKeepTheSessionUntilTheBoundOnTheLag() {
+    /** The follower gets the log, but no answer to its reports. */
+    private TestClient sentAway() {
         TestClient owner = TestClient.connect(ensemble, follower, 4_000);
-        TestClient dead = TestClient.connect(ensemble, follower, 4_000);
         owner.ping();
-        dead.ping();
+        client = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
         ensemble.lost = message -> message instanceof PeerMessage.BarrierReply;
         ensemble.runUntil("the close", () -> owner.closed);
-        Runnable attempts = () -> {
+        return owner;
+    }
+
+    private void attempt(TestClient owner, int seconds, boolean hasProgress) {
+        for (int i = 0; i < seconds; i++) {
             assertThat(TestClient.resume(ensemble, follower, 4_000, owner.session, owner.password).closed)
                     .isTrue();
-            TestClient.resume(ensemble, follower, 4_000, dead.session, Bytes.wrap(new byte[16]));
+            client.ping();
+            if (hasProgress) {
+                client.set("/", "", -1);
+            }
             ensemble.run(1_000);
-        };
-        IntStream.range(0, 7).forEach(second -> attempts.run());
-        assertThat(List.of(isAlive(owner), isAlive(dead))).containsExactly(true, false);
-        IntStream.range(0, 7).forEach(second -> attempts.run());
+        }
+    }
+
+    @Test
+    void attemptsKeepTheSessionForFiveMinutesOfProgress() {
+        TestClient owner = sentAway();
+        attempt(owner, 290, true);
+        assertThat(isAlive(owner)).isTrue();
+        attempt(owner, 15, true);
+        assertThat(isAlive(owner)).isFalse();
+    }
+
+    @Test
+    void attemptsAtAServerWithoutProgressKeepTheSessionOnlyUntilTheBoundOnTheLag() {
+        client.call(OpCode.CLOSE_SESSION, new ByteWriter(1));
+        TestClient owner = sentAway();
+        attempt(owner, 7, false);
+        assertThat(isAlive(owner)).isTrue();
+        attempt(owner, 8, false);
+        assertThat(isAlive(owner)).isFalse();
+    }
+
+    @Test
+    void attemptsWithAWrongPasswordKeepNothing() {
+        TestClient owner = sentAway();
+        owner.password = Bytes.wrap(new byte[16]);
+        attempt(owner, 4, true);
         assertThat(isAlive(owner)).isFalse();
     }
 
@@ -181,6 +211,8 @@ final class SessionLeasesTest {
     void eventThatPostponesAPingRenewsTheSession() {
         TestClient node = TestClient.inOldForm(ensemble, follower, TIMEOUT);
         node.addWatch("/lock", false);
+        ensemble.run(TIMEOUT / 2);
+        node.ping();
         ensemble.run(TIMEOUT / 3 - 100);
         client.set("/lock", "", -1);
         ensemble.run(TIMEOUT / 3 - 100);

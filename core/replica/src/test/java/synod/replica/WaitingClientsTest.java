@@ -61,7 +61,7 @@ class WaitingClientsTest extends AdmissionFixture {
     }
 
     @Test
-    void r56_aPingIsAnsweredInTheNextTurnWhileAllLanesAreFull() {
+    void r56_anIdleClientsPingIsAnsweredInTheNextTurnWhileAllLanesAreFull() {
         operator.create("/a", "", 0);
         List<TestClient> clients = List.of(connect("writer"), connect("reader"), connect("bulk"), connect("idle"));
         for (int i = 0; i < 200; i++) {
@@ -73,7 +73,7 @@ class WaitingClientsTest extends AdmissionFixture {
         clients.forEach(TestClient::ping);
         ensemble.run(1);
         assertThat(admission().stats().waitingClients()).isEqualTo(3);
-        assertThat(clients).allSatisfy(client -> assertThat(client.pong).isNotNull());
+        assertThat(clients).filteredOn(client -> client.pong != null).containsExactly(clients.get(3));
     }
 
     @ParameterizedTest
@@ -204,9 +204,10 @@ class WaitingClientsTest extends AdmissionFixture {
         // Other connections of the same user take the next turns.
         List<TestClient> others = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            others.add(TestClient.connectAs(ensemble, server, 8_000, slow.proved));
+            others.add(TestClient.connectAs(ensemble, server, TIMEOUT, slow.proved));
         }
         others.forEach(other -> sendReads(other, 1));
+        ensemble.run(5);
         sendReads(slow, 1);
         pass(TIMEOUT + 200);
         assertThat(slow.reason).isEqualTo(CloseReason.OVERLOADED);
@@ -256,5 +257,29 @@ class WaitingClientsTest extends AdmissionFixture {
         assertThat(client.get("/", false).error()).as("too early").isEqualTo(ErrorCode.THROTTLED_OP.code());
         ensemble.run(5);
         assertThat(client.get("/", false).error()).isZero();
+    }
+
+    @Test
+    void anOverdueConnectionRunsAheadOfItsRateByABoundedDebt() {
+        limit("principal/digest:slow", "rate=2 burst=1");
+        TestClient slow = connect("slow");
+        sendReads(slow, 100);
+        ensemble.run(TIMEOUT / 4);
+        assertThat(slow.answers).hasSize(2);
+
+        pass(10_000, slow);
+        assertThat(slow.answers)
+                .as("the burst, ten seconds of the rate, and one of debt")
+                .hasSize(1 + 20 + 2);
+    }
+
+    @Test
+    void anOverdueConnectionDoesNotBypassAForcedStep() {
+        TestClient writer = connect("writer");
+        admission().forceSteps(OverloadStep.RELEASE_ONLY, OverloadStep.RELEASE_ONLY, MINUTE);
+        writer.send(OpCode.SET_DATA, TestClient.setBody("/", "", -1));
+        pass(TIMEOUT - 200, writer);
+        assertThat(writer.answers).isEmpty();
+        assertThat(writer.pong).isNull();
     }
 }

@@ -45,7 +45,9 @@ public final class ClientHistory {
         final List<Connection> connections = new ArrayList<>();
         long timeoutNanos;
         long diedAt = NEVER;
-        boolean hadOpenRequests;
+        boolean mayBeSilent;
+        boolean noticesSilence = true;
+        boolean pingsPunctually = true;
         long aliveAt;
         long endedAt = NEVER;
 
@@ -85,11 +87,26 @@ public final class ClientHistory {
         endConnection(session, at, false);
     }
 
-    /** A client sends nothing from now on. Its server may not notice that. */
-    public synchronized void died(long session, boolean hadOpenRequests, long at) {
+    /**
+     * Describes a library that differs from Java's.
+     *
+     * @param noticesSilence true if it gives up a silent server within two thirds of the timeout
+     * @param pingsPunctually true if it pings within a third of the timeout
+     */
+    public synchronized void library(long session, boolean noticesSilence, boolean pingsPunctually) {
+        session(session).noticesSilence = noticesSilence;
+        session(session).pingsPunctually = pingsPunctually;
+    }
+
+    /**
+     * A client sends nothing from now on. Its server may not notice that.
+     *
+     * @param mayBeSilent true if the server cannot expect pings: a request is open, or watch events may be postponing them
+     */
+    public synchronized void died(long session, boolean mayBeSilent, long at) {
         endConnection(session, at, false);
         session(session).diedAt = at;
-        session(session).hadOpenRequests = hadOpenRequests;
+        session(session).mayBeSilent = mayBeSilent;
     }
 
     /** An admin asks for the end of a session. The request may be lost. */

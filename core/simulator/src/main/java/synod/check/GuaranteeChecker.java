@@ -69,10 +69,13 @@ public final class GuaranteeChecker {
             return;
         }
         Connection last = session.connections.get(session.connections.size() - 1);
-        require(
-                Guarantee.CONNECTED_HOLDER,
-                last.to() <= session.endedAt,
-                () -> name + " had ended at " + time(session.endedAt) + ", and was connected until " + time(last.to()));
+        if (session.noticesSilence) {
+            require(
+                    Guarantee.CONNECTED_HOLDER,
+                    last.to() <= session.endedAt,
+                    () -> name + " had ended at " + time(session.endedAt) + ", and was connected until "
+                            + time(last.to()));
+        }
         if (session.revokedAt != ClientHistory.NEVER) {
             checkRevocation(name, session);
         }
@@ -111,7 +114,7 @@ public final class GuaranteeChecker {
     /** With one bad server that runs, a quarter of five ticks is enough for a client to reach a good one. */
     private void checkLoss(String name, Session session, Connection last) {
         List<Fault> during = faultsIn(Math.min(last.to(), session.endedAt) - session.timeoutNanos, session.endedAt);
-        if (last.isLost() && session.timeoutNanos >= 5 * bounds.tickNanos()) {
+        if (last.isLost() && session.pingsPunctually && session.timeoutNanos >= 5 * bounds.tickNanos()) {
             require(
                     Guarantee.EARLY_NOTICE,
                     during.size() > 1
@@ -133,7 +136,7 @@ public final class GuaranteeChecker {
                     Guarantee.HEALTHY_CONNECTION,
                     !connection.isLost() || mayBeClosedByLateRequest(session, connection),
                     () -> name + " lost server " + connection.server() + " at " + time(connection.to()));
-        } else if (connection.isLost()) {
+        } else if (connection.isLost() && session.pingsPunctually) {
             // A server that stands still can neither send a report nor notice that it gets no answer.
             long pauseNanos = before.stream().mapToLong(Fault::pauseNanos).max().orElse(0);
             require(
@@ -159,7 +162,7 @@ public final class GuaranteeChecker {
     }
 
     private void checkEnd(String name, Session session, Connection last) {
-        boolean isPlain = !session.hadOpenRequests
+        boolean isPlain = !session.mayBeSilent
                 && last.to() == session.diedAt
                 && faultsIn(session.diedAt, session.aliveAt).stream()
                         .noneMatch(fault -> fault.pauseNanos() > 0

@@ -16,9 +16,12 @@ public interface ClientPort {
     /** Sends the replies so far without waiting for the end of the turn. A port may ignore this. */
     default void flushReplies() {}
 
+    /** Lets a socket take more of its backlog. A socket that was full waits for this call, or for the next reply. */
+    default void resumeSending(long connection) {}
+
     /**
-     * Closes a connection after everything that was written to it before. The service has forgotten it already.
-     * With {@link CloseReason#NOT_READING}, the bytes that wait are dropped.
+     * Closes a connection. The service has forgotten it already. A backlog is dropped, unless the reason
+     * {@linkplain CloseReason#hasFinalReply has a final reply}. With {@link CloseReason#NOT_READING}, the replies of this turn are dropped too.
      */
     void close(long connection, CloseReason reason);
 

@@ -63,4 +63,14 @@ public enum CloseReason {
     public String text() {
         return text;
     }
+
+    /** Returns true if the last reply tells the client that it cannot count on its session. The unsent bytes then need no lease. */
+    public boolean hasFinalReply() {
+        return this == SESSION_CLOSED || this == AUTHENTICATION_FAILED || this == AUTHENTICATION_REQUIRED;
+    }
+
+    /** Returns true if the session has ended or may end at any moment, so that the bytes in the kernel must be dropped too. */
+    public boolean resets() {
+        return this == SESSION_EXPIRED || this == LEASE_ENDED;
+    }
 }

@@ -18,6 +18,11 @@ public interface CommandLog {
      */
     void submit(long waiter);
 
+    /** Submits a command of the ZooKeeper service that may be withdrawn. A log that never repeats a command has no use for that. */
+    default void submit(long waiter, Withdrawal withdrawal) {
+        submit(waiter);
+    }
+
     /**
      * Returns the waiter of the command that is being applied; 0 if it was submitted by another server or nothing waits for
      * it. To be asked while the state machine reports the result.

@@ -1,7 +1,11 @@
 package synod.replica.log;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
@@ -18,11 +22,16 @@ public final class OutgoingBatches {
     /** A buffer that a large request has grown beyond this length is not kept. */
     private static final int KEPT_BYTES = 4 << 20;
 
+    /** The range of a batch's requests that a withdrawal replaces. */
+    private record Replaceable(Withdrawal withdrawal, int from, int to) {}
+
     private static final class Sealed {
         RequestBatch requestBatch;
         final long[] waiters;
+        List<Replaceable> replaceable;
 
-        Sealed(RequestBatch requestBatch, long[] waiters) {
+        Sealed(RequestBatch requestBatch, long[] waiters, List<Replaceable> replaceable) {
+            this.replaceable = replaceable;
             this.requestBatch = requestBatch;
             this.waiters = waiters;
         }
@@ -35,6 +44,10 @@ public final class OutgoingBatches {
     private ByteWriter open;
     private long[] openWaiters = new long[16];
     private int openCount;
+
+    /** One replacement in a batch is enough for each withdrawal. */
+    private final Map<Withdrawal, Replaceable> openReplaceable = new LinkedHashMap<>();
+
     private Incarnation incarnation = Incarnation.NONE;
     private long nextSequence = 1;
     private int pendingRequests;
@@ -81,7 +94,9 @@ public final class OutgoingBatches {
         }
         Bytes requests = open.toBytes();
         RequestBatch requestBatch = new RequestBatch(self, incarnation, nextSequence++, openCount, requests);
-        sealed.addLast(new Sealed(requestBatch, Arrays.copyOf(openWaiters, openCount)));
+        sealed.addLast(
+                new Sealed(requestBatch, Arrays.copyOf(openWaiters, openCount), List.copyOf(openReplaceable.values())));
+        openReplaceable.clear();
         sealedBytes += requests.length();
         if (open.array().length > KEPT_BYTES) {
             open = new ByteWriter(requestBatchBytes);
@@ -89,6 +104,47 @@ public final class OutgoingBatches {
         open.reset();
         openCount = 0;
         onSealed.accept(requestBatch);
+    }
+
+    /** Allows the withdrawal of the request that was written to {@link #open()} from this offset on. */
+    public void allow(Withdrawal withdrawal, int from) {
+        openReplaceable.putIfAbsent(withdrawal, new Replaceable(withdrawal, from, open.length()));
+    }
+
+    /**
+     * Replaces the requests whose withdrawal is wanted, and returns true if there were any. Each batch keeps its number and its count of
+     * requests, so the log applies exactly one of its versions.
+     */
+    public boolean withdraw() {
+        boolean hasChanged = false;
+        for (Sealed batch : sealed) {
+            if (batch.replaceable.stream().anyMatch(request -> request.withdrawal.isWanted())) {
+                withdrawFrom(batch);
+                hasChanged = true;
+            }
+        }
+        return hasChanged;
+    }
+
+    private void withdrawFrom(Sealed batch) {
+        RequestBatch old = batch.requestBatch;
+        ByteWriter out = new ByteWriter(old.requests().length());
+        List<Replaceable> kept = new ArrayList<>();
+        int copied = 0;
+        for (Replaceable request : batch.replaceable) {
+            if (request.withdrawal.isWanted()) {
+                out.write(old.requests().slice(copied, request.from - copied));
+                request.withdrawal.writeReplacement(out);
+                copied = request.to;
+            } else {
+                int shift = out.length() - copied;
+                kept.add(new Replaceable(request.withdrawal, request.from + shift, request.to + shift));
+            }
+        }
+        out.write(old.requests().slice(copied, old.requests().length() - copied));
+        sealedBytes += out.length() - old.requests().length();
+        batch.replaceable = kept;
+        batch.requestBatch = new RequestBatch(self, old.incarnation(), old.sequence(), old.count(), out.toBytes());
     }
 
     public boolean hasPending() {

@@ -152,6 +152,7 @@ public final class BatchRouter {
 
     /** Sends every batch again that is not applied yet. A leader also asks the other servers for theirs. */
     public void sendAll() {
+        outgoingBatches.withdraw();
         submitted.clear();
         unsent.clear();
         submittedBytes = 0;
@@ -225,7 +226,11 @@ public final class BatchRouter {
         if (now >= deadline()) {
             oldestSince = now;
             repetitions++;
-            submit(submitted.getLast());
+            if (outgoingBatches.withdraw()) {
+                sendAll();
+            } else {
+                submit(submitted.getLast());
+            }
         }
     }
 

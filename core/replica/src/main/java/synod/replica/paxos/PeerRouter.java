@@ -39,6 +39,9 @@ final class PeerRouter {
     private final SilentLinks silentLinks;
     private final CatchUpWatch catchUp;
 
+    /** Changes whenever more of the log or of a snapshot has arrived. */
+    private long received;
+
     PeerRouter(ReplicaParts parts, long now) {
         this.silentLinks = new SilentLinks(now);
         this.ports = parts.ports();
@@ -146,27 +149,30 @@ final class PeerRouter {
             }
             log.step(now, new Event.Receiving(from));
         } else {
-            touch(sessions);
+            // A release that uses this message for leases cannot work in an ensemble with revoked sessions.
+            handover.onTouched(sessions);
+            front.clients().onTouchedWithoutLease(sessions);
         }
     }
 
     private void onQuorumBarrier(NodeId from, PeerMessage.QuorumBarrier barrier) {
-        touch(barrier.touches().sessions());
+        handover.onTouched(barrier.touches().sessions());
+        front.clients().onTouched(barrier.touches().sessions());
         barriers.onAsked(from, barrier.token(), true);
-    }
-
-    private void touch(long[] sessions) {
-        handover.onTouched(sessions);
-        front.clients().onTouched(sessions);
     }
 
     /** A part of a long message has arrived. */
     void onBytes(long now, NodeId from) {
+        front.clients().leases().onProgress();
         silentLinks.onHeard(now, from);
         log.step(now, new Event.Receiving(from));
     }
 
     void onTick(long now) {
+        if (received != log.chosenUpTo() + fetch.arrivedBytes()) {
+            received = log.chosenUpTo() + fetch.arrivedBytes();
+            front.clients().leases().onProgress();
+        }
         catchUp.check(
                 now,
                 new CatchUpWatch.Progress(

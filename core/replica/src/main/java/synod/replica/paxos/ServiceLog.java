@@ -8,6 +8,7 @@ import synod.replica.log.OutgoingBatches;
 import synod.replica.log.ReadBarrier;
 import synod.replica.log.ReadBarriers;
 import synod.replica.log.Service;
+import synod.replica.log.Withdrawal;
 
 /** The way of one service's commands into this server's stream of request batches. */
 public final class ServiceLog implements CommandLog {
@@ -16,6 +17,7 @@ public final class ServiceLog implements CommandLog {
     private final BatchRouter router;
     private final ReadBarriers barriers;
     private final LogApplier applier;
+    private int commandAt;
     private int lengthAt;
 
     /** @param service the id of the service */
@@ -31,6 +33,7 @@ public final class ServiceLog implements CommandLog {
     @Override
     public ByteWriter begin() {
         ByteWriter out = outgoing.open();
+        commandAt = out.length();
         if (service != Service.ZOOKEEPER) {
             out.writeByte(service);
             lengthAt = out.reserveInt();
@@ -45,6 +48,12 @@ public final class ServiceLog implements CommandLog {
             out.setInt(lengthAt, out.length() - lengthAt - Integer.BYTES);
         }
         outgoing.added(waiter, applier.appliedBatches(), router::send);
+    }
+
+    @Override
+    public void submit(long waiter, Withdrawal withdrawal) {
+        outgoing.allow(withdrawal, commandAt);
+        submit(waiter);
     }
 
     @Override

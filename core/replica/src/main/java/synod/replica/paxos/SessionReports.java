@@ -3,7 +3,9 @@ package synod.replica.paxos;
 import java.util.ArrayDeque;
 import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
+import synod.replica.log.PeerPort;
 import synod.replica.log.ReadBarriers;
+import synod.replica.wire.peer.PeerMessage;
 import synod.service.zookeeper.clients.SessionReport;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 
@@ -20,6 +22,7 @@ final class SessionReports {
     }
 
     private final NodeId self;
+    private final PeerPort peers;
     private final PaxosLog log;
     private final LogApplier applier;
     private final ReadBarriers barriers;
@@ -29,6 +32,7 @@ final class SessionReports {
 
     SessionReports(
             NodeId self,
+            PeerPort peers,
             PaxosLog log,
             LogApplier applier,
             ReadBarriers barriers,
@@ -36,6 +40,7 @@ final class SessionReports {
             LeaderAbsence absence) {
         this.absence = absence;
         this.self = self;
+        this.peers = peers;
         this.log = log;
         this.applier = applier;
         this.barriers = barriers;
@@ -43,11 +48,21 @@ final class SessionReports {
     }
 
     void send(SessionReport report) {
+        sendRefused(report.refusedSessions());
         long[] sessions = report.sessions();
         clients.onTouched(sessions);
         Sent next = new Sent(report);
         sent.addLast(next);
         next.token = barriers.askOnce(sessions, slot -> onAnswer(next, slot));
+    }
+
+    private void sendRefused(long[] sessions) {
+        NodeId leader = log.leader();
+        if (sessions.length > 0 && self.equals(leader)) {
+            clients.onTouchedWithoutLease(sessions);
+        } else if (sessions.length > 0 && leader != null) {
+            peers.send(leader, new PeerMessage.Touches(sessions));
+        }
     }
 
     private void onAnswer(Sent answered, long slot) {

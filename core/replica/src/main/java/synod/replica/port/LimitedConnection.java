@@ -2,6 +2,9 @@ package synod.replica.port;
 
 /** A connection of a client, as {@link RequestLimits} sees it. It is a class so that the counts need no lookup for each request. */
 public abstract class LimitedConnection {
+    /** Enough for hours of pings. A client that sends requests faster than it reads their replies has to wait. */
+    private static final int READ_BYTES_BEHIND_BACKLOG = 64 << 10;
+
     final AddressMemory addressMemory;
 
     /** The requests in process and the reservation. */
@@ -9,6 +12,9 @@ public abstract class LimitedConnection {
 
     /** The start of a frame without a reservation. */
     int partialBytes;
+
+    /** The bytes that were read since the connection was last writable. */
+    private int bytesBehindBacklog;
 
     protected LimitedConnection(AddressMemory addressMemory) {
         this.addressMemory = addressMemory;
@@ -25,6 +31,16 @@ public abstract class LimitedConnection {
 
     /** Returns false while too many bytes wait to be sent. */
     public abstract boolean isWritable();
+
+    /** Counts the bytes of a read, for {@link #isPausedForOutput}. */
+    protected final void countRead(int bytes) {
+        bytesBehindBacklog = isWritable() ? 0 : Math.min(READ_BYTES_BEHIND_BACKLOG, bytesBehindBacklog + bytes);
+    }
+
+    /** Returns true while the connection must not be read, because its client keeps sending although it has a backlog. */
+    public final boolean isPausedForOutput() {
+        return bytesBehindBacklog >= READ_BYTES_BEHIND_BACKLOG && !isWritable();
+    }
 
     /** Returns true if the client has no session yet. */
     public abstract boolean isSessionless();

@@ -306,7 +306,7 @@ public final class RequestMemory {
         waiting.keySet().forEach(connection -> delayed.add(connection.addressMemory));
         List<LimitedConnection> stalled = new ArrayList<>();
         reserved.forEach((connection, reservation) -> {
-            boolean isRead = !connection.isPausedByReplica() && connection.isWritable();
+            boolean isRead = !connection.isPausedByReplica() && !connection.isPausedForOutput();
             if (reservation.arrived - reservation.arrivedAtCheck >= smallBytes || !isRead) {
                 reservation.arrivedAtCheck = reservation.arrived;
                 reservation.stalledChecks = 0;

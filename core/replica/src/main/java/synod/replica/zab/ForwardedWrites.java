@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -304,7 +305,8 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     /** Sends a report in the form of the answer to a ping. It does not wait behind the writes that have no room. */
     void report(SessionReport report) {
         ByteWriter out = new ByteWriter(64);
-        for (long session : report.sessions()) {
+        for (long session : LongStream.concat(LongStream.of(report.sessions()), LongStream.of(report.refusedSessions()))
+                .toArray()) {
             int timeoutMillis = sessions.timeoutMillis(session);
             if (timeoutMillis > 0) {
                 out.writeLong(session);

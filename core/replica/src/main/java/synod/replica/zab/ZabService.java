@@ -128,6 +128,7 @@ final class ZabService {
     /** Applies a committed transaction. */
     void apply(OrderedTransaction content) {
         writes.apply(content, transactions);
+        front.clients().leases().onProgress();
     }
 
     /** Freezes the present state for a snapshot. */

@@ -19,8 +19,8 @@ final class HeldClient {
     /** The time of the last request that ran, or of the first that waits. */
     long servedNanos;
 
-    /** The time of the last sign of life for this client. */
-    long signedNanos;
+    /** The time at which the wait has last renewed the session. */
+    long renewedNanos;
 
     /** The time of the last frame from this client, or the last time at which none could arrive. */
     long heardNanos;

@@ -158,6 +158,15 @@ final class OperatorLimits implements CallLimits {
     /** Counts the first request of a connection against its rates, unless one is reached. Returns that budget, or null. */
     @Nullable
     RateBudget count(HeldClient client, Bytes frame) {
+        return count(client, frame, 0);
+    }
+
+    /** Counts the first request of a waiting connection if its rates would allow it within this time. Later requests repay that. */
+    boolean borrow(HeldClient client, Bytes frame, long maxDebtNanos) {
+        return count(client, frame, maxDebtNanos) == null;
+    }
+
+    private @Nullable RateBudget count(HeldClient client, Bytes frame, long maxDebtNanos) {
         List<RateBudget> own = entry(client.view).limited.rates;
         List<RateBudget> budgets = own;
         if (table.hasSubtrees()) {
@@ -184,8 +193,9 @@ final class OperatorLimits implements CallLimits {
             if (!client.isCounted) {
                 budget.ask(i < own.size() ? parts : 1, i < own.size() ? bytes : bytes / parts);
             }
+            long dueAt = budget.limit.refusal() == RateLimit.Refusal.WAIT ? now + maxDebtNanos : now;
             // A new request must not take the turn of a connection that waits.
-            if (full == null && (!budget.allows(now) || (!client.hasWaited && !budget.waiting.isEmpty()))) {
+            if (full == null && (!budget.allows(dueAt) || (!client.hasWaited && !budget.waiting.isEmpty()))) {
                 full = budget;
             }
         }

@@ -34,15 +34,29 @@ final class StepQueues {
     /** Adds a connection; its lane and cost are known. */
     void add(HeldClient client, long now) {
         OverloadStep step = overload.stepFor(client.isHeavy);
-        boolean isBulk = client.lane == Lane.BULK;
-        boolean isWrite = client.lane == Lane.WRITE || client.lane == Lane.LONG_WRITE;
-        if ((isBulk && step.includes(OverloadStep.NO_BULK)) || (isWrite && step.includes(OverloadStep.RELEASE_ONLY))) {
+        if (stops(step, client.lane)) {
             stopped.add(client);
-        } else if (isBulk && step.includes(OverloadStep.THRIFT)) {
+        } else if (slows(step, client.lane)) {
             slowed.addLast(client);
         } else {
             lanes.add(client, now);
         }
+    }
+
+    private static boolean stops(OverloadStep step, Lane lane) {
+        boolean isWrite = lane == Lane.WRITE || lane == Lane.LONG_WRITE;
+        return (lane == Lane.BULK && step.includes(OverloadStep.NO_BULK))
+                || (isWrite && step.includes(OverloadStep.RELEASE_ONLY));
+    }
+
+    private static boolean slows(OverloadStep step, Lane lane) {
+        return lane == Lane.BULK && step.includes(OverloadStep.THRIFT);
+    }
+
+    /** Returns true if a step that an operator has forced delays the first request of a connection. */
+    boolean isForcedToWait(HeldClient client) {
+        OverloadStep forced = overload.stepFor(false);
+        return stops(forced, client.lane) || slows(forced, client.lane);
     }
 
     /** Removes a connection. Returns false if it waits neither here nor in a lane. */

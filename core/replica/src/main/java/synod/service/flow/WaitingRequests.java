@@ -24,6 +24,9 @@ final class WaitingRequests {
     /** The release of a lock takes at most this many earlier requests of its connection with it. */
     private static final int MAX_BEFORE_RELEASE = 16;
 
+    /** Overdue connections may run ahead of a rate limit by the time of this many scans. */
+    private static final int DEBT_SCANS = 20;
+
     private final FlowSettings settings;
     private final ClientControl clients;
     private final RequestPaths paths;
@@ -32,7 +35,7 @@ final class WaitingRequests {
     private final WriteWindow writes;
     private final OverloadControl overload;
     private final Throttling refusals;
-    private final SignsOfLife signs;
+    private final WaitingSessions sessions;
     private final LaneQueues queues = new LaneQueues();
     private final StepQueues steps;
     private final LimitQueues limited = new LimitQueues(this::prepare);
@@ -65,7 +68,7 @@ final class WaitingRequests {
         this.writes = writes;
         this.overload = overload;
         this.refusals = new Throttling(clients, work, overload);
-        this.signs = new SignsOfLife(settings, clients, port, new QueueActions(), now);
+        this.sessions = new WaitingSessions(settings, clients, port, new QueueActions(), now);
         this.steps = new StepQueues(settings, overload, work, queues, now);
         this.flows = new FlowTable(limits::weight);
         this.now = now;
@@ -121,8 +124,9 @@ final class WaitingRequests {
         boolean isKept = false;
         if (hasSession && !client.isEmpty() && RequestCost.type(frame) == OpCode.PING) {
             client.pings++;
-            clients.answerPing(client.id);
-        } else if (client.isEmpty() && !followsLogin(client)) {
+            clients.onWaitingPing(client.id);
+        }
+        if (client.isEmpty() && !followsLogin(client)) {
             return false;
         } else if (hasSession && client.isEmpty() && !isLate && passesAtOnce(client, frame)) {
             work.add(RequestCost.of(frame));
@@ -268,6 +272,7 @@ final class WaitingRequests {
     /** Runs requests while the turn has room. */
     void run() {
         steps.release(now);
+        serveOverdue();
         while (work.hasRoom()) {
             HeldClient next = queues.poll(writes.openLanes());
             if (next == null) {
@@ -275,7 +280,39 @@ final class WaitingRequests {
             }
             serve(next);
         }
-        wasBusy = queues.hasAny(writes.openLanes());
+        wasBusy = queues.hasAny(writes.openLanes()) || sessions.hasOverdue();
+    }
+
+    /** Overdue connections get half of a turn at most, so that very many of them cannot starve the others. */
+    private void serveOverdue() {
+        int units = 0;
+        while (2L * units < work.limit()) {
+            HeldClient client = sessions.pollOverdue(now);
+            if (client == null) {
+                return;
+            }
+            if (!steps.isForcedToWait(client) && (steps.remove(client) || borrows(client))) {
+                units += client.units;
+                if (client.lane != Lane.VITAL) {
+                    queues.charge(client.lane, client.flow, client.units);
+                }
+                if (serveFirst(client)) {
+                    steps.add(client, now);
+                }
+            }
+        }
+    }
+
+    /** Takes a connection out of the queue of a rate limit, unless one of its limits has too much debt. */
+    private boolean borrows(HeldClient client) {
+        HeldRequest first = client.first();
+        if (first == null
+                || !client.hasWaited
+                || !limits.borrow(client, first.frame(), DEBT_SCANS * settings.scanNanos())) {
+            return false;
+        }
+        limited.remove(client);
+        return true;
     }
 
     /** Ends a turn in which no request has entered a queue. */
@@ -392,9 +429,9 @@ final class WaitingRequests {
     /** Keeps the sessions of the clients that wait. */
     void onScan() {
         if (waitingClients > 0) {
-            signs.scan(held, now);
+            sessions.scan(held, now);
         }
-        signs.onPendingWrites(writes.pendingNanos(now), now);
+        sessions.onPendingWrites(writes.pendingNanos(now), now);
         flows.removeIdle();
     }
 
@@ -425,7 +462,7 @@ final class WaitingRequests {
         return closed;
     }
 
-    private final class QueueActions implements SignsOfLife.Actions {
+    private final class QueueActions implements WaitingSessions.Actions {
         @Override
         public void pause(HeldClient client) {
             steps.remove(client);

@@ -6,7 +6,7 @@
  * go first, writes, reads and bulk reads have a share each, and all clients of one principal together are one party in each
  * share. The requests of one connection keep their order.
  *
- * <p>A client whose requests wait keeps its session: the server answers its pings, and sends it signs of life.
+ * <p>A client whose requests wait keeps its session: the server renews it, and runs a request before the client would time out.
  *
  * <p>Nothing here is durable. The limits are znodes below {@code /synod/limits}.
  */

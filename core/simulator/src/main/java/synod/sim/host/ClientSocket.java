@@ -9,7 +9,7 @@ import synod.wire.zookeeper.Xid;
 /** The server's socket for a client of ZooKeeper's protocol. Bytes wait in it while the server does not read. */
 final class ClientSocket extends LimitedConnection {
     /** A request that the server has read and not answered. */
-    private record Open(int length, boolean isPing) {}
+    private record Open(int length) {}
 
     private static final int TIMEOUT_OFFSET = Integer.BYTES;
 
@@ -19,6 +19,7 @@ final class ClientSocket extends LimitedConnection {
     private final long number;
     private final ArrayDeque<Bytes> unread = new ArrayDeque<>();
     private final ArrayDeque<Open> open = new ArrayDeque<>();
+    private final FrameOrder order = new FrameOrder();
 
     /** The bytes that the server has read of the first unread frame. */
     private int readOfFirst;
@@ -61,7 +62,7 @@ final class ClientSocket extends LimitedConnection {
     }
 
     boolean isReadable() {
-        return !isClosed && unreadBytes > lateBytes && !waitsForMemory && !isPausedByReplica && isWritable();
+        return !isClosed && unreadBytes > lateBytes && !waitsForMemory && !isPausedByReplica && !isPausedForOutput();
     }
 
     boolean isDrained() {
@@ -72,6 +73,7 @@ final class ClientSocket extends LimitedConnection {
     void read() {
         int left = Math.min(unreadBytes - lateBytes, port.memory().readBytes(this));
         unreadBytes -= left;
+        countRead(left);
         while (!isClosed
                 && !unread.isEmpty()
                 && readOfFirst + left >= unread.getFirst().length()) {
@@ -90,7 +92,8 @@ final class ClientSocket extends LimitedConnection {
         boolean isConnect = !hasConnectRequest;
         if (port.admits(frame, isConnect)) {
             hasConnectRequest = true;
-            open.addLast(new Open(frame.length(), !isConnect && intAt(frame, 0) == Xid.PING));
+            open.addLast(new Open(frame.length()));
+            order.onRequest(frame);
             port.onRequest(this, frame);
         } else {
             closeNow();
@@ -99,6 +102,7 @@ final class ClientSocket extends LimitedConnection {
 
     /** Finds the request that each of these frames answers. */
     void onReplies(Bytes frames) {
+        order.onReplies(frames);
         for (int at = 0; at < frames.length(); at += Integer.BYTES + intAt(frames, at)) {
             int body = at + Integer.BYTES;
             Open answered;
@@ -106,10 +110,6 @@ final class ClientSocket extends LimitedConnection {
                 hasSession = true;
                 timeoutMillis = intAt(frames, body + TIMEOUT_OFFSET);
                 answered = open.pollFirst();
-            } else if (intAt(frames, body) == Xid.PING) {
-                // The answer to a ping can come early, and without a ping.
-                answered = open.stream().filter(Open::isPing).findFirst().orElse(null);
-                open.remove(answered);
             } else {
                 answered = intAt(frames, body) == Xid.NOTIFICATION ? null : open.pollFirst();
             }

@@ -19,4 +19,7 @@ public interface SimConnection {
 
     /** The node stops or resumes reading. A client with only a few pending requests can ignore it. */
     default void setReading(long connection, boolean on) {}
+
+    /** The node allows more of the backlog to leave. */
+    default void resumeSending(long connection) {}
 }

@@ -369,6 +369,14 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     }
 
     @Override
+    public final void resumeSending(long connection) {
+        SimConnection client = clients.find(connection);
+        if (client != null) {
+            client.resumeSending(connection);
+        }
+    }
+
+    @Override
     public final void close(long connection, CloseReason reason) {
         server.effect();
         port.close(connection);

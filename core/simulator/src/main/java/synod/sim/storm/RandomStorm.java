@@ -23,7 +23,6 @@ final class RandomStorm {
     static StormOutcome run(boolean isOn, int seeds) {
         List<String> failures = new ArrayList<>();
         long operations = 0;
-        long signs = 0;
         List<Double> rates = new ArrayList<>();
         for (int seed = 1; seed <= seeds; seed++) {
             WorldResult result = isOn
@@ -36,15 +35,13 @@ final class RandomStorm {
                 failures.add("no broken rule while limits change, with seed " + seed);
             }
             operations += result.operations();
-            signs += result.effects().getOrDefault("sign of life", 0);
             rates.add(result.operations() / (result.simulatedNanos() / 1e9));
         }
         List<StormOutcome.Figure> figures = List.of(
                 new StormOutcome.Figure("random ensembles", seeds, ""),
                 new StormOutcome.Figure("ensembles whose limits change", seeds, ""),
                 new StormOutcome.Figure("of all these with a broken rule", failures.size(), ""),
-                new StormOutcome.Figure("answered requests", (double) operations, ""),
-                new StormOutcome.Figure("signs of life for clients that waited", (double) signs, ""));
+                new StormOutcome.Figure("answered requests", (double) operations, ""));
         return new StormOutcome(failures.isEmpty(), failures, figures, List.of(), rates);
     }
 }

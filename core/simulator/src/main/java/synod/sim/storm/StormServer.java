@@ -18,6 +18,7 @@ import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
+import synod.sim.host.FrameOrder;
 import synod.sim.host.Peers;
 import synod.sim.host.SeededMachine;
 import synod.sim.host.ServerOwner;
@@ -275,6 +276,7 @@ final class StormServer implements ServerOwner {
         final StormClient client;
         final long connection;
         final ArrayDeque<Bytes> unread = new ArrayDeque<>(2);
+        final FrameOrder order = new FrameOrder();
 
         /** The lengths of the requests that the replica has received and not answered. */
         final ArrayDeque<Integer> open = new ArrayDeque<>(2);
@@ -303,6 +305,7 @@ final class StormServer implements ServerOwner {
                     openBytes += frame.length();
                     maxOpenBytes = Math.max(maxOpenBytes, openBytes);
                 }
+                order.onRequest(frame);
                 node.onClientFrame(connection, frame);
             }
             planRead();
@@ -315,6 +318,7 @@ final class StormServer implements ServerOwner {
 
         @Override
         public void receive(Bytes frames, long over) {
+            order.onReplies(frames);
             cost += frames.length() / BYTES_PER_MICROSECOND * MICROSECOND;
             byte[] buffer = frames.array();
             int end = frames.offset() + frames.length();

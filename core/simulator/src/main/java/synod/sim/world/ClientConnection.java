@@ -1,5 +1,6 @@
 package synod.sim.world;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -66,12 +67,15 @@ public final class ClientConnection implements SimConnection {
         /** A request has its reply, which its handler gets next. */
         default void onAnswered(ClientRequest request, Bytes reply) {}
 
+        /** The timers of its library have sent a ping. */
+        default void onPingSent() {}
+
         /** The connection has ended. */
         default void onDisconnected() {}
     }
 
     /** Request without a reply. */
-    private record Call(int xid, ClientRequest request, ReplyHandler handler) {}
+    private record Call(int xid, ClientRequest request, ReplyHandler handler, long sentAt) {}
 
     private final World world;
     private final User user;
@@ -80,7 +84,13 @@ public final class ClientConnection implements SimConnection {
     private @Nullable SimServer server;
     private long connection;
     private boolean isAccepted;
-    private boolean hasTimers;
+
+    /** Null unless the client runs the timers of a library. */
+    private @Nullable ClientProfile profile;
+
+    private long timerAt;
+    private long lastPingAt;
+    private long lastReplyAt;
 
     /** The reply to the connect request, from the moment at which the server sends it. */
     private @Nullable ConnectReply grant;
@@ -157,6 +167,11 @@ public final class ClientConnection implements SimConnection {
         return world.now() - lastReceivedAt;
     }
 
+    /** Returns the time since the last request or ping. */
+    public long idleNanos() {
+        return world.now() - lastSentAt;
+    }
+
     // ---- connection and session
 
     /**
@@ -176,29 +191,62 @@ public final class ClientConnection implements SimConnection {
             }
         } else if (silentNanos() > timeoutMillis * MILLISECOND * 2 / 3) {
             disconnect("no replies");
-        } else if (!hasTimers && world.now() - lastSentAt > timeoutMillis * MILLISECOND / 4 && calls.isEmpty()) {
+        } else if (profile == null && world.now() - lastSentAt > timeoutMillis * MILLISECOND / 4 && calls.isEmpty()) {
             // The library for C sends no ping while it waits for a reply.
             send(new ClientRequest.Ping(), ReplyHandler.NONE);
         }
         return isConnected();
     }
 
-    /**
-     * Runs the exact timers of ZooKeeper's Java library until this connection ends: a ping after a third of the timeout without a
-     * request, and the end after two thirds without a byte from the server.
-     */
-    public void startTimers() {
-        hasTimers = true;
-        long thirdNanos = timeoutMillis * MILLISECOND / 3;
-        if (silentNanos() >= 2 * thirdNanos) {
-            disconnect("no replies");
+    /** Runs the exact timers of a client library until this connection ends. */
+    public void startTimers(ClientProfile library) {
+        profile = library;
+        lastPingAt = world.now();
+        lastReplyAt = world.now();
+        timerAt = Long.MAX_VALUE;
+        planTimer();
+    }
+
+    private ClientProfile.Traffic traffic() {
+        long waitingSince = Long.MAX_VALUE;
+        boolean hasOpenPing = false;
+        for (Call call : calls) {
+            hasOpenPing |= call.xid == Xid.PING;
+            waitingSince = call.xid == Xid.PING ? waitingSince : Math.min(waitingSince, call.sentAt);
+        }
+        return new ClientProfile.Traffic(
+                timeoutMillis * MILLISECOND,
+                lastPingAt,
+                lastSentAt,
+                lastReplyAt,
+                lastReceivedAt,
+                waitingSince,
+                hasOpenPing);
+    }
+
+    private void planTimer() {
+        ClientProfile library = profile;
+        if (library == null || !isConnected()) {
             return;
         }
-        if (world.now() - lastSentAt >= thirdNanos) {
-            send(new ClientRequest.Ping(), ReplyHandler.NONE);
+        ClientProfile.Traffic last = traffic();
+        long dueAt = Math.max(world.now(), Math.min(library.pingsAt(last), library.givesUpAt(last)));
+        if (dueAt < timerAt) {
+            timerAt = dueAt;
+            world.timeline().after(dueAt - world.now(), whileOpen(connection, () -> onTimer(library)));
         }
-        long dueAt = Math.min(lastSentAt + thirdNanos, lastReceivedAt + 2 * thirdNanos);
-        world.timeline().after(dueAt - world.now(), whileOpen(connection, this::startTimers));
+    }
+
+    private void onTimer(ClientProfile library) {
+        timerAt = timerAt <= world.now() ? Long.MAX_VALUE : timerAt;
+        if (library.givesUpAt(traffic()) <= world.now()) {
+            disconnect("no replies");
+        } else if (library.pingsAt(traffic()) <= world.now()) {
+            lastPingAt = world.now();
+            send(new ClientRequest.Ping(), ReplyHandler.NONE);
+            user.onPingSent();
+        }
+        planTimer();
     }
 
     /** Opens a connection and asks for the session, unless the server is down. The last connection must have ended. */
@@ -242,7 +290,8 @@ public final class ClientConnection implements SimConnection {
 
     @Override
     public void closedByServer(long over, CloseReason reason) {
-        route.closeToClient(whileOpen(over, () -> onClosed(reason.toString())));
+        whileOpen(over, () -> route.closeToClient(whileOpen(over, () -> onClosed(reason.toString()))))
+                .run();
     }
 
     @Override
@@ -271,13 +320,14 @@ public final class ClientConnection implements SimConnection {
     public void send(ClientRequest request, ReplyHandler handler) {
         boolean isPing = request instanceof ClientRequest.Ping;
         int xid = isPing ? Xid.PING : ++lastXid;
-        calls.addLast(new Call(xid, request, handler));
+        calls.addLast(new Call(xid, request, handler, world.now()));
         if (!isPing) {
             Object operation = request instanceof ClientRequest.Write write ? write.request() : request;
             world.trace(
                     null, user + " sends " + operation.getClass().getSimpleName() + " to " + server + ": xid " + xid);
         }
         transmit(xid, request);
+        planTimer();
     }
 
     /** Logs in on this connection. A server that refuses it closes the connection. */
@@ -308,7 +358,21 @@ public final class ClientConnection implements SimConnection {
         if (over == connection && server != null && !user.keepsHistory()) {
             reportAnswer(server, frames);
         }
-        route.toClient(frames, whileOpen(over, () -> read(frames)));
+        if (!route.splitsFrames()) {
+            route.toClient(frames, whileOpen(over, () -> read(frames)));
+        } else if (over == connection && server != null) {
+            for (int at = 0; at < frames.length(); ) {
+                Bytes frame = frames.slice(
+                        at, Integer.BYTES + ByteBuffer.wrap(frames.array()).getInt(frames.offset() + at));
+                route.toClient(frame, whileOpen(over, () -> read(frame)));
+                at += frame.length();
+            }
+        }
+    }
+
+    @Override
+    public void resumeSending(long over) {
+        whileOpen(over, route::resumeSending).run();
     }
 
     /** The reply to a connect request makes a client believe in its session, like each later byte. */
@@ -331,6 +395,7 @@ public final class ClientConnection implements SimConnection {
             for (ByteReader in = new ByteReader(frames); in.remaining() > 0 && server != null; ) {
                 if (isAccepted) {
                     onFrame(in.readSized());
+                    planTimer();
                 } else {
                     onConnectReply(ConnectReply.decode(in.readSized()));
                 }
@@ -370,23 +435,28 @@ public final class ClientConnection implements SimConnection {
         } else if (in.xid() == Xid.AUTH) {
             world.count(in.error() == 0 ? "login" : "login refused");
         } else if (in.xid() == Xid.PING) {
-            // The answer to a ping can come early, and without a ping.
-            boolean wasAsked = calls.removeIf(call -> call.xid == Xid.PING);
+            takeCall(Xid.PING);
             answers++;
-            world.count(wasAsked ? "ping" : "sign of life");
+            world.count("ping");
         } else {
             onReply(frame, in);
         }
     }
 
-    private void onReply(Bytes frame, ReplyDecoder in) throws MalformedBytesException {
-        int xid = in.xid();
-        long zxid = in.zxid();
+    private Call takeCall(int xid) {
         Call call = calls.pollFirst();
         if (call == null || call.xid != xid) {
             throw new ViolationException(user + " got a reply with xid " + xid + " instead of "
                     + (call == null ? "none" : String.valueOf(call.xid)));
         }
+        lastReplyAt = world.now();
+        return call;
+    }
+
+    private void onReply(Bytes frame, ReplyDecoder in) throws MalformedBytesException {
+        int xid = in.xid();
+        long zxid = in.zxid();
+        Call call = takeCall(xid);
         if (zxid < lastZxid && zxid > 0) {
             throw new ViolationException(
                     user + " got a reply with zxid " + Long.toHexString(zxid) + " after " + Long.toHexString(lastZxid));

@@ -13,6 +13,14 @@ public interface ClientRoute {
     /** Carries the frames that the server writes at this moment. */
     void toClient(Bytes frames, Runnable arrival);
 
+    /** Returns true if {@link #toClient} must get one frame at a time, because the frames of one write take long. */
+    default boolean splitsFrames() {
+        return false;
+    }
+
+    /** The server allows more of its backlog to leave. */
+    default void resumeSending() {}
+
     /** Carries the notice that the server has closed the connection. */
     default void closeToClient(Runnable arrival) {
         toClient(Bytes.EMPTY, arrival);

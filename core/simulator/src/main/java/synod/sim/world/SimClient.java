@@ -145,7 +145,7 @@ public final class SimClient implements ClientConnection.User {
 
     @Override
     public void onConnected() {
-        connection.startTimers();
+        connection.startTimers(ClientProfile.JAVA);
         script.report(listener -> listener.onConnected(connection.lastZxid()));
     }
 

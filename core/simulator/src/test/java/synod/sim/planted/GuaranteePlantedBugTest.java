@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.check.Guarantee;
+import synod.sim.host.FrameOrder;
 import synod.testkit.planted.BugListsTestCase.BugList;
 import synod.testkit.planted.PlantedBug;
 
@@ -31,6 +32,15 @@ final class GuaranteePlantedBugTest {
                 new BugList("pausingFollower", List.of(UNCONFIRMED)),
                 new BugList("longElections", List.of(UNCONFIRMED, lateNotice())),
                 new BugList("thinLink", ofThinLinks()),
+                new BugList("cutFollower", ofLeases()),
+                new BugList(
+                        "suspendedFollower",
+                        List.of(bug(
+                                "a suspension does not count for the leases",
+                                Guarantee.CONNECTED_HOLDER,
+                                "SuspendAwareClock",
+                                "nanos = now + missedNanos;",
+                                "nanos = now;"))),
                 new BugList(
                         "suspendedLeader",
                         List.of(bug(
@@ -79,6 +89,40 @@ final class GuaranteePlantedBugTest {
                 NO_ANSWER + " onAnswer(next, 0);");
     }
 
+    private static List<PlantedBug> ofLeases() {
+        return List.of(
+                bug(
+                        "bytes need no lease",
+                        Guarantee.CONNECTED_HOLDER,
+                        "LeasedPort",
+                        "return connection.isReadOnly",
+                        "return true"),
+                bug(
+                        "a backlog needs no lease",
+                        Guarantee.CONNECTED_HOLDER,
+                        "LeasedPort",
+                        "if (admitsReply(connection))",
+                        "if (true)"),
+                bug(
+                        "a lease covers the whole timeout",
+                        Guarantee.CONNECTED_HOLDER,
+                        "SessionLeases",
+                        "Math.min(times.sendingNanos(",
+                        "Math.min(times.leaseNanos("),
+                bug(
+                        "each event renews a session",
+                        Guarantee.DEAD_SESSION_ENDS,
+                        "SessionLeases",
+                        "connection.pings.isOverdue(server.now)",
+                        "false"),
+                PlantedBug.of(
+                        "a waiting client gets a reply to no ping",
+                        FrameOrder.RULE,
+                        "ClientControl",
+                        "touches.onWaiting(connection);",
+                        "synod.wire.zookeeper.ReplyEncoder.done(replies.to(connection), -2, 0);"));
+    }
+
     private static List<PlantedBug> ofThinLinks() {
         return List.of(
                 UNCONFIRMED,
@@ -89,7 +133,7 @@ final class GuaranteePlantedBugTest {
                         NO_ANSWER,
                         NO_ANSWER + " onAnswer(next, 0);"),
                 bug(
-                                "a server that lags keeps a dead client by its own signs of life",
+                                "a server that lags keeps a dead client by its own renewals",
                                 Guarantee.DEAD_SESSION_ENDS,
                                 "SessionTouches",
                                 "server.now - connection.heardAt > connection.timeoutMillis * MILLISECOND",

@@ -294,6 +294,17 @@ public final class Hunt {
         return episodes(seed, USUAL_TIMERS, atFollower(Kind.FLAPPING));
     }
 
+    public static @Nullable String cutFollower(long seed) {
+        return episodes(seed, USUAL_TIMERS, atFollower(Kind.CUT));
+    }
+
+    public static @Nullable String suspendedFollower(long seed) {
+        return episodes(
+                seed,
+                USUAL_TIMERS,
+                atFollower(Kind.CUT, Kind.SUSPENSION).and(episode -> episode.downNanos() > 2 * SECOND));
+    }
+
     public static @Nullable String thinLink(long seed) {
         return episodes(seed, USUAL_TIMERS, atFollower(Kind.THIN_LINK));
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.replica.log.CloseReason;
 import synod.replica.port.LimitedConnection;
 import synod.server.gateway.keeper.CompressedBlocks;
 import synod.server.gateway.keeper.KeeperFraming;
@@ -38,7 +39,6 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     private static final int PIECE_BYTES = 128 * 1024;
 
     private static final int NOTIFICATION_XID = -1;
-    private static final int PING_XID = -2;
 
     private static final int PAUSED_FOR_OUTPUT = 1;
     private static final int PAUSED_FOR_MEMORY = 2;
@@ -90,6 +90,10 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     private byte pauses;
     private boolean isKnown;
     private boolean isFlushPending;
+    private boolean isAboveMark;
+
+    /** Set when the replica closes the connection. */
+    private @Nullable CloseReason closeReason;
 
     /** True if the client has asked for the features of ClickHouse Keeper. Its requests and replies can then be longer. */
     private boolean isKeeperClient;
@@ -271,6 +275,10 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     }
 
     private void cut(ByteBuf in) throws MalformedFrameException {
+        countRead(in.readableBytes());
+        if (isPausedForOutput()) {
+            pause(PAUSED_FOR_OUTPUT);
+        }
         FrameCutter mine = cutter == null ? gateway.lendCutter(MIN_FRAME_BYTES) : cutter;
         GatewaySettings settings = gateway.settings();
         mine.setMaxBodyBytes(isKeeperClient ? settings.maxBatchBytes() : settings.maxFrameBytes());
@@ -371,6 +379,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     private void addUnsent(int bytes) {
         unsentBytes += bytes;
         gateway.unsent().add(bytes);
+        isAboveMark |= unsentBytes > gateway.settings().highWaterBytes();
     }
 
     /** The network has taken bytes from the socket. */
@@ -378,6 +387,9 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         // A socket may report writes after it was closed.
         addUnsent(-Math.min(bytes, unsentBytes));
         sentBytes += bytes;
+        if (isAboveMark && unsentBytes < gateway.settings().highWaterBytes() / 2) {
+            onWritable();
+        }
     }
 
     long unsentBytes() {
@@ -388,10 +400,10 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         return sentBytes;
     }
 
-    /** Returns false from {@code onWritable(false)} to {@code onWritable(true)}. */
+    /** Returns false from the high-water mark until half of it is left. */
     @Override
     public boolean isWritable() {
-        return (pauses & PAUSED_FOR_OUTPUT) == 0;
+        return !isAboveMark;
     }
 
     private void count(byte[] buffer, int offset, int length) {
@@ -408,7 +420,8 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
                 stats.onSession(intAt(buffer, at + 8), longAt(buffer, at + 12));
                 onAnswered(longAt(buffer, at + 12) != 0);
                 phase = Phase.OPEN;
-            } else if (isUnasked(intAt(buffer, at + 4))) {
+                socket.limitKernelBytes(true);
+            } else if (intAt(buffer, at + 4) == NOTIFICATION_XID) {
                 stats.onNotification();
                 gateway.onNotification();
                 if (traffic != null) {
@@ -431,11 +444,6 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
             at += 4 + frameLength;
         }
         replyBytesLeft = at - end;
-    }
-
-    /** Returns true for watch events, and for answers to pings that the client has not sent. */
-    private boolean isUnasked(int xid) {
-        return xid == NOTIFICATION_XID || (xid == PING_XID && !stats.expectsPing());
     }
 
     private void onAnswered(boolean isOk) {
@@ -461,10 +469,11 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         }
     }
 
-    /** Closes the connection after its replies have been sent. */
-    void closeAfterReplies() {
+    /** Closes the connection with the next flush. */
+    void closeAfterReplies(CloseReason reason) {
         if (phase != Phase.CLOSING) {
             phase = Phase.CLOSING;
+            closeReason = reason;
             pause(PAUSED_FOREVER);
             scheduleFlush();
         }
@@ -473,7 +482,11 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     @Override
     public void closeNow() {
         phase = Phase.CLOSING;
-        socket.close();
+        if (socket.isFull()) {
+            socket.reset();
+        } else {
+            socket.close();
+        }
         releaseMemory();
     }
 
@@ -493,7 +506,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
         gateway.requests().forget(this);
     }
 
-    private void scheduleFlush() {
+    void scheduleFlush() {
         if (!isFlushPending) {
             isFlushPending = true;
             gateway.flushLater(this);
@@ -504,11 +517,31 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     void flush() {
         isFlushPending = false;
         writePending();
-        if (phase == Phase.CLOSING) {
-            socket.closeAfterWriting();
-        } else {
+        CloseReason reason = closeReason;
+        // Without a session there is no lease for a backlog.
+        if (reason == null || !socket.isFull()) {
             socket.flush();
         }
+        if (reason != null) {
+            end(reason);
+        }
+    }
+
+    private void end(CloseReason reason) {
+        if (reason.resets() || (unsentBytes > 0 && !reason.hasFinalReply())) {
+            socket.reset();
+            releaseMemory();
+        } else {
+            if (unsentBytes > 0) {
+                socket.limitKernelBytes(false);
+            }
+            socket.closeAfterWriting();
+        }
+    }
+
+    /** The socket was full, and the client has taken bytes. The replica decides whether more may follow. */
+    void onDraining() {
+        gateway.events().onClientDraining(number);
     }
 
     /** Passes the collected replies to the socket, without a flush. */
@@ -564,18 +597,15 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
 
     /** Returns ZooKeeper's "interest operations": 1 for reading, 4 for writing. */
     int interest() {
-        return (pauses == 0 ? 1 : 0) | (socket.isWritable() ? 0 : 4);
+        return (pauses == 0 ? 1 : 0) | (isWritable() ? 0 : 4);
     }
 
-    /** Stops reading while too many bytes wait to be sent. */
-    void onWritable(boolean isWritable) {
-        if (isWritable) {
-            resume(PAUSED_FOR_OUTPUT);
-            if (isKnown) {
-                gateway.events().onClientWritable(number);
-            }
-        } else {
-            pause(PAUSED_FOR_OUTPUT);
+    private void onWritable() {
+        isAboveMark = false;
+        countRead(0);
+        resume(PAUSED_FOR_OUTPUT);
+        if (isKnown) {
+            gateway.events().onClientWritable(number);
         }
     }
 

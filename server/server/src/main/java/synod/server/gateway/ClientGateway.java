@@ -37,7 +37,7 @@ import synod.tree.Identity;
 /**
  * Port for clients. Only the event loop may call these methods, except {@link #start} and {@link #stopAccepting}.
  *
- * <p>The gateway stops reading a connection while too many bytes wait to be sent to it, and while {@link RequestMemory} has no
+ * <p>The gateway stops reading a connection that keeps sending behind a backlog of replies, and while {@link RequestMemory} has no
  * room for it. The replica limits the unsent bytes, which it sees through {@link #backlog}.
  */
 public final class ClientGateway implements Clients {
@@ -193,8 +193,16 @@ public final class ClientGateway implements Clients {
             if (reason == CloseReason.NOT_READING) {
                 open.closeNow();
             } else {
-                open.closeAfterReplies();
+                open.closeAfterReplies(reason);
             }
+        }
+    }
+
+    @Override
+    public void resumeSending(long connection) {
+        ClientConnection open = connections.find(connection);
+        if (open != null) {
+            open.scheduleFlush();
         }
     }
 

@@ -6,9 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.IoRegistration;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.Socket;
@@ -40,7 +38,6 @@ final class ClientListeners {
     private final ConnectionLimits limits;
     private final @Nullable SecurePort secure;
     private final EpollSockets epollSockets;
-    private final WriteBufferWaterMark marks;
     private final List<Channel> listeners = new ArrayList<>();
     private @Nullable ScheduledFuture<?> sweep;
 
@@ -56,8 +53,7 @@ final class ClientListeners {
         this.settings = settings;
         this.limits = limits;
         this.secure = secure;
-        this.epollSockets = new EpollSockets(sockets.loop(), settings.highWaterBytes());
-        this.marks = new WriteBufferWaterMark(settings.highWaterBytes() / 2, settings.highWaterBytes());
+        this.epollSockets = new EpollSockets(sockets.loop());
     }
 
     void use(SocketBatches batches) {
@@ -181,7 +177,6 @@ final class ClientListeners {
                 channel.close();
                 return;
             }
-            channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, marks);
             channel.config().setKeepAlive(settings.isKeepAlive());
             ClientConnection connection =
                     gateway.add(clientAddress, remote.getPort(), made -> new NettySocket(made, channel));

@@ -1,6 +1,7 @@
 package synod.server.gateway;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelException;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoEvent;
@@ -38,6 +39,9 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     /** The maximum number of reads per event, so that one busy client does not delay the others. */
     private static final int READS_AT_ONCE = 16;
 
+    private static final int IPPROTO_TCP = 6;
+    private static final int TCP_NOTSENT_LOWAT = 25;
+
     private final EpollSockets shared;
     private final ClientConnection connection;
     private final Socket socket;
@@ -46,14 +50,13 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     private @Nullable ByteBuf head;
 
     private @Nullable ArrayDeque<ByteBuf> rest;
-    private int unsent;
     private byte interest;
 
     /** True while {@link SocketBatches} has a read of this socket ahead. */
     private boolean isQueued;
 
     private boolean isReading = true;
-    private boolean isAboveMark;
+    private boolean isFull;
     private boolean isClosing;
     private boolean isClosed;
 
@@ -98,8 +101,8 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     public void handle(IoRegistration source, IoEvent event) {
         int ops = ((EpollIoEvent) event).ops().value();
         try {
-            if ((ops & (WRITE | ERROR)) != 0 && head != null) {
-                flush();
+            if ((ops & WRITE) != 0 && isFull) {
+                onRoom();
             }
             SocketBatches batches = shared.batches();
             if (batches != null && (ops & ~WRITE) == READ) {
@@ -194,7 +197,6 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             bytes.release();
             return;
         }
-        unsent += bytes.readableBytes();
         if (head == null) {
             head = bytes;
         } else {
@@ -203,14 +205,12 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             }
             rest.addLast(bytes);
         }
-        if (!isAboveMark && unsent > shared.highWaterBytes()) {
-            isAboveMark = true;
-            connection.onWritable(false);
-        }
     }
 
     @Override
     public void flush() {
+        boolean wasWaiting = (interest & WRITE) != 0;
+        long sentBefore = connection.sentBytes();
         try {
             boolean hasRoom = true;
             while (head != null && hasRoom) {
@@ -220,6 +220,7 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             connection.onFailure(e);
             return;
         }
+        isFull = head != null;
         if (head == null) {
             rest = null;
             if (isClosing) {
@@ -227,22 +228,30 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
                 return;
             }
         }
-        update(head != null);
-        if (isAboveMark && unsent < shared.highWaterBytes() / 2) {
-            isAboveMark = false;
-            connection.onWritable(true);
+        update(isFull);
+        if (wasWaiting && connection.sentBytes() > sentBefore && !isClosing) {
+            // Frequent flushes use the room before epoll reports it.
+            connection.onDraining();
+        }
+    }
+
+    private void onRoom() {
+        if (isClosing) {
+            flush();
+        } else {
+            update(false);
+            connection.onDraining();
         }
     }
 
     /** Returns true if a buffer waits, and the last write has not filled the socket. */
     boolean canSend() {
-        return head != null && (interest & WRITE) == 0;
+        return head != null && !isFull;
     }
 
     /** Takes the result of {@link #sendHead}. Returns true if the whole buffer has left. */
     boolean onHeadSent(int count) {
         ByteBuf out = Objects.requireNonNull(head);
-        unsent -= count;
         connection.onSent(count);
         if (out.skipBytes(count).isReadable()) {
             return false;
@@ -306,7 +315,6 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             rest.forEach(ByteBuf::release);
             rest = null;
         }
-        unsent = 0;
     }
 
     @Override
@@ -324,7 +332,42 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     }
 
     @Override
-    public boolean isWritable() {
-        return !isClosed && !isAboveMark;
+    public boolean isFull() {
+        return isFull;
+    }
+
+    @Override
+    public void limitKernelBytes(boolean isLimited) {
+        try {
+            if (!isClosed && !setLowWater(isLimited ? KERNEL_UNSENT_BYTES : 0)) {
+                socket.setSendBufferSize(KERNEL_BUFFER_BYTES);
+            }
+        } catch (IOException e) {
+            // The caller may be in the middle of a reply.
+            shared.loop().execute(() -> connection.onFailure(e));
+        }
+    }
+
+    /** Returns false if the kernel lacks the option, as some sandboxes do. */
+    private boolean setLowWater(int bytes) {
+        try {
+            socket.setIntOpt(IPPROTO_TCP, TCP_NOTSENT_LOWAT, bytes);
+            return true;
+        } catch (IOException | ChannelException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void reset() {
+        isFull = false;
+        try {
+            if (!isClosed) {
+                socket.setSoLinger(0);
+            }
+        } catch (IOException e) {
+            connection.onFailure(e);
+        }
+        close();
     }
 }

@@ -13,14 +13,12 @@ final class EpollSockets {
     private static final int SMALL_READS = 256;
 
     private final IoEventLoop loop;
-    private final int highWaterBytes;
     private int readBytes = MIN_READ_BYTES;
     private int smallReads;
     private @Nullable SocketBatches batches;
 
-    EpollSockets(IoEventLoop loop, int highWaterBytes) {
+    EpollSockets(IoEventLoop loop) {
         this.loop = loop;
-        this.highWaterBytes = highWaterBytes;
     }
 
     IoEventLoop loop() {
@@ -39,14 +37,6 @@ final class EpollSockets {
 
     ByteBufAllocator allocator() {
         return ByteBufAllocator.DEFAULT;
-    }
-
-    /**
-     * Returns the number of unsent bytes at which the gateway stops reading a client. It resumes at half of this
-     * number.
-     */
-    int highWaterBytes() {
-        return highWaterBytes;
     }
 
     /** Returns the size of the buffer for the next read. It follows the size of recent reads. */

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.replica.log.CloseReason;
 import synod.server.gateway.stats.ConnectedSession;
 import synod.server.gateway.stats.GatewayStats;
 import synod.server.metrics.Latencies;
@@ -202,7 +203,7 @@ public final class GatewayReport {
             if (connection != null
                     && connection.session() != null
                     && ThreadLocalRandom.current().nextInt(100) < percent) {
-                connection.closeAfterReplies();
+                connection.closeAfterReplies(CloseReason.BALANCED);
                 closed++;
             }
         }

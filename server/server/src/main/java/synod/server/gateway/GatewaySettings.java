@@ -16,7 +16,7 @@ import synod.replica.port.ThrottleSettings;
  * @param maxConnections the maximum number of connections; 0 for no limit
  * @param maxFrameBytes the maximum length of a request without its length prefix; at least 128
  * @param maxOutstandingBytes the memory for requests, from their first byte to their reply; see {@code RequestMemory}
- * @param highWaterBytes the number of unsent bytes at which the gateway stops reading a connection
+ * @param highWaterBytes the number of unsent bytes from which the requests of a connection wait
  * @param handshakeTimeoutMillis the maximum time that a connection stays open without a session
  * @param isKeepAlive true to enable TCP keep-alive
  * @param whitelist the four-letter commands that are answered; {@code *} for all

@@ -108,7 +108,7 @@ final class LocalSocket implements ClientSocket {
         ByteBuffer in = ByteBuffer.wrap(received.array(), 0, received.length());
         while (in.hasRemaining()) {
             int length = in.getInt();
-            // A busy server sends answers to pings as a sign of life.
+            // Watch events are no replies.
             if (replies.isEmpty() || in.getInt(in.position()) >= 0) {
                 replies.add(Bytes.wrap(received.array(), in.position(), length));
             }
@@ -133,7 +133,17 @@ final class LocalSocket implements ClientSocket {
     }
 
     @Override
-    public boolean isWritable() {
-        return true;
+    public boolean isFull() {
+        return false;
+    }
+
+    @Override
+    public void limitKernelBytes(boolean isLimited) {
+        // No kernel is involved.
+    }
+
+    @Override
+    public void reset() {
+        close();
     }
 }

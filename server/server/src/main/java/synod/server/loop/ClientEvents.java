@@ -27,6 +27,9 @@ public interface ClientEvents {
     /** Reports that a connection takes bytes again. This may be called while the replica writes to another connection. */
     void onClientWritable(long connection);
 
+    /** Reports that a full socket has room again. It waits for {@link Clients#resumeSending}. This may be called at any time too. */
+    void onClientDraining(long connection);
+
     /** Reports that a connection is closed, by the client or by this server. */
     void onClientGone(long connection);
 

@@ -73,6 +73,11 @@ final class ClientRoute implements ClientEvents {
     }
 
     @Override
+    public void onClientDraining(long connection) {
+        target.onClientDraining(connection);
+    }
+
+    @Override
     public void onClientGone(long connection) {
         target.onClientGone(connection);
     }

@@ -12,7 +12,10 @@ public interface Clients {
      */
     void reply(long connection, byte[] buffer, int offset, int length);
 
-    /** Closes a connection after its earlier replies have been sent. */
+    /** See {@link synod.replica.log.ClientPort#resumeSending}. */
+    default void resumeSending(long connection) {}
+
+    /** Closes a connection after the replies of this turn, see {@link synod.replica.log.ClientPort#close}. */
     void close(long connection, CloseReason reason);
 
     /** Checks a login token on another thread. {@link ClientEvents#onSaslStep} reports the result. */

@@ -248,6 +248,13 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
     }
 
     @Override
+    public void onClientDraining(long connection) {
+        if (!loop.isShuttingDown()) {
+            onLoop("client draining", connection, node -> node.onClientDraining(connection));
+        }
+    }
+
+    @Override
     public void onClientGone(long connection) {
         take("client gone", connection, node -> node.onClientGone(connection));
     }

@@ -200,6 +200,13 @@ final class NodeOrders implements Ports, ZabPorts {
     }
 
     @Override
+    public void resumeSending(long connection) {
+        if (clients != null) {
+            clients.resumeSending(connection);
+        }
+    }
+
+    @Override
     public ReplyBacklog backlog() {
         return clients == null ? ReplyBacklog.NONE : clients.backlog();
     }

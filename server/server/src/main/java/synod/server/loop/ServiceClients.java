@@ -80,6 +80,11 @@ final class ServiceClients implements Clients {
     }
 
     @Override
+    public void resumeSending(long connection) {
+        zookeeper.resumeSending(connection);
+    }
+
+    @Override
     public ReplyBacklog backlog() {
         return zookeeper.backlog();
     }

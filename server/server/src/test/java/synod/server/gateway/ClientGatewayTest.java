@@ -217,9 +217,8 @@ class ClientGatewayTest {
             for (int xid = 1; xid <= 40; xid++) {
                 lazy.frame(request(xid, 4, 0));
             }
-            // The replies have 16 MB, more than the socket takes. The gateway stops reading this client and serves the
-            // others.
-            awaitOnLoop(() -> isPausedForOutput());
+            // The replies have 16 MB, more than the socket takes. The gateway serves the others meanwhile.
+            awaitOnLoop(() -> hasBacklog());
             other.frame(request(1, 4, 0));
             assertThat(xidOf(other.frame())).isEqualTo(1);
             for (int xid = 1; xid <= 40; xid++) {
@@ -228,14 +227,14 @@ class ClientGatewayTest {
             // The client reads again and gets all waiting replies.
             lazy.frame(request(41, 4, 0));
             assertThat(xidOf(lazy.frame())).isEqualTo(41);
-            assertThat(onLoop(() -> isPausedForOutput())).isFalse();
+            assertThat(onLoop(() -> hasBacklog())).isFalse();
         }
         awaitOpen(0);
     }
 
-    private boolean isPausedForOutput() {
+    private boolean hasBacklog() {
         boolean[] found = new boolean[1];
-        gateway.connections().forEach(connection -> found[0] |= connection.interest() == 4);
+        gateway.connections().forEach(connection -> found[0] |= !connection.isWritable());
         return found[0];
     }
 
@@ -248,7 +247,7 @@ class ClientGatewayTest {
             for (int xid = 1; xid <= 40; xid++) {
                 lazy.frame(request(xid, 4, 0));
             }
-            awaitOnLoop(() -> isPausedForOutput());
+            awaitOnLoop(() -> hasBacklog());
         }
         awaitOpen(0);
         assertThat(onLoop(gateway::outstanding)).isZero();

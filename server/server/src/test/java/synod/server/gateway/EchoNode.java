@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
@@ -37,6 +38,8 @@ final class EchoNode implements ClientEvents, FourLetterData {
     volatile boolean isReadOnly;
     volatile boolean isRecovering;
     volatile boolean isQuiet;
+    volatile boolean hasLease = true;
+    final List<Long> draining = new ArrayList<>();
     volatile int replyBytes = 16;
     private boolean isFlushAsked;
 
@@ -104,6 +107,19 @@ final class EchoNode implements ClientEvents, FourLetterData {
 
     @Override
     public void onClientWritable(long connection) {}
+
+    @Override
+    public void onClientDraining(long connection) {
+        draining.add(connection);
+        if (hasLease) {
+            sockets.loop().execute(() -> order(port -> port.resumeSending(connection)));
+        }
+    }
+
+    void order(Consumer<Clients> order) {
+        order.accept(clients);
+        askFlush();
+    }
 
     @Override
     public void onClientGone(long connection) {

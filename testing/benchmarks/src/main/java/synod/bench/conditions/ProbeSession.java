@@ -181,7 +181,7 @@ final class ProbeSession implements AutoCloseable {
         out.reset();
         RequestEncoder.encode(out, ++xid, request);
         socket.getOutputStream().write(out.array(), 0, out.length());
-        // Events and signs of life are no answers.
+        // Events and replies to pings are no answers.
         do {
             reply.wrap(readFrame());
         } while (reply.xid() != xid);

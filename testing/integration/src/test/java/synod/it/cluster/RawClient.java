@@ -23,7 +23,6 @@ import synod.testkit.ServerProcess;
  * Client that sends single requests. It sends no pings and does not reconnect. It can also send invalid requests.
  */
 public final class RawClient implements AutoCloseable {
-    private static final int PING_XID = -2;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -97,17 +96,11 @@ public final class RawClient implements AutoCloseable {
         out.flush();
     }
 
-    /**
-     * Waits for the next reply or event. Ignores signs of life, which a slow server can send at any time: they look like answers to
-     * pings, but have no zxid.
-     */
+    /** Waits for the next reply or event. */
     public Frame receive() throws IOException {
-        ByteArrayInputStream rest;
+        ByteArrayInputStream rest = new ByteArrayInputStream(receiveFrame());
         ReplyHeader header = new ReplyHeader();
-        do {
-            rest = new ByteArrayInputStream(receiveFrame());
-            header.deserialize(BinaryInputArchive.getArchive(rest), "header");
-        } while (header.getXid() == PING_XID && header.getZxid() == 0);
+        header.deserialize(BinaryInputArchive.getArchive(rest), "header");
         return new Frame(header, Bytes.wrap(rest.readAllBytes()));
     }
 

@@ -75,6 +75,17 @@ final class Backpressure {
         }
     }
 
+    /** Stops reading a connection that has to wait. One with a backlog may wait for minutes, so its pings must be heard: its port limits it. */
+    void stopUnlessDraining(ClientState connection) {
+        if (!isDraining(connection)) {
+            stop(connection);
+        }
+    }
+
+    private boolean isDraining(ClientState connection) {
+        return !ports.backlog().isWritable(connection.id);
+    }
+
     /** Resumes reading connections that are below their limits. */
     void resume() {
         if (stopped.isEmpty()) {
@@ -84,8 +95,7 @@ final class Backpressure {
         stopped.removeIf(connection -> {
             boolean goesOn = !connection.gone
                     && !connection.isHeld
-                    && !connection.awaitsRoom
-                    && connection.blocked == null
+                    && ((!connection.awaitsRoom && connection.blocked == null) || isDraining(connection))
                     && connection.state != ClientState.State.JOINING
                     && connection.state != ClientState.State.LOGGING_IN
                     && connection.state != ClientState.State.CHANGING_MEMBERS
@@ -110,7 +120,6 @@ final class Backpressure {
             return false;
         }
         connection.blocked = new ArrayDeque<>();
-        stop(connection);
         return follows(connection, frame, isLate);
     }
 
@@ -138,6 +147,8 @@ final class Backpressure {
         if (blocked != null) {
             blocked.addLast(new Frame(frame, isLate));
             add(1);
+            stopUnlessDraining(connection);
+            limit(connection);
         }
         return blocked != null;
     }

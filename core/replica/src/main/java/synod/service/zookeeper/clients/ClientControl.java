@@ -15,7 +15,7 @@ import synod.wire.zookeeper.ClientRequest;
 /** The connections of this server's clients, for the flow control before them: it passes on, delays or refuses their requests. */
 public final class ClientControl {
     private static final long MILLISECOND = 1_000_000L;
-    private static final int SIGNS_PER_TIMEOUT = 4;
+    private static final int RENEWALS_PER_TIMEOUT = 4;
 
     private final ZooKeeperClients service;
     private final ServerContext server;
@@ -103,24 +103,26 @@ public final class ClientControl {
         return clients.joining();
     }
 
-    /** A client has sent a ping while its earlier requests wait for their admission. */
-    public void answerPing(long id) {
+    /** A ping has arrived behind requests that wait for their admission. It counts now, and is answered after them. */
+    public void onWaitingPing(long id) {
         ClientState connection = clients.find(id);
         if (connection != null) {
             touches.onHeard(connection);
-            router.answerPing(connection);
         }
     }
 
-    /**
-     * Sends a client the answer to a ping that it has not sent. Some clients then send no ping of their own, so its session is
-     * renewed, see {@link SessionTouches#onWaiting}.
-     */
+    /** Renews the session of a client that waits for this server, see {@link SessionTouches#onWaiting}. */
     public void keepAlive(long id) {
         ClientState connection = clients.find(id);
-        if (connection != null && connection.state == ClientState.State.OPEN && touches.onWaiting(connection)) {
-            router.answerPing(connection);
+        if (connection != null && connection.state == ClientState.State.OPEN) {
+            touches.onWaiting(connection);
         }
+    }
+
+    /** Returns true if a connection has requests that were passed on and are not answered. */
+    public boolean hasOpenRequests(long id) {
+        ClientState connection = clients.find(id);
+        return connection != null && connection.outstanding() > 0;
     }
 
     /** Refuses a request in order. A client that accepts refusals also gets the time for its retry and the overload step. */
@@ -133,13 +135,13 @@ public final class ClientControl {
     }
 
     /**
-     * Sends a sign of life to every client that waits for an answer and could lose its patience soon.
+     * Renews the session of every client that may have waited for a reply for a quarter of its timeout.
      *
      * @param waitedNanos the time for which the oldest write has been in the log
      */
     public void keepWaitingAlive(long waitedNanos) {
         clients.matching(connection -> connection.outstanding() > 0
-                        && waitedNanos >= connection.timeoutMillis * MILLISECOND / SIGNS_PER_TIMEOUT)
+                        && waitedNanos >= connection.timeoutMillis * MILLISECOND / RENEWALS_PER_TIMEOUT)
                 .forEach(connection -> keepAlive(connection.id));
     }
 

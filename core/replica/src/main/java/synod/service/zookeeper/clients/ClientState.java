@@ -46,7 +46,7 @@ final class ClientState extends PendingRequests implements ClientView {
     /** True if a report with this session waits for its confirmation. */
     boolean isReported;
 
-    /** The time of the last frame, or of the last progress of a client that is not read. */
+    /** The time of the last frame, or of the last progress of a client that has a backlog or is not read. */
     long heardAt;
 
     /** No leader decides to end the session before this time. */
@@ -55,17 +55,15 @@ final class ClientState extends PendingRequests implements ClientView {
     /** Bytes may leave until this time of the {@link SuspendAwareClock}. */
     long sendsUntil;
 
-    /** True for a client that may be the one for Node.js, which postpones its ping whenever it receives anything. */
-    boolean postponesPings;
-
-    /** The time of the {@link SuspendAwareClock} at which watch events last left without a reply. */
-    long eventAt;
+    /** Replaced when the connection gets its session. */
+    PingPattern pings = new PingPattern(0, 0, 0);
 
     /** True if the output has more than watch events. */
     boolean hasUnsentReply;
 
-    /** The name of a local session in the table of refused ones. */
-    long localTag;
+    /** Null unless the session is local. */
+    @Nullable
+    LocalWrites localWrites;
 
     /** True if only this server knows the session. */
     boolean isLocal;

@@ -21,10 +21,6 @@ final class LeasedPort implements ClientPort {
     /** The memory of one waiting write, beside its bytes. */
     private static final int WRITE_BYTES = 32;
 
-    /** After the last reply before these ends, a client does not count on its session. */
-    private static final List<CloseReason> FINAL_REPLIES =
-            List.of(CloseReason.SESSION_CLOSED, CloseReason.AUTHENTICATION_FAILED, CloseReason.AUTHENTICATION_REQUIRED);
-
     private static final class Waiting {
         final ClientState connection;
         final List<byte[]> writes = new ArrayList<>(0);
@@ -46,6 +42,7 @@ final class LeasedPort implements ClientPort {
     private final Set<ClientState> postponing = new LinkedHashSet<>();
     private long bytes;
     private long recentUntil;
+    private long now;
 
     /** @param limitBytes the bytes that may wait */
     LeasedPort(ClientPort port, long limitBytes, long now) {
@@ -53,11 +50,18 @@ final class LeasedPort implements ClientPort {
         this.limitBytes = limitBytes;
         this.clock = new SuspendAwareClock(now);
         this.recentUntil = now;
+        this.now = now;
     }
 
     /** A connection serves a session from now on. */
     void bind(ClientState connection) {
         bound.put(connection.id, connection);
+    }
+
+    /** Sets the time, and returns the time that the monotonic clock has missed. */
+    long advance(long newNow, long wallMillis) {
+        now = newNow;
+        return clock.advance(newNow, wallMillis);
     }
 
     /** Sets the time of the {@link #clock} at which the state becomes too old. */
@@ -67,9 +71,9 @@ final class LeasedPort implements ClientPort {
 
     /** A local session owns no znode. A client of a read-only server knows that it cannot count on anything. */
     private boolean permits(ClientState connection) {
-        long now = clock.nanos();
+        long nanos = clock.nanos();
         return connection.isReadOnly
-                || (recentUntil - now > 0 && (connection.isLocal || connection.sendsUntil - now > 0));
+                || (recentUntil - nanos > 0 && (connection.isLocal || connection.sendsUntil - nanos > 0));
     }
 
     /** Returns true if a reply could leave now. Otherwise {@link #release} will return the connection. */
@@ -133,9 +137,31 @@ final class LeasedPort implements ClientPort {
     }
 
     private void send(Waiting held) {
-        held.writes.forEach(write -> port.reply(held.connection.id, write, 0, write.length));
-        held.connection.hasUnsentReply = held.connection.out != null;
+        ClientState connection = held.connection;
+        if (!held.writes.isEmpty()) {
+            onOutput(connection);
+        }
+        port.resumeSending(connection.id);
+        held.writes.forEach(write -> port.reply(connection.id, write, 0, write.length));
+        connection.hasUnsentReply = connection.out != null && !connection.hasOnlyEvents;
         free(held);
+    }
+
+    private void onOutput(ClientState connection) {
+        if (connection.hasUnsentReply) {
+            connection.pings.onReply(now);
+        } else if (connection.pings.onEvents(now) && !connection.isLocal && !connection.isReadOnly) {
+            postponing.add(connection);
+        }
+        connection.hasUnsentReply = false;
+    }
+
+    /** The socket of a connection has room for more of its backlog. These bytes need a lease again, because they may have waited long. */
+    void onDraining(ClientState connection) {
+        connection.pings.onReply(now);
+        if (admitsReply(connection)) {
+            port.resumeSending(connection.id);
+        }
     }
 
     private void free(Waiting held) {
@@ -150,13 +176,7 @@ final class LeasedPort implements ClientPort {
         if (connection == null) {
             port.reply(id, buffer, offset, length);
         } else if (permits(connection) && (waiting.isEmpty() || !waiting.containsKey(id))) {
-            if (!connection.hasUnsentReply) {
-                connection.eventAt = clock.nanos();
-                if (connection.postponesPings) {
-                    postponing.add(connection);
-                }
-            }
-            connection.hasUnsentReply = false;
+            onOutput(connection);
             port.reply(id, buffer, offset, length);
         } else {
             hold(block(connection), buffer, offset, length);
@@ -185,7 +205,7 @@ final class LeasedPort implements ClientPort {
     @Override
     public void close(long id, CloseReason reason) {
         Waiting held = waiting.get(id);
-        if (held != null && FINAL_REPLIES.contains(reason)) {
+        if (held != null && reason.hasFinalReply()) {
             send(held);
         }
         forget(id);

@@ -11,6 +11,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReadBarrier;
+import synod.replica.log.Withdrawal;
 import synod.service.mirror.state.MirrorState;
 import synod.service.work.WorkMeter;
 import synod.service.zookeeper.ClientNote;
@@ -28,7 +29,6 @@ import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.ReplyEncoder;
 import synod.wire.zookeeper.RequestHeader;
-import synod.wire.zookeeper.Xid;
 
 /**
  * Sends each request of an open connection on its way. Writes go into the log. Reads are answered from the state of this
@@ -131,7 +131,9 @@ final class RequestRouter {
             touches.onHeard(connection);
         }
         if (header.type() == OpCode.PING) {
-            touches.onPing(connection);
+            connection.pings.onPing(server.now);
+        } else {
+            connection.pings.onRequest(server.now);
         }
         if (backpressure.follows(connection, frame, isLate)) {
             return;
@@ -341,17 +343,22 @@ final class RequestRouter {
                 connection.attachment,
                 connection.encodedIdentities(),
                 body);
-        submit(connection);
+        submit(connection, localWrites(connection));
     }
 
     /** Begins a write or an upgrade. A local session has no attachment that would make a late command void, so it names itself. */
     ByteWriter beginCommand(ClientState connection) {
         ByteWriter out = server.log.begin();
-        if (connection.isLocal && server.log.turn().featureLevel() >= FeatureLevel.FOURTH) {
+        LocalWrites local = localWrites(connection);
+        if (local != null) {
             RequestWriter.ofLocalSession(
-                    out, connection.localTag, state.refusedSessions().count());
+                    out, local.tag(), state.refusedSessions().count());
         }
         return out;
+    }
+
+    private @Nullable LocalWrites localWrites(ClientState connection) {
+        return server.log.turn().featureLevel() >= FeatureLevel.FOURTH ? connection.localWrites : null;
     }
 
     /** With ZAB, a server recognizes the result of a write by its session, also by a local one. */
@@ -365,19 +372,19 @@ final class RequestRouter {
         }
     }
 
-    /**
-     * Answers a ping before the earlier requests of its connection. Clients accept such an answer at any time. It has no zxid,
-     * because some clients would take that for the zxid of their last answer.
-     */
-    void answerPing(ClientState connection) {
-        ReplyEncoder.done(replies.to(connection), Xid.PING, 0);
-    }
-
     /** Submits the command that was written to the log; the connection waits for its result. */
     void submit(ClientState connection) {
+        submit(connection, null);
+    }
+
+    private void submit(ClientState connection, @Nullable Withdrawal withdrawal) {
         connection.submitted++;
         backpressure.add(1);
-        server.log.submit(connection.id);
+        if (withdrawal == null) {
+            server.log.submit(connection.id);
+        } else {
+            server.log.submit(connection.id, withdrawal);
+        }
     }
 
     /** Answers a request now, or after the requests before it. */
@@ -409,16 +416,16 @@ final class RequestRouter {
         return isLeaseEnough ? server.log.awaitLeasedRead(connection.id) : server.log.awaitRead(connection.id);
     }
 
-    /** Returns true if there is a lease and room for the reply to the next request. Otherwise the connection is not read until then. */
+    /** Returns true if there is a lease and room for the reply to the next request.  */
     private boolean hasRoom(ClientState connection, ClientRequest request, int before) {
         connection.awaitsRoom = !server.leased.admitsReply(connection) || !budget.admits(connection, request, before);
         if (connection.awaitsRoom) {
-            backpressure.stop(connection);
+            backpressure.stopUnlessDraining(connection);
         }
         return !connection.awaitsRoom;
     }
 
-    /** There may be room for the replies of a connection now. Its pings are not read, so its progress counts as a sign of life. */
+    /** There may be room for the replies of a connection now. Its pings may not be read, so its progress counts as a sign of life. */
     void onRoom(ClientState connection) {
         if (connection.awaitsRoom && !connection.gone) {
             touches.onHeard(connection);

@@ -15,7 +15,6 @@ import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.LeaseTimes;
 import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.session.PasswordHash;
-import synod.service.zookeeper.session.RefusedSessions;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.session.ZooKeeperPassword;
@@ -390,9 +389,8 @@ final class SessionHandshake {
         connection.isReadOnly = isReadOnly;
         connection.acceptsReadOnly = request.readOnly();
         connection.timeoutMillis = timeoutMillis;
-        connection.postponesPings = !request.saidReadOnly();
+        connection.pings = new PingPattern(timeoutMillis, times.slackNanos() / 2, server.now);
         connection.mayResume = request.saidReadOnly() || request.sessionId() != 0;
-        connection.eventAt = server.leased.clock.nanos() - times.leaseNanos(timeoutMillis);
         connection.acceptsRefusals = request.acceptsRefusals();
         connection.codes = KnownCodes.of(request, server.settings.protocol().hasExactCodes());
         if (connection.state != ClientState.State.JOINING) {
@@ -402,7 +400,7 @@ final class SessionHandshake {
         server.leased.bind(connection);
         Bytes password = nextPassword(request, session);
         if (connection.isLocal) {
-            connection.localTag = RefusedSessions.tagOf(session, PasswordHash.of(password));
+            connection.localWrites = new LocalWrites(connection, PasswordHash.of(password));
         }
         ReplyEncoder.connected(replies.to(connection), request, timeoutMillis, session, password, isReadOnly);
     }
@@ -459,6 +457,7 @@ final class SessionHandshake {
             onJoined(connection, session, timeoutMillis, attachment);
         } else if (connection != null && paused != null) {
             connection.isLocal = false;
+            connection.localWrites = null;
             connection.attachment = attachment;
             resume(connection, paused);
         }

@@ -1,16 +1,11 @@
 package synod.service.zookeeper.clients;
 
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.session.LeaseTimes;
 import synod.service.zookeeper.session.SessionExpiry;
-import synod.wire.zookeeper.ReplyEncoder;
-import synod.wire.zookeeper.Xid;
 
 /**
  * Renews the leases of this server's sessions by reports to the leader, and sends clients away while the reports get no answer.
@@ -19,11 +14,13 @@ import synod.wire.zookeeper.Xid;
 public final class SessionLeases {
     private static final long MILLISECOND = 1_000_000L;
 
+    /** A server that has been behind for this long no longer keeps the sessions of the clients that it refuses. */
+    private static final long MAX_LAG_NANOS = 300_000 * MILLISECOND;
+
     private final ServerContext server;
     private final LeaseTimes times;
     private final LeasedPort port;
     private final ClientTable clients;
-    private final Replies replies;
     private final SessionTouches touches;
     private final SessionExpiry expiry;
     private final Consumer<ClientState> released;
@@ -31,8 +28,7 @@ public final class SessionLeases {
     /** The reports since the last one with which this server has caught up, as far as they are not too old. */
     private final ArrayDeque<Report> open = new ArrayDeque<>();
 
-    /** The sessions for the next report that have no connection. */
-    private final Set<Long> refused = new LinkedHashSet<>();
+    private final RefusedClients refused;
 
     private Consumer<SessionReport> leader = report -> {
         throw new IllegalStateException("the reports have no way to the leader");
@@ -43,6 +39,10 @@ public final class SessionLeases {
     /** The state has everything that was chosen before this time. */
     private long caughtUpAt;
 
+    /** The sending of the last report that was confirmed. */
+    private long confirmedAt;
+
+    private long progressAt;
     private long expiryResumesAt;
 
     /** True if output waits for the next report. */
@@ -56,12 +56,14 @@ public final class SessionLeases {
         this.times = new LeaseTimes(server.settings.tickNanos());
         this.port = server.leased;
         this.clients = connections.clients();
-        this.replies = connections.replies();
+        this.refused = new RefusedClients(server.state.sessions(), expiry.abandoned());
         this.touches = connections.touches();
         this.expiry = expiry;
         this.released = released;
         this.reportedAt = server.now;
         this.caughtUpAt = server.now;
+        this.confirmedAt = server.now;
+        this.progressAt = server.now;
         this.expiryResumesAt = server.now;
     }
 
@@ -72,17 +74,8 @@ public final class SessionLeases {
 
     /** Takes the new time. Returns the time that the monotonic clock has missed. */
     long advance() {
-        long missedNanos = port.clock.advance(server.now, server.wallMillis);
-        if (missedNanos > times.reportNanos()) {
-            // Otherwise the watch events of idle clients would wait for their next ping.
-            clients.forEachState(connection -> {
-                if (connection.session != 0
-                        && server.now - connection.heardAt < times.sendingNanos(connection.timeoutMillis)) {
-                    touches.add(connection);
-                }
-            });
-            isUrgent = true;
-        }
+        long missedNanos = port.advance(server.now, server.wallMillis);
+        isUrgent |= missedNanos > times.reportNanos();
         return missedNanos;
     }
 
@@ -93,15 +86,20 @@ public final class SessionLeases {
     }
 
     /**
-     * A client with the password of a session was refused, because this server lags. The client may know no better server, so its attempt
-     * keeps the session, without a lease. That ends with the bound on the lag: the session must not hold its locks for ever without service.
+     * A client with the password of a session was refused, because this server lags. Its attempt keeps the session while this server is
+     * catching up. That has a limit: the session must not hold its locks for ever without service.
      */
     void onRefused(long session) {
-        if (server.now - caughtUpAt < server.settings.maxAgeNanos()
-                && expiry.abandoned().isOwn(session)) {
-            expiry.abandoned().onHeard(session, server.state.sessions().attachment(session), server.now);
-            refused.add(session);
+        long maxAgeNanos = server.settings.maxAgeNanos();
+        if (server.now - caughtUpAt
+                < (server.now - progressAt < maxAgeNanos ? Math.max(maxAgeNanos, MAX_LAG_NANOS) : maxAgeNanos)) {
+            refused.onAttempt(session, server.now);
         }
+    }
+
+    /** This server has received more of the log, or of a snapshot. */
+    public void onProgress() {
+        progressAt = server.now;
     }
 
     /** There is a new leader, or a new link to it. Repeats everything that has no confirmation. */
@@ -142,7 +140,6 @@ public final class SessionLeases {
             }
         }
         sendAway();
-        useEndingLeases();
         report();
     }
 
@@ -152,29 +149,21 @@ public final class SessionLeases {
         }
         // If the leader lags behind its quorum, no server takes these clients, so their silence is not their fault.
         expiry.postpone(server.now - reportedAt, this::isTooFarBehindFor);
-        boolean hasClosed = clients.closeIf(
-                connection -> connection.session != 0
-                        && !connection.isReadOnly
-                        && isTooFarBehindFor(connection.timeoutMillis),
-                CloseReason.NOT_SERVING);
+        boolean hasClosed = clients.closeIf(this::mustLeave, CloseReason.NOT_SERVING);
         if (hasClosed) {
             noteLag();
         }
     }
 
-    /** While the leader is silent, a waiting client gets a last sign of life. Its patience then lasts as long as its session. */
-    private void useEndingLeases() {
-        if (open.isEmpty() || server.now - open.getFirst().sentAt < times.graceNanos()) {
-            return;
-        }
-        clients.matching(connection -> {
-                    long leftNanos = connection.sendsUntil - port.clock.nanos();
-                    return connection.state == ClientState.State.OPEN
-                            && connection.outstanding() > 0
-                            && leftNanos > 0
-                            && leftNanos <= 2 * times.reportNanos();
-                })
-                .forEach(connection -> ReplyEncoder.done(replies.to(connection), Xid.PING, 0));
+    /** An idle client may stay until the state is too old, as long as this server makes progress and the leader confirms its reports. */
+    private boolean mustLeave(ClientState connection) {
+        boolean mayStay = connection.outstanding() == 0
+                && server.now - Math.min(confirmedAt, progressAt) < times.sendAwayNanos(connection.timeoutMillis)
+                && server.now - caughtUpAt < server.settings.maxAgeNanos();
+        return connection.session != 0
+                && !connection.isReadOnly
+                && isTooFarBehindFor(connection.timeoutMillis)
+                && !mayStay;
     }
 
     /** Tells the operator why clients are closed or refused, once until this server has caught up. */
@@ -188,31 +177,40 @@ public final class SessionLeases {
     private void report() {
         reportedAt = server.now;
         isUrgent = false;
-        Report report = new Report(touches.take(expiry.abandoned()), List.copyOf(refused));
-        refused.clear();
+        Report report = new Report(touches.take(expiry.abandoned()), refused.takeDue(server.now));
         open.addLast(report);
         leader.accept(report);
     }
 
-    /** A reply renews the lease that it waits for. A watch event usually does not, because its client may be dead. */
+    /** Asks for the leases that the output of this batch waits for. */
     void endOfBatch() {
-        for (ClientState connection : port.takePostponing()) {
-            if (!connection.gone && touches.hasPostponedPing(connection)) {
-                touches.add(connection);
-            }
-        }
+        port.takePostponing().forEach(touches::add);
         for (ClientState connection : port.takeBlocked()) {
             if (port.hasOverflowed(connection)) {
                 clients.close(connection, CloseReason.LEASE_ENDED);
             } else if (!connection.gone && !connection.isLocal && !connection.isReported) {
-                boolean isSilentForUs =
-                        connection.hasUnsentReply || connection.awaitsRoom || touches.hasPostponedPing(connection);
                 isUrgent |= connection.touched
-                        || (isSilentForUs
-                                && connection.sendsUntil - port.clock.nanos() <= 0
-                                && touches.onWaiting(connection));
+                        || (connection.sendsUntil - port.clock.nanos() <= 0 && renewsForOutput(connection));
             }
         }
+    }
+
+    /** A reply renews the lease that it waits for. A watch event does so only while nothing suggests that its client is dead. */
+    private boolean renewsForOutput(ClientState connection) {
+        if (connection.hasUnsentReply || connection.awaitsRoom) {
+            return touches.onWaiting(connection);
+        }
+        if (connection.pings.isOverdue(server.now)
+                || server.now >= Math.min(silentAt(connection), connection.leasedUntil)) {
+            return false;
+        }
+        touches.add(connection);
+        return true;
+    }
+
+    /** Output that renews the lease must not keep the session of a silent client for ever, so it stops at this time. */
+    private long silentAt(ClientState connection) {
+        return connection.heardAt + times.silenceNanos(connection.timeoutMillis);
     }
 
     long deadline() {
@@ -224,12 +222,12 @@ public final class SessionLeases {
         final long sentAt = server.now;
         private final long sentByPortClock = port.clock.nanos();
         private final List<ClientState> connections;
-        private final List<Long> unconnected;
+        private final long[] unconnected;
         boolean isConfirmed;
         private boolean isRepeated;
         private boolean isOpen = true;
 
-        Report(List<ClientState> connections, List<Long> unconnected) {
+        Report(List<ClientState> connections, long[] unconnected) {
             this.unconnected = unconnected;
             this.connections = connections;
             connections.forEach(connection -> connection.isReported = true);
@@ -237,9 +235,14 @@ public final class SessionLeases {
 
         @Override
         public long[] sessions() {
-            return Stream.concat(connections.stream().map(connection -> connection.session), unconnected.stream())
-                    .mapToLong(Long::longValue)
+            return connections.stream()
+                    .mapToLong(connection -> connection.session)
                     .toArray();
+        }
+
+        @Override
+        public long[] refusedSessions() {
+            return unconnected;
         }
 
         @Override
@@ -253,6 +256,7 @@ public final class SessionLeases {
                 return;
             }
             isConfirmed = true;
+            confirmedAt = Math.max(confirmedAt, sentAt);
             connections.forEach(this::renew);
             connections.clear();
             // A link keeps the order, so the earlier reports without an answer are lost.
@@ -269,7 +273,8 @@ public final class SessionLeases {
                 clients.close(connection, CloseReason.LEASE_ENDED);
             } else if (until >= connection.leasedUntil) {
                 connection.leasedUntil = until;
-                connection.sendsUntil = sentByPortClock + times.sendingNanos(connection.timeoutMillis);
+                connection.sendsUntil = sentByPortClock
+                        + Math.min(times.sendingNanos(connection.timeoutMillis), silentAt(connection) - sentAt);
             }
         }
 

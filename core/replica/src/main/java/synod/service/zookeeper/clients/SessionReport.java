@@ -5,6 +5,9 @@ public interface SessionReport {
     /** Returns the ids of the sessions. They must not be changed. */
     long[] sessions();
 
+    /** Returns the sessions whose clients were heard and refused. They get no lease, so a leader may ignore them. */
+    long[] refusedSessions();
+
     /** A leader has restarted the timers of the sessions, and a quorum has followed it afterwards. */
     void onConfirmed();
 

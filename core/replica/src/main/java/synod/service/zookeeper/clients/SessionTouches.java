@@ -39,23 +39,6 @@ final class SessionTouches {
         return true;
     }
 
-    /** A ping soon after a watch event shows that events do not postpone the pings of this client. Right after it, the two may have crossed. */
-    void onPing(ClientState connection) {
-        long millis = millisSinceEvent(connection);
-        connection.postponesPings &= millis < connection.timeoutMillis / 32 || millis > connection.timeoutMillis / 4;
-    }
-
-    /** Returns true if a client is silent because it has received a watch event. With ZooKeeper, that would end its session soon after. */
-    boolean hasPostponedPing(ClientState connection) {
-        return connection.postponesPings
-                && millisSinceEvent(connection) < connection.timeoutMillis / 3
-                && server.now - connection.heardAt < connection.timeoutMillis * MILLISECOND * 5 / 6;
-    }
-
-    private long millisSinceEvent(ClientState connection) {
-        return (server.leased.clock.nanos() - connection.eventAt) / MILLISECOND;
-    }
-
     /** Puts a connection into the next report. */
     void add(ClientState connection) {
         if (!connection.touched) {

@@ -163,7 +163,7 @@ final class WriteReplies implements WriteResults {
     @Override
     public void onLocalSessionRefused(long session, long tag) {
         ClientState connection = clients.ofSession(session);
-        if (connection != null && connection.isLocal && connection.localTag == tag) {
+        if (connection != null && connection.localWrites != null && connection.localWrites.tag() == tag) {
             clients.close(connection, CloseReason.SESSION_MOVED);
         }
     }

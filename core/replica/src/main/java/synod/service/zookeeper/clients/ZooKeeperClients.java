@@ -3,6 +3,7 @@ package synod.service.zookeeper.clients;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -283,6 +284,15 @@ public final class ZooKeeperClients implements ClientSide {
         }
     }
 
+    /** A client has taken a part of its backlog. That counts as a ping, which some clients do not send while they receive anything. */
+    public void onDraining(long id) {
+        ClientState connection = clients.find(id);
+        if (connection != null && connection.session != 0) {
+            connections.touches().onHeard(connection);
+            server.leased.onDraining(connection);
+        }
+    }
+
     @Override
     public void onServing(ServingMode mode) {
         boolean wasReadOnly = server.isReadOnly();
@@ -336,6 +346,13 @@ public final class ZooKeeperClients implements ClientSide {
     /** Clients of these sessions were heard; for the leader. */
     public void onTouched(long[] sessions) {
         lifetimes.expiry().onTouched(sessions, server.now);
+    }
+
+    /** Like {@link #onTouched}, for clients that get no lease. Their server may lag too much to know that an admin has ended a session. */
+    public void onTouchedWithoutLease(long[] sessions) {
+        onTouched(LongStream.of(sessions)
+                .filter(session -> !server.state.sessions().isRevoked(session))
+                .toArray());
     }
 
     @Override

@@ -35,6 +35,11 @@ public record LeaseTimes(long tickNanos) {
         return timeoutMillis * MILLISECOND + slackNanos();
     }
 
+    /** Returns the silence of a client after which its server stops sending. ZooKeeper has ended the session by then. */
+    public long silenceNanos(int timeoutMillis) {
+        return timeoutMillis * MILLISECOND + tickNanos;
+    }
+
     /**
      * Returns the age of its last answered report at which a server sends a client away. The client's last ping in a report can be a
      * third of the timeout older, and it needs a quarter to find another server.

@@ -2,8 +2,11 @@ package synod.sim.world.guarantees;
 
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.check.ClientHistory;
+import synod.sim.host.SimServer;
+import synod.sim.world.SlowSockets;
 import synod.sim.world.World;
 
 /**
@@ -11,6 +14,7 @@ import synod.sim.world.World;
  *
  * @param timers null if the world has faults besides the episodes
  * @param holders the sessions that have got their ephemeral znode, until a rival misses it
+ * @param sockets returns the backlog of a server
  */
 record Clients(
         World world,
@@ -18,7 +22,8 @@ record Clients(
         SplittableRandom random,
         long tickNanos,
         @Nullable Timers timers,
-        SortedSet<Long> holders) {
+        SortedSet<Long> holders,
+        Function<SimServer, SlowSockets> sockets) {
     static String lockOf(long session) {
         return "/held-" + Long.toHexString(session);
     }

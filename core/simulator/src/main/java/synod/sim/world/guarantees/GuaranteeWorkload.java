@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -15,12 +16,15 @@ import synod.check.ClientHistory;
 import synod.check.FaultEpisode;
 import synod.check.Guarantee;
 import synod.check.GuaranteeChecker;
+import synod.kernel.NodeId;
+import synod.replica.log.ReplyBacklog;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Check;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimRequests;
+import synod.sim.world.SlowSockets;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -33,7 +37,7 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final List<Integer> TIMEOUT_TICKS = List.of(2, 5, 5, 9, 9, 15, 20);
-    private static final int HOLDERS_PER_SERVER = 2;
+    private static final int HOLDERS_PER_SERVER = 4;
     private static final int HURRIED_REQUESTS = 20;
 
     private final SplittableRandom random;
@@ -46,6 +50,7 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
     private final Predicate<FaultEpisode> wanted;
     private final List<LibraryClient> started = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
+    private final Map<NodeId, SlowSockets> sockets = new TreeMap<>();
     private @Nullable Clients all;
     private @Nullable DyingLockHolders lockHolders;
     private @Nullable EndingAdmin admin;
@@ -89,13 +94,23 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
         return new World(settings, seed, trace, workloads).run();
     }
 
+    private SlowSockets socketsOf(SimServer server) {
+        return sockets.computeIfAbsent(server.id, id -> new SlowSockets(server));
+    }
+
+    /** Among other workloads, the backlog belongs to the greedy clients. */
+    @Override
+    public ReplyBacklog backlog(SimServer server) {
+        return timers == null ? ReplyBacklog.NONE : socketsOf(server);
+    }
+
     private Clients all() {
         return Objects.requireNonNull(all);
     }
 
     @Override
     public void onFormed(World world) {
-        all = new Clients(world, history, random, bounds.tickNanos(), timers, new TreeSet<>());
+        all = new Clients(world, history, random, bounds.tickNanos(), timers, new TreeSet<>(), this::socketsOf);
         for (int server = 0; server < world.nodes().size(); server++) {
             for (Worker.Role role : Worker.Role.values()) {
                 Worker worker = new Worker(all(), role, server);

@@ -12,6 +12,7 @@ import synod.sim.host.ViolationException;
 import synod.sim.world.ClientConnection;
 import synod.sim.world.ClientRoute;
 import synod.sim.world.SimRequests;
+import synod.sim.world.SlowSockets;
 import synod.sim.world.World;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;

@@ -24,6 +24,7 @@ import synod.service.zookeeper.StateLimit;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Check;
+import synod.sim.world.SlowSockets;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.check.FaultEpisode;
 import synod.check.Guarantee;
+import synod.sim.world.ClientProfile;
 import synod.sim.world.WorldResult;
 
 /** Runs the worlds of {@code bin/synod sim guarantees}. */
@@ -28,6 +29,10 @@ final class GuaranteeSimTest {
         }
         assertThat(seen)
                 .contains("session ended by an admin", "lock session ended by an admin")
+                .contains("close lost", "client link muted", "backlog drains")
+                .containsAll(Stream.of(ClientProfile.values())
+                        .map(profile -> "client " + profile)
+                        .toList())
                 .containsAll(Stream.of(Guarantee.values()).map(Guarantee::text).toList())
                 .containsAll(Stream.of(FaultEpisode.Kind.values())
                         .map(kind -> "episode " + kind)

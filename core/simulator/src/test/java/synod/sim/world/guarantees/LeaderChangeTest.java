@@ -15,7 +15,9 @@ import synod.replica.Status;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.ClientConnection;
+import synod.sim.world.ClientProfile;
 import synod.sim.world.ClientRoute;
+import synod.sim.world.SlowSockets;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldSettings;
@@ -74,7 +76,7 @@ final class LeaderChangeTest {
             client.connect(leader);
             world.runUntil(world.now() + SECOND);
             assertThat(client.isConnected()).isTrue();
-            client.startTimers();
+            client.startTimers(ClientProfile.JAVA);
             leader.pause(40 * SECOND);
             while (client.isConnected()) {
                 assertThat(world.nodes())
@@ -88,7 +90,8 @@ final class LeaderChangeTest {
         @Override
         public void onFormed(World world) {
             SplittableRandom random = new SplittableRandom(seed);
-            Clients all = new Clients(world, new ClientHistory(), random, timers.tickNanos(), timers, new TreeSet<>());
+            Clients all = new Clients(
+                    world, new ClientHistory(), random, timers.tickNanos(), timers, new TreeSet<>(), SlowSockets::new);
             List<LibraryClient> clients = new ArrayList<>();
             for (int i = 0; i < 4 * world.nodes().size(); i++) {
                 clients.add(new LibraryClient(all, "client " + i, ticks, i));

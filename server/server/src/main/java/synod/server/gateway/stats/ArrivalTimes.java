@@ -71,35 +71,6 @@ final class ArrivalTimes {
         return oldest;
     }
 
-    /**
-     * Moves the oldest ping to the front of the queue, because its answer can come before the answers to earlier requests.
-     * Returns false if there is no ping.
-     */
-    boolean bringPingForward() {
-        int mask = times.length - 1;
-        int found = 0;
-        while (found < size && kinds[(head + found) & mask] != RequestClass.PING) {
-            found++;
-        }
-        if (found == size) {
-            return false;
-        }
-        int place = (head + found) & mask;
-        long time = times[place];
-        int length = lengths[place];
-        for (int i = found; i > 0; i--) {
-            int to = (head + i) & mask;
-            int from = (head + i - 1) & mask;
-            times[to] = times[from];
-            lengths[to] = lengths[from];
-            kinds[to] = kinds[from];
-        }
-        times[head] = time;
-        lengths[head] = length;
-        kinds[head] = RequestClass.PING;
-        return true;
-    }
-
     /** Returns the number of requests for which the queue has room without growing. */
     int capacity() {
         return times.length;

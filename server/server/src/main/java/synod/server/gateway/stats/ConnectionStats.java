@@ -107,11 +107,6 @@ public final class ConnectionStats {
         return nanos;
     }
 
-    /** Prepares the answer to a ping. Returns false if the client has not sent one: the answer is then a sign of life. */
-    public boolean expectsPing() {
-        return arrivals != null && arrivals.bringPingForward();
-    }
-
     /** Returns the length of the oldest request in process; 0 if there is none. */
     public int oldestBytes() {
         return arrivals == null ? 0 : arrivals.oldestBytes();

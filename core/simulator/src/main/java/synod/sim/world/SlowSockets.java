@@ -1,4 +1,4 @@
-package synod.sim.world.overload;
+package synod.sim.world;
 
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -8,7 +8,7 @@ import synod.replica.log.ReplyBacklog;
 import synod.sim.host.SimServer;
 
 /** The sockets of one run of a node whose bytes leave only when their clients read. Other connections take all bytes at once. */
-final class SlowSockets implements ReplyBacklog {
+public final class SlowSockets implements ReplyBacklog {
     private static final int HIGH_WATER_BYTES = 1_000;
 
     private static final class Socket {
@@ -22,12 +22,12 @@ final class SlowSockets implements ReplyBacklog {
     private final Map<Long, Socket> sockets = new TreeMap<>();
     private long bytes;
 
-    SlowSockets(SimServer node) {
+    public SlowSockets(SimServer node) {
         this.node = node;
     }
 
     /** The node has written frames to a connection. */
-    void write(long connection, Bytes frames) {
+    public void write(long connection, Bytes frames) {
         Socket socket = sockets.computeIfAbsent(connection, id -> new Socket());
         socket.unsent.addLast(frames);
         socket.bytes += frames.length();
@@ -36,7 +36,7 @@ final class SlowSockets implements ReplyBacklog {
     }
 
     /** The client reads the frames of the oldest write. */
-    void read(long connection) {
+    public void read(long connection) {
         Socket socket = sockets.get(connection);
         Bytes frames = socket == null ? null : socket.unsent.pollFirst();
         if (socket != null && frames != null) {
@@ -50,7 +50,7 @@ final class SlowSockets implements ReplyBacklog {
         }
     }
 
-    void close(long connection) {
+    public void close(long connection) {
         Socket socket = sockets.remove(connection);
         bytes -= socket == null ? 0 : socket.bytes;
     }

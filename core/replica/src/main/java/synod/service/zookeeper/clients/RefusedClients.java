@@ -1,0 +1,81 @@
+package synod.service.zookeeper.clients;
+
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import synod.service.zookeeper.session.AbandonedSessions;
+import synod.service.zookeeper.session.Sessions;
+
+/**
+ * The sessions whose clients this server refuses because it lags. Such a client may know no better server, so its attempts keep its
+ * session, without a lease. There is at most one entry for each session of the state.
+ */
+final class RefusedClients {
+    private static final long MILLISECOND = 1_000_000L;
+
+    /** An exponential backoff with jitter makes a pause up to this many times as long as the last one. */
+    private static final int BACKOFF = 3;
+
+    /** The longest pause that a client is expected to make. */
+    private static final long MAX_PAUSE_NANOS = 90_000 * MILLISECOND;
+
+    /** The attempts of a client since it last had a connection, as far as this server knows. */
+    private static final class Attempts {
+        final long attachment;
+        final long timeoutNanos;
+        int count;
+        long lastAt;
+
+        /** The session is renewed again at the first time, unless that is after the second. */
+        long renewsAt;
+
+        long renewsUntil;
+
+        Attempts(long attachment, long timeoutNanos) {
+            this.attachment = attachment;
+            this.timeoutNanos = timeoutNanos;
+        }
+    }
+
+    private final Sessions sessions;
+    private final AbandonedSessions abandoned;
+    private final TreeMap<Long, Attempts> bySession = new TreeMap<>();
+
+    RefusedClients(Sessions sessions, AbandonedSessions abandoned) {
+        this.sessions = sessions;
+        this.abandoned = abandoned;
+    }
+
+    /** The client of an existing session was refused. */
+    void onAttempt(long session, long now) {
+        Attempts attempts = bySession.computeIfAbsent(
+                session, id -> new Attempts(sessions.attachment(id), sessions.timeoutMillis(id) * MILLISECOND));
+        attempts.count++;
+        long pauseNanos = attempts.count > 2 ? Math.min(MAX_PAUSE_NANOS, BACKOFF * (now - attempts.lastAt)) : 0;
+        attempts.lastAt = now;
+        attempts.renewsUntil = now + Math.max(0, pauseNanos - attempts.timeoutNanos / 2);
+        // The client of another server usually finds a better one. A late report from here would only delay its expiry.
+        attempts.renewsAt = attempts.count > 1 || abandoned.isOwn(session) ? now : Long.MAX_VALUE;
+    }
+
+    /** Returns the sessions to renew now. */
+    long[] takeDue(long now) {
+        bySession.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue(), now));
+        LongStream.Builder due = LongStream.builder();
+        bySession.forEach((session, attempts) -> {
+            if (attempts.renewsAt <= Math.min(now, attempts.renewsUntil)) {
+                attempts.renewsAt = now + attempts.timeoutNanos / 3;
+                if (abandoned.isOwn(session)) {
+                    abandoned.onHeard(session, attempts.attachment, now);
+                }
+                due.add(session);
+            }
+        });
+        return due.build().toArray();
+    }
+
+    private boolean isOver(long session, Attempts attempts, long now) {
+        return !sessions.contains(session)
+                || sessions.attachment(session) != attempts.attachment
+                || now - attempts.renewsUntil > attempts.timeoutNanos;
+    }
+}
