@@ -119,6 +119,8 @@ public final class MetricNames {
         counter("revalidate_count", "Sessions that clients continued at other servers while this server led");
         counter("diff_count", "Connections on which this server sent missed log entries; missing with ZAB");
         counter("snap_count", "Snapshots that this server sent to other servers; missing with ZAB");
+        counter("ttl_node_created_count", "TTL znodes that were created while this server served clients");
+        counter("ttl_node_deleted_count", "TTL znodes that expired or were deleted in that time");
         counter("looking_count", "Times that this server has lost its leader");
         counter("quit_leading_due_to_disloyal_voter", "Times that this leader lost a voter to another server");
         counter("digest_mismatches_count", "Times that the data of this server differed from that of another server");

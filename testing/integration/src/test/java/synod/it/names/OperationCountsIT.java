@@ -29,7 +29,7 @@ import synod.testkit.Shape;
 @SuppressWarnings("try") // The library's close may be interrupted.
 @ExtendWith(ClusterLogs.class)
 class OperationCountsIT {
-    private static final Pattern COUNTER = Pattern.compile("zk_(op_count_\\w+)\t(\\d+)");
+    private static final Pattern COUNTER = Pattern.compile("zk_((?:op_count|ttl_node)_\\w+)\t(\\d+)");
 
     @Test
     void namesAndValuesAreEqual() throws Exception {

@@ -9,6 +9,7 @@ import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.storage.References;
 import synod.tree.Acl;
 import synod.tree.EventType;
+import synod.tree.Lifetime;
 
 /**
  * The changes that transactions made, in order, with the data that watches need. The list is reused: the tree adds
@@ -21,6 +22,7 @@ public final class Changes {
     private @Nullable Bytes[] paths = new @Nullable Bytes[FIRST_CAPACITY];
     private long[] zxids = new long[FIRST_CAPACITY];
     private int[] dataLengths = new int[FIRST_CAPACITY];
+    private boolean[] ttls = new boolean[FIRST_CAPACITY];
 
     @SuppressWarnings({"rawtypes", "unchecked"})
     private List<Acl>[] acls = new List[FIRST_CAPACITY];
@@ -68,6 +70,16 @@ public final class Changes {
         dataLengths[size - 1] = length;
     }
 
+    /** Returns true if a change has created or deleted a znode with a time to live. */
+    public boolean hasTtl(int index) {
+        return ttls[index];
+    }
+
+    /** Sets the lifetime of the znode that the last change has created or deleted. */
+    void setLifetime(long lifetime) {
+        ttls[size - 1] = Lifetime.hasTtl(lifetime);
+    }
+
     /** Returns the access list of the znode, as created or as before the delete or write. */
     public List<Acl> acl(int index) {
         return acls[index];
@@ -93,6 +105,7 @@ public final class Changes {
             paths = Arrays.copyOf(paths, capacity);
             zxids = Arrays.copyOf(zxids, capacity);
             dataLengths = Arrays.copyOf(dataLengths, capacity);
+            ttls = Arrays.copyOf(ttls, capacity);
             acls = Arrays.copyOf(acls, capacity);
             parentAcls = Arrays.copyOf(parentAcls, capacity);
         }
@@ -100,6 +113,7 @@ public final class Changes {
         paths[size] = path;
         zxids[size] = zxid;
         dataLengths[size] = 0;
+        ttls[size] = false;
         References.put(acls, size, acl);
         References.put(parentAcls, size, parentAcl);
         size++;

@@ -321,6 +321,7 @@ public final class Tree {
         foldData(data);
         digest = Hash64.fold(Hash64.fold(Hash64.fold(digest, aclId), lifetime), parentCreates);
         changes.add(EventType.CREATED, path, zxid, acls.list(aclId), acl(parent.record));
+        changes.setLifetime(lifetime);
         changes.setDataLength(ZnodeRecord.dataLength(record));
         Stat stat = withStat ? ZnodeRecord.stat(record, 0) : null;
         guards.added(path, record);
@@ -351,6 +352,7 @@ public final class Tree {
         uncount(path, record);
         foldPath(ChangeKind.DELETE, path);
         changes.add(EventType.DELETED, path, zxid, acl, acl(parent.record));
+        changes.setLifetime(ZnodeRecord.owner(record));
         if (parent.count() == 0) {
             walk.becomeLeaf();
         }

@@ -229,6 +229,7 @@ public final class TreeRows {
         record(ZnodeRow.Kind.CREATE, path, record, 0);
         report(Op.CREATE, path, record, record);
         changes.add(EventType.CREATED, path, tree.lastZxid(), row.acl(), tree.acl(parent.record));
+        changes.setLifetime(row.lifetime());
         changes.setDataLength(ZnodeRecord.dataLength(record));
     }
 
@@ -252,7 +253,9 @@ public final class TreeRows {
         record(row.kind(), path, after, walk.childCount());
         if (row.czxid() != ZnodeRecord.czxid(before) && walk.toParent(path)) {
             changes.add(EventType.DELETED, path, tree.lastZxid(), oldAcl, tree.acl(walk.record()));
+            changes.setLifetime(ZnodeRecord.owner(before));
             changes.add(EventType.CREATED, path, tree.lastZxid(), row.acl(), tree.acl(walk.record()));
+            changes.setLifetime(row.lifetime());
             changes.setDataLength(ZnodeRecord.dataLength(after));
         } else if (row.kind().hasData() && isWritten(before, row)) {
             changes.add(EventType.DATA_CHANGED, path, tree.lastZxid(), row.acl(), null);
@@ -328,6 +331,7 @@ public final class TreeRows {
         record(ZnodeRow.Kind.DELETE, path, record, 0);
         report(Op.DELETE, path, record, null);
         changes.add(EventType.DELETED, path, tree.lastZxid(), tree.acl(record), tree.acl(parent.record));
+        changes.setLifetime(ZnodeRecord.owner(record));
         parent.remove(walk.child);
         parent.descendants--;
         walk.countBelowAncestors(-1);

@@ -32,6 +32,8 @@ public final class ClientCounts implements ClientMeter {
 
     private final Summary led = new Summary();
     private final Summary followed = new Summary();
+    private long createdWithTtl;
+    private long deletedWithTtl;
     private long continuedHere;
     private long continuedElsewhere;
 
@@ -47,6 +49,11 @@ public final class ClientCounts implements ClientMeter {
             Bytes path = changes.path(i);
             namespaces.onWrite(
                     path, (long) path.length() + changes.dataLength(i), changes.type(i) == EventType.DELETED);
+            if (changes.hasTtl(i) && changes.type(i) == EventType.CREATED) {
+                createdWithTtl++;
+            } else if (changes.hasTtl(i)) {
+                deletedWithTtl++;
+            }
         }
     }
 
@@ -91,6 +98,8 @@ public final class ClientCounts implements ClientMeter {
         metrics.put("learner_commit_received_count", followed.count());
         metrics.put("connection_revalidate_count", continuedHere);
         metrics.put("revalidate_count", continuedElsewhere);
+        metrics.put("ttl_node_created_count", createdWithTtl);
+        metrics.put("ttl_node_deleted_count", deletedWithTtl);
         for (int i = 0; i < events.length; i++) {
             metrics.put("cnt_" + WATCH_NAMES.get(i), watches.get(i).count());
             metrics.put("sum_" + WATCH_NAMES.get(i), watches.get(i).sum());
