@@ -253,4 +253,15 @@ final class SessionLeasesTest {
         ensemble.run(TIMEOUT + 2_000);
         assertThat(isAlive(client)).isFalse();
     }
+
+    @Test
+    void repeatedAttemptsOfAClientThatIsAheadKeepItsSession() {
+        TestClient ahead = TestClient.connect(ensemble, ensemble.leader(), 8_000);
+        sentAway();
+        for (int i = 0; i < 10; i++) {
+            TestClient.beginAfter(ensemble, follower, Long.MAX_VALUE, ahead.session, ahead.password);
+            ensemble.run(1_000);
+        }
+        assertThat(isAlive(ahead)).isTrue();
+    }
 }

@@ -226,11 +226,13 @@ public final class BatchRouter {
         if (now >= deadline()) {
             oldestSince = now;
             repetitions++;
-            if (outgoingBatches.withdraw()) {
-                sendAll();
-            } else {
-                submit(submitted.getLast());
-            }
+            long newest = submitted.getLast().sequence();
+            outgoingBatches.withdraw();
+            outgoingBatches.forEachPending(batch -> {
+                if (batch.sequence() == newest) {
+                    submit(batch);
+                }
+            });
         }
     }
 

@@ -291,7 +291,9 @@ final class WaitingRequests {
             if (client == null) {
                 return;
             }
-            if (!steps.isForcedToWait(client) && (steps.remove(client) || borrows(client))) {
+            if (!steps.isForcedToWait(client)
+                    && writes.hasMemoryFor(client.lane)
+                    && (steps.remove(client) || borrows(client))) {
                 units += client.units;
                 if (client.lane != Lane.VITAL) {
                     queues.charge(client.lane, client.flow, client.units);

@@ -71,6 +71,11 @@ public final class WriteWindow {
         return hasRoomForBytes() ? ALL_LANES : NO_LONG_WRITES;
     }
 
+    /** Returns false while a lane waits for the memory of the log. The limit on the number of writes only protects the latency. */
+    public boolean hasMemoryFor(Lane lane) {
+        return NO_WRITES.contains(lane) || (pace.isOpen() && (lane != Lane.LONG_WRITE || hasRoomForBytes()));
+    }
+
     private boolean hasRoomForBytes() {
         return outgoing.pendingBytes() < Math.min(limitBytes, pace.windowBytes());
     }

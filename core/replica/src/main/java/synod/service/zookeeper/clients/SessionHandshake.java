@@ -145,7 +145,7 @@ final class SessionHandshake {
                 received.sessionId() == 0 && hasHashes() ? received.withPassword(secrets.nextPassword()) : received;
         boolean isReadOnly = request.readOnly() && server.isReadOnly();
         if (!isReadOnly && !server.isServing()) {
-            refuseForLag(connection, request);
+            refuseForLag(connection, request, CloseReason.NOT_SERVING);
             return;
         }
         MirrorConfig.Serve serve = state.shipping().serve();
@@ -155,13 +155,13 @@ final class SessionHandshake {
         }
         if (isAhead(request)) {
             port.note(new ClientNote.ClientAhead(connection.address(), request.lastZxidSeen(), state.zxid()));
-            clients.close(connection, CloseReason.CLIENT_AHEAD);
+            refuseForLag(connection, request, CloseReason.CLIENT_AHEAD);
             return;
         }
         int timeoutMillis = timeoutOf(request);
         if (!isReadOnly && leases.isTooFarBehindFor(timeoutMillis)) {
             leases.noteLag();
-            refuseForLag(connection, request);
+            refuseForLag(connection, request, CloseReason.NOT_SERVING);
             return;
         }
         long session = request.sessionId();
@@ -183,11 +183,13 @@ final class SessionHandshake {
         }
     }
 
-    private void refuseForLag(ClientState connection, ConnectRequest request) {
-        if (state.sessions().contains(request.sessionId()) && hasPassword(request)) {
+    private void refuseForLag(ClientState connection, ConnectRequest request, CloseReason reason) {
+        // A client can also be ahead of a whole ensemble that was restored. That never ends.
+        boolean lags = reason != CloseReason.CLIENT_AHEAD || leases.isTooFarBehindFor(timeoutOf(request));
+        if (lags && state.sessions().contains(request.sessionId()) && hasPassword(request)) {
             leases.onRefused(request.sessionId());
         }
-        clients.close(connection, CloseReason.NOT_SERVING);
+        clients.close(connection, reason);
     }
 
     private int timeoutOf(ConnectRequest request) {
