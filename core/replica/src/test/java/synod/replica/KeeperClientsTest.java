@@ -111,7 +111,7 @@ final class KeeperClientsTest {
 
     private TestClient connectWith(Set<KeeperFlag> disabled) {
         return connectAlone(settings -> settings.withProtocol(
-                new ProtocolOptions(false, "", disabled, 200, 5_000, ProtocolOptions.DEFAULTS.multiRead())));
+                new ProtocolOptions(false, false, "", disabled, 200, 5_000, ProtocolOptions.DEFAULTS.multiRead())));
     }
 
     @Test

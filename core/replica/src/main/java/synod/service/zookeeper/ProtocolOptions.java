@@ -10,6 +10,7 @@ import synod.wire.zookeeper.KeeperFlag;
  * The choices of a server in the parts of the protocol that only some clients know.
  *
  * @param hasExactCodes true if all clients get QuotaExceeded and ThrottledOp, although some fail on these codes
+ * @param hasKeepalives true if waiting clients get unsolicited replies to pings, although some fail on these frames
  * @param zone the availability zone that clients of ClickHouse Keeper read; empty for none
  * @param disabledFlags the features of ClickHouse Keeper that this server does not announce
  * @param maxRequestBytes the maximum length of a request
@@ -17,6 +18,7 @@ import synod.wire.zookeeper.KeeperFlag;
  */
 public record ProtocolOptions(
         boolean hasExactCodes,
+        boolean hasKeepalives,
         String zone,
         Set<KeeperFlag> disabledFlags,
         int maxRequestBytes,
@@ -32,6 +34,7 @@ public record ProtocolOptions(
     /** The options of a replica that is not part of a server. It takes requests of any length. */
     public static final ProtocolOptions DEFAULTS = new ProtocolOptions(
             false,
+            false,
             "",
             EnumSet.noneOf(KeeperFlag.class),
             Integer.MAX_VALUE,
@@ -44,6 +47,11 @@ public record ProtocolOptions(
 
     /** Returns the same options with the exact error codes for all clients. */
     public ProtocolOptions withExactCodes() {
-        return new ProtocolOptions(true, zone, disabledFlags, maxRequestBytes, maxBatchBytes, multiRead);
+        return new ProtocolOptions(true, hasKeepalives, zone, disabledFlags, maxRequestBytes, maxBatchBytes, multiRead);
+    }
+
+    /** Returns the same options with keepalives. */
+    public ProtocolOptions withKeepalives() {
+        return new ProtocolOptions(hasExactCodes, true, zone, disabledFlags, maxRequestBytes, maxBatchBytes, multiRead);
     }
 }

@@ -9,7 +9,7 @@ import synod.wire.zookeeper.Xid;
 /** The server's socket for a client of ZooKeeper's protocol. Bytes wait in it while the server does not read. */
 final class ClientSocket extends LimitedConnection {
     /** A request that the server has read and not answered. */
-    private record Open(int length) {}
+    private record Open(int length, boolean isPing) {}
 
     private static final int TIMEOUT_OFFSET = Integer.BYTES;
 
@@ -19,7 +19,7 @@ final class ClientSocket extends LimitedConnection {
     private final long number;
     private final ArrayDeque<Bytes> unread = new ArrayDeque<>();
     private final ArrayDeque<Open> open = new ArrayDeque<>();
-    private final FrameOrder order = new FrameOrder();
+    private final FrameOrder order;
 
     /** The bytes that the server has read of the first unread frame. */
     private int readOfFirst;
@@ -38,6 +38,7 @@ final class ClientSocket extends LimitedConnection {
     ClientSocket(SimClientPort port, long number, AddressMemory address) {
         super(address);
         this.port = port;
+        this.order = new FrameOrder(port.hasKeepalives());
         this.number = number;
     }
 
@@ -92,7 +93,7 @@ final class ClientSocket extends LimitedConnection {
         boolean isConnect = !hasConnectRequest;
         if (port.admits(frame, isConnect)) {
             hasConnectRequest = true;
-            open.addLast(new Open(frame.length()));
+            open.addLast(new Open(frame.length(), !isConnect && intAt(frame, 0) == Xid.PING));
             order.onRequest(frame);
             port.onRequest(this, frame);
         } else {
@@ -110,6 +111,8 @@ final class ClientSocket extends LimitedConnection {
                 hasSession = true;
                 timeoutMillis = intAt(frames, body + TIMEOUT_OFFSET);
                 answered = open.pollFirst();
+            } else if (intAt(frames, body) == Xid.PING) {
+                answered = !open.isEmpty() && open.getFirst().isPing ? open.pollFirst() : null;
             } else {
                 answered = intAt(frames, body) == Xid.NOTIFICATION ? null : open.pollFirst();
             }

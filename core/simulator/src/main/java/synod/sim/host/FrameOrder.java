@@ -14,9 +14,15 @@ public final class FrameOrder {
     public static final String RULE = "a connection carries only frames that ZooKeeper could have sent";
 
     private final ArrayDeque<Integer> unanswered = new ArrayDeque<>();
+    private final boolean allowsKeepalives;
     private boolean hasConnectRequest;
     private boolean hasConnectReply;
     private long lastZxid;
+
+    /** @param allowsKeepalives true if the operator has asked for unsolicited replies to pings, which have no zxid */
+    public FrameOrder(boolean allowsKeepalives) {
+        this.allowsKeepalives = allowsKeepalives;
+    }
 
     /** The server has read a frame. It has no length prefix. */
     public void onRequest(Bytes frame) {
@@ -40,7 +46,9 @@ public final class FrameOrder {
     }
 
     private void check(int xid, long zxid) {
-        if (xid == Xid.NOTIFICATION || (xid == Xid.AUTH && unanswered.removeFirstOccurrence(xid))) {
+        if (xid == Xid.NOTIFICATION
+                || (allowsKeepalives && xid == Xid.PING && zxid == 0)
+                || (xid == Xid.AUTH && unanswered.removeFirstOccurrence(xid))) {
             return;
         }
         Integer oldest = unanswered.pollFirst();

@@ -161,6 +161,10 @@ final class SimClientPort implements PortHost {
         limits.onAnswered(socket, length);
     }
 
+    boolean hasKeepalives() {
+        return process.setup.replica().zookeeper().protocol().hasKeepalives();
+    }
+
     boolean isWritable(long connection) {
         return process.backlog().isWritable(connection);
     }

@@ -276,7 +276,7 @@ final class StormServer implements ServerOwner {
         final StormClient client;
         final long connection;
         final ArrayDeque<Bytes> unread = new ArrayDeque<>(2);
-        final FrameOrder order = new FrameOrder();
+        final FrameOrder order = new FrameOrder(false);
 
         /** The lengths of the requests that the replica has received and not answered. */
         final ArrayDeque<Integer> open = new ArrayDeque<>(2);

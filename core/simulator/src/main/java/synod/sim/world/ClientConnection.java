@@ -434,6 +434,9 @@ public final class ClientConnection implements SimConnection {
             user.onEvent(in.zxid(), event.type(), event.path());
         } else if (in.xid() == Xid.AUTH) {
             world.count(in.error() == 0 ? "login" : "login refused");
+        } else if (in.xid() == Xid.PING && (calls.isEmpty() || calls.getFirst().xid != Xid.PING)) {
+            // The socket has checked that the operator allows this frame.
+            world.count("keepalive");
         } else if (in.xid() == Xid.PING) {
             takeCall(Xid.PING);
             answers++;

@@ -37,6 +37,10 @@ final class ZnodeKeys {
             "synod.exactErrorCodes",
             false,
             "sends QuotaExceeded and ThrottledOp to all clients, although some fail on these codes: see compatibility");
+    private static final Key<Boolean> KEEPALIVES = Key.flag(
+            "synod.keepaliveReplies",
+            false,
+            "sends unsolicited ping replies, so that waiting clients do not time out. Some libraries then return wrong results: see client libraries");
     private static final Key<String> DISABLED_FLAGS = Key.text(
             "synod.keeper.disabledFlags",
             "",
@@ -92,6 +96,7 @@ final class ZnodeKeys {
             READS,
             ZONE,
             EXACT_CODES,
+            KEEPALIVES,
             DISABLED_FLAGS,
             MULTI_READ_PARTS,
             MULTI_READ_BYTES,
@@ -161,6 +166,7 @@ final class ZnodeKeys {
         }
         return new ProtocolOptions(
                 values.get(EXACT_CODES),
+                values.get(KEEPALIVES),
                 values.get(ZONE),
                 disabled,
                 gateway.maxFrameBytes(),

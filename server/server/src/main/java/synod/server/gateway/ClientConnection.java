@@ -421,7 +421,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
                 onAnswered(longAt(buffer, at + 12) != 0);
                 phase = Phase.OPEN;
                 socket.limitKernelBytes(true);
-            } else if (intAt(buffer, at + 4) == NOTIFICATION_XID) {
+            } else if (isUnasked(intAt(buffer, at + 4))) {
                 stats.onNotification();
                 gateway.onNotification();
                 if (traffic != null) {
@@ -444,6 +444,11 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
             at += 4 + frameLength;
         }
         replyBytesLeft = at - end;
+    }
+
+    /** Returns true for watch events and keepalives. */
+    private boolean isUnasked(int xid) {
+        return xid == NOTIFICATION_XID || (xid == Xid.PING && stats.oldestKind() != RequestClass.PING);
     }
 
     private void onAnswered(boolean isOk) {

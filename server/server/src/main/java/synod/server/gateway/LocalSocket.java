@@ -108,7 +108,7 @@ final class LocalSocket implements ClientSocket {
         ByteBuffer in = ByteBuffer.wrap(received.array(), 0, received.length());
         while (in.hasRemaining()) {
             int length = in.getInt();
-            // Watch events are no replies.
+            // Keepalives are no replies.
             if (replies.isEmpty() || in.getInt(in.position()) >= 0) {
                 replies.add(Bytes.wrap(received.array(), in.position(), length));
             }

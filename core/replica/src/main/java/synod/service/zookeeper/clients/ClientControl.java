@@ -23,6 +23,7 @@ public final class ClientControl {
     private final Replies replies;
     private final Backpressure backpressure;
     private final SessionTouches touches;
+    private final Keepalives keepalives;
     private final RequestRouter router;
     private final WriteReplies results;
     private final SessionExpiry expiry;
@@ -40,6 +41,7 @@ public final class ClientControl {
         this.replies = connections.replies();
         this.backpressure = connections.backpressure();
         this.touches = connections.touches();
+        this.keepalives = new Keepalives(server, connections);
         this.router = router;
         this.results = results;
         this.expiry = expiry;
@@ -108,6 +110,7 @@ public final class ClientControl {
         ClientState connection = clients.find(id);
         if (connection != null) {
             touches.onHeard(connection);
+            keepalives.send(connection);
         }
     }
 
@@ -116,6 +119,7 @@ public final class ClientControl {
         ClientState connection = clients.find(id);
         if (connection != null && connection.state == ClientState.State.OPEN) {
             touches.onWaiting(connection);
+            keepalives.send(connection);
         }
     }
 

@@ -22,6 +22,7 @@ public final class SessionLeases {
     private final LeasedPort port;
     private final ClientTable clients;
     private final SessionTouches touches;
+    private final Keepalives keepalives;
     private final SessionExpiry expiry;
     private final Consumer<ClientState> released;
 
@@ -58,6 +59,7 @@ public final class SessionLeases {
         this.clients = connections.clients();
         this.refused = new RefusedClients(server.state.sessions(), expiry.abandoned());
         this.touches = connections.touches();
+        this.keepalives = new Keepalives(server, connections);
         this.expiry = expiry;
         this.released = released;
         this.reportedAt = server.now;
@@ -140,6 +142,9 @@ public final class SessionLeases {
             }
         }
         sendAway();
+        if (!open.isEmpty() && server.now - open.getFirst().sentAt >= times.graceNanos()) {
+            keepalives.useEndingLeases(2 * times.reportNanos());
+        }
         report();
     }
 

@@ -6,6 +6,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.replica.ReplicaSettings;
+import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
@@ -32,10 +34,12 @@ public final class BadDays implements Workload {
     private final Conditions conditions;
     private final SplittableRandom random;
     private final List<SteadyClient> clients = new ArrayList<>();
+    private final boolean hasKeepalives;
     private final long writeNanos;
     private final long electionNanos;
 
-    private BadDays(Conditions conditions, SplittableRandom random) {
+    private BadDays(Conditions conditions, boolean hasKeepalives, SplittableRandom random) {
+        this.hasKeepalives = hasKeepalives;
         this.conditions = conditions;
         this.random = random;
         this.writeNanos = 400 * MILLISECOND + 3 * conditions.roundNanos();
@@ -51,9 +55,23 @@ public final class BadDays implements Workload {
 
     /** Runs certain conditions. */
     public static WorldResult run(Conditions conditions, long seed, int nodes, @Nullable Consumer<String> trace) {
+        return run(conditions, false, seed, nodes, trace);
+    }
+
+    /** @param hasKeepalives the value of {@code synod.keepaliveReplies} */
+    static WorldResult run(
+            Conditions conditions, boolean hasKeepalives, long seed, int nodes, @Nullable Consumer<String> trace) {
         WorldSettings settings = new WorldSettings(nodes, 0, 0, 60 * SECOND, 1, false, false);
-        BadDays days = new BadDays(conditions, new SplittableRandom(seed));
+        BadDays days = new BadDays(conditions, hasKeepalives, new SplittableRandom(seed));
         return new World(settings, seed, trace, List.of(new SessionWorkload(), days)).run();
+    }
+
+    @Override
+    public ReplicaSettings settings(SimServer node, ReplicaSettings usual) {
+        ZooKeeperSettings clients = usual.zookeeper();
+        return hasKeepalives
+                ? usual.withZooKeeper(clients.withProtocol(clients.protocol().withKeepalives()))
+                : usual;
     }
 
     @Override
@@ -243,7 +261,8 @@ public final class BadDays implements Workload {
                 }
             }
             for (SteadyClient client : unharmed) {
-                if (client.disconnects() > 0) {
+                // Guarantee 2 lets a stuck write time out. The next check decides whether it may be stuck for so long.
+                if (client.disconnects() > 0 && (hasKeepalives || !client.hasTimedOut())) {
                     throw violation(name + " disconnects " + client);
                 }
                 if (client.longestGapNanos() > maxGapNanos) {

@@ -27,6 +27,7 @@ final class SteadyClient implements ClientConnection.User {
     private boolean hasZnode;
     private boolean isDead;
     private boolean hasLostSession;
+    private boolean hasTimedOut;
     private int disconnects;
 
     /** The time of the answer to the last write, and the longest time between two of them. */
@@ -79,6 +80,7 @@ final class SteadyClient implements ClientConnection.User {
 
     @Override
     public void onDisconnected() {
+        hasTimedOut |= disconnects == 0 && connection.silentNanos() > SESSION_MILLIS * MILLISECOND * 2 / 3;
         disconnects++;
     }
 
@@ -96,6 +98,7 @@ final class SteadyClient implements ClientConnection.User {
     /** Starts the counts again. */
     void reset() {
         disconnects = 0;
+        hasTimedOut = false;
         longestGapNanos = 0;
         writtenAt = world.now();
     }
@@ -118,6 +121,11 @@ final class SteadyClient implements ClientConnection.User {
 
     boolean hasLostSession() {
         return hasLostSession;
+    }
+
+    /** Returns true if the client itself has ended its first connection, because a write was stuck. */
+    boolean hasTimedOut() {
+        return hasTimedOut;
     }
 
     int disconnects() {

@@ -34,8 +34,8 @@ final class ConditionsSimTest {
     void theDefaultsFitTheHardestConditions(Conditions conditions) {
         WorldResult result = BadDays.run(conditions, 1, 3, null);
         assertThat(result.failure()).isNull();
-        // With this seed, a change of the leader takes longer than a client waits without a sign of life.
-        assertThat(BadDays.run(conditions, 5, 3, null).failure()).isNull();
+        // With this seed, a failover takes so long that only keepalives prevent a timeout.
+        assertThat(BadDays.run(conditions, true, 5, 3, null).failure()).isNull();
         assertThat(result.effects()).containsKey("abandoned session ended");
     }
 
