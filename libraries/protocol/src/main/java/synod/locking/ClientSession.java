@@ -141,6 +141,11 @@ public final class ClientSession {
         return state() == SessionState.SAFE;
     }
 
+    /** Returns how often the session has been in jeopardy, however briefly. */
+    public long jeopardies() {
+        return lease.jeopardies();
+    }
+
     /** Returns the time for which the session is still safe without a KeepAlive. */
     public long leftNanos() {
         return lease.left(process.now());

@@ -12,6 +12,7 @@ final class Lease {
 
     private final long graceNanos;
     private long end;
+    private long jeopardies;
     private SessionState state = SessionState.SAFE;
 
     /** @param graceNanos the time after the end of the lease in which the client looks for a master */
@@ -28,11 +29,17 @@ final class Lease {
     synchronized SessionState at(long now) {
         if (state == SessionState.SAFE && now - end >= 0) {
             state = SessionState.JEOPARDY;
+            jeopardies++;
         }
         if (state == SessionState.JEOPARDY && now - end >= graceNanos) {
             state = SessionState.EXPIRED;
         }
         return state;
+    }
+
+    /** Returns how often the state has changed to jeopardy. */
+    synchronized long jeopardies() {
+        return jeopardies;
     }
 
     /** The master has extended the lease. */

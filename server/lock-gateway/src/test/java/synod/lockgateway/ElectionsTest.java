@@ -118,6 +118,7 @@ class ElectionsTest {
         ReconnectingLockClient client =
                 reconnecting(server.settings().withLease(SHORT_LEASE).withGrace(Duration.ofSeconds(1)));
         List<String> seen = new CopyOnWriteArrayList<>();
+        client.observe("jobs/file", file -> unblocked.join());
         client.observe("jobs/file", file -> seen.add(file.map(FileState::text).orElse("")));
         client.observeChildren("jobs", nodes -> nodes.forEach(node -> seen.add(node.path())));
         client.observe("jobs/file", file -> file.ifPresent(found -> seen.add("closed")))
@@ -155,12 +156,20 @@ class ElectionsTest {
         HeldLock first = healthy.locks.take();
         hanging.locks.take();
         client.elect("hanging", "b", next);
+        Candidate unaware = new Candidate();
+        client.elect("unaware", "a", unaware);
+        HeldLock missed = unaware.locks.take();
 
-        server.close();
-        assertThat(List.of(healthy.events.take(), hanging.events.take())).containsOnly("lost");
-        restart();
+        // The monitor stalls this election, so it never sees the jeopardy itself.
+        synchronized (missed) {
+            server.close();
+            assertThat(List.of(healthy.events.take(), hanging.events.take())).containsOnly("lost");
+            restart();
 
-        assertThat(healthy.locks.take()).isSameAs(first);
+            assertThat(healthy.locks.take()).isSameAs(first);
+        }
+        assertThat(unaware.events.take()).isEqualTo("lost");
+        assertThat(unaware.locks.take().path()).isEqualTo("/unaware");
         next.locks.take();
         assertThat(hanging.locks).isEmpty();
     }
@@ -225,6 +234,115 @@ class ElectionsTest {
         assertThat(candidate.locks.take().token())
                 .isLessThan(candidate.locks.take().token());
         assertThat(candidate.events).containsOnly("lost");
+    }
+
+    private static Candidate stoppingWith(Runnable action) {
+        return new Candidate() {
+            @Override
+            public void onLost() {
+                action.run();
+                super.onLost();
+            }
+        };
+    }
+
+    @Test
+    void closeGivesUpOnBlockedCallbacksExceptWithJoin() throws Exception {
+        LockClientSettings settings = server.settings().withLease(SHORT_LEASE).withEarlyRenewal();
+        LockClient other = closing(server.connect());
+        ReconnectingLockClient client = reconnecting(settings);
+        Candidate working = new Candidate(lock -> unblocked.join());
+        Candidate stopping = stoppingWith(unblocked::join);
+        Candidate joined = stoppingWith(unblocked::join);
+        client.elect("working", "a", working);
+        client.elect("stopping", "a", stopping);
+        client.elect("a//b", "a", new Candidate() {
+            @Override
+            public void onFailed(LockServiceException failure) {
+                unblocked.join();
+            }
+        });
+        LockElection patient = LockElection.join(closing(LockClient.connect(settings)), "joined", "a", joined);
+        for (Candidate candidate : List.of(working, stopping, joined)) {
+            candidate.locks.take();
+        }
+        Thread closer = new Thread(patient::close);
+        closer.start();
+
+        client.close();
+
+        other.acquire("working");
+        other.acquire("stopping");
+        Await.until(() ->
+                warnings.stream().filter(line -> line.contains("still blocks")).count() == 3);
+        assertThat(other.tryAcquire("joined", Duration.ZERO)).isEmpty();
+        assertThat(closer.isAlive()).isTrue();
+        unblocked.complete(true);
+        other.acquire("joined");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void callbacksCanCloseEachOthersElections(boolean joins) throws Exception {
+        ReconnectingLockClient client = reconnecting(server.settings());
+        List<LockElection> both = new CopyOnWriteArrayList<>();
+        Candidate candidate = stoppingWith(() -> both.forEach(LockElection::close));
+        for (String name : List.of("first", "second")) {
+            both.add(
+                    joins
+                            ? LockElection.join(client.session(), name, "a", candidate)
+                            : client.elect(name, "a", candidate));
+            candidate.locks.take();
+        }
+        both.get(0).close();
+        assertThat(candidate.events).containsExactly("lost", "lost");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void resigningLeaderKeepsTheLockUntilItHasStopped() throws Exception {
+        LockClient other = closing(server.connect());
+        Candidate leader = stoppingWith(unblocked::join);
+        LockElection election = reconnecting(server.settings()).elect("leader", "a", leader);
+        HeldLock lock = leader.locks.take();
+        lock.close();
+        assertThat(lock.isHeld()).isFalse();
+        assertThat(other.tryAcquire("leader", Duration.ZERO)).isEmpty();
+        unblocked.complete(true);
+        election.close();
+        other.acquire("leader");
+    }
+
+    @Test
+    void blockedObserverDelaysOnlyItselfAndThenGetsTheNewestState() throws Exception {
+        LockClient client = closing(server.connect());
+        BlockingQueue<String> slow = new LinkedBlockingQueue<>();
+        List<String> fast = new CopyOnWriteArrayList<>();
+        client.observe("file", file -> {
+            slow.add(file.map(FileState::text).orElse(""));
+            unblocked.join();
+        });
+        assertThat(slow.take()).isEmpty();
+        client.observe("file", file -> fast.add(file.map(FileState::text).orElse("")));
+        for (String text : List.of("1", "2", "3")) {
+            client.write("file", text.getBytes(StandardCharsets.UTF_8));
+            Await.until(() -> fast.contains(text));
+        }
+        unblocked.complete(true);
+        Await.until(() -> slow.contains("3"));
+        assertThat(slow).doesNotContain("1");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // Applications need not check their nulls.
+    void nullArgumentsFailAtOnce() throws Exception {
+        ReconnectingLockClient client = reconnecting(server.settings());
+        Candidate candidate = new Candidate();
+        assertThatThrownBy(() -> client.elect(null, "a", candidate)).hasMessage("name");
+        assertThatThrownBy(() -> client.elect("leader", null, candidate)).hasMessage("address");
+        assertThatThrownBy(() -> client.elect("leader", "a", null)).hasMessage("listener");
+        assertThatThrownBy(() -> LockElection.join(null, "leader", "a", candidate))
+                .hasMessage("client");
     }
 
     @Test

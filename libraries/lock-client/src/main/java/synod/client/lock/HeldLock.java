@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.fencing.FencingToken;
 import synod.locking.CallPort.Grant;
-import synod.locking.LockHandle;
 
 /**
  * A held lock. Close it to release the lock.
@@ -17,8 +16,8 @@ import synod.locking.LockHandle;
 public final class HeldLock implements AutoCloseable {
     private final Acquisitions client;
     private final String path;
-    private final LockHandle handle;
-    private final long generation;
+    private final Grant grant;
+    private final boolean isLent;
 
     private final @Nullable LockFence fence;
     private volatile @Nullable String sequencer;
@@ -26,10 +25,14 @@ public final class HeldLock implements AutoCloseable {
     private boolean isReleased;
 
     HeldLock(Acquisitions client, String path, Grant grant) {
+        this(client, path, grant, false);
+    }
+
+    private HeldLock(Acquisitions client, String path, Grant grant, boolean isLent) {
         this.client = client;
         this.path = path;
-        this.handle = grant.handle();
-        this.generation = grant.generation();
+        this.grant = grant;
+        this.isLent = isLent;
         this.fence = grant.fencePath() == null ? null : new LockFence(grant.fencePath(), grant.fenceVersion());
     }
 
@@ -40,12 +43,12 @@ public final class HeldLock implements AutoCloseable {
 
     /** Returns a number that grows with each holder of this node. It begins again if the node is deleted. */
     public long generation() {
-        return generation;
+        return grant.generation();
     }
 
     /** Returns a value that grows with each holder. It is enough for a resource that trusts its clients. */
     public FencingToken token() {
-        return new FencingToken(handle.node(), generation);
+        return new FencingToken(grant.handle().node(), generation());
     }
 
     /**
@@ -56,7 +59,7 @@ public final class HeldLock implements AutoCloseable {
     public String sequencer() throws InterruptedException {
         String signed = sequencer;
         if (signed == null) {
-            signed = client.sequencer(handle);
+            signed = client.sequencer(grant.handle());
             sequencer = signed;
         }
         return signed;
@@ -76,6 +79,11 @@ public final class HeldLock implements AutoCloseable {
         return isReleased;
     }
 
+    /** Returns a copy whose {@link #close} does not tell the master. Close it before this lock. */
+    HeldLock lend() {
+        return new HeldLock(client, path, grant, true);
+    }
+
     /** Adds an action that does not block. */
     synchronized void onRelease(Runnable action) {
         releaseActions.add(action);
@@ -87,6 +95,8 @@ public final class HeldLock implements AutoCloseable {
      * <p>When it returns, all later calls find the lock released. It waits for no disk, unless the lock is shared or has a fence or a
      * lock delay. In {@link LockClient.State#JEOPARDY}, or if the thread is interrupted, it returns at once and releases the lock
      * later.
+     *
+     * <p>For a lock from {@link ReconnectingLockClient#elect}, it only ends the leadership. The release follows the callbacks.
      */
     @Override
     public void close() {
@@ -97,6 +107,8 @@ public final class HeldLock implements AutoCloseable {
             isReleased = true;
             releaseActions.forEach(Runnable::run);
         }
-        client.release(handle);
+        if (!isLent) {
+            client.release(grant.handle());
+        }
     }
 }

@@ -13,8 +13,8 @@ final class LeaderTerm {
     private final HeldLock lock;
     private final LockElection.Listener listener;
     private final Runnable onFailure;
-    private final Thread leading = ClientTasks.daemon(this::lead, "synod-lock-leader");
-    private final Thread stopping = ClientTasks.daemon(this::stop, "synod-lock-lost");
+    private final CallbackThread leading = new CallbackThread(this::lead, "synod-lock-leader");
+    private final CallbackThread stopping = new CallbackThread(this::stop, "synod-lock-lost");
     private final CompletableFuture<Boolean> returned = new CompletableFuture<>();
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private @Nullable Throwable failure;
@@ -96,18 +96,45 @@ final class LeaderTerm {
         }
     }
 
-    /** Returns true if all callbacks return within a time after {@link #end}. */
-    boolean stopsWithin(Duration limit) throws InterruptedException {
-        TimeUnit.NANOSECONDS.timedJoin(stopping, limit.toNanos());
+    /** Waits after {@link #end} until all callbacks have returned, or for a time. An interrupt does not shorten the wait. */
+    void awaitStop(Duration limit) {
+        long until = System.nanoTime() + limit.toNanos();
+        try {
+            TimeUnit.NANOSECONDS.timedJoin(stopping, limit.toNanos());
+        } catch (InterruptedException e) {
+            awaitStop(Duration.ofNanos(until - System.nanoTime()));
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void awaitStop() throws InterruptedException {
+        stopping.join();
+    }
+
+    void awaitStopUninterruptibly() {
+        stopped.join();
+    }
+
+    boolean hasStopped() {
         return stopped.isDone();
     }
 
-    /** Waits until all callbacks have returned, also if the caller is interrupted. */
-    void awaitStop() {
-        stopped.join();
+    /** Returns true if a callback is inside {@link LockElection#close}, of any election. */
+    boolean isClosing() {
+        return leading.isClosing || stopping.isClosing;
     }
 
     boolean runsOn(Thread thread) {
         return thread.equals(leading) || thread.equals(stopping);
+    }
+
+    /** Runs one callback, without the inheritable thread-local variables of its creator. */
+    static final class CallbackThread extends Thread {
+        volatile boolean isClosing;
+
+        CallbackThread(Runnable task, String name) {
+            super(null, task, name, 0, false);
+            setDaemon(true);
+        }
     }
 }

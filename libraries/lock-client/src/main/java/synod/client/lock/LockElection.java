@@ -2,8 +2,10 @@ package synod.client.lock;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +20,9 @@ import synod.client.lock.LockServiceException.Reason;
  * <p>Start an election with {@link ReconnectingLockClient#elect}, which survives the expiry of a session.
  */
 public final class LockElection implements AutoCloseable {
+    /** The session signals no recovery from a jeopardy that its own thread has missed. */
+    private static final Duration RECOVERY_CHECK = Duration.ofMillis(100);
+
     /** Refusals that another attempt would get too. */
     private static final Set<Reason> LASTING = Set.of(
             Reason.NO_PERMISSION,
@@ -29,7 +34,8 @@ public final class LockElection implements AutoCloseable {
 
     /**
      * Learns about the own leadership. A candidate is elected again only after all its earlier calls have returned. If they still
-     * run one lease after the leadership was lost, the lock goes to the next candidate.
+     * run one lease after the leadership was lost, {@link ReconnectingLockClient#elect} passes the lock to the next candidate.
+     * {@link #join} keeps it while its session lasts.
      */
     public interface Listener {
         /**
@@ -72,6 +78,8 @@ public final class LockElection implements AutoCloseable {
     private final Listener listener;
     private final Consumer<LockElection> onEnd;
     private final Semaphore changes = new Semaphore(0);
+    private final RetryPauses pauses = new RetryPauses();
+    private final CountDownLatch left = new CountDownLatch(1);
 
     /** Runs no callback while it holds the lock, so it always notices the end of the lease. */
     private final Thread thread = ClientTasks.daemon(this::run, "synod-lock-election");
@@ -89,9 +97,9 @@ public final class LockElection implements AutoCloseable {
             Consumer<LockElection> onEnd) {
         this.sessions = sessions;
         this.rejoins = rejoins;
-        this.name = name;
-        this.address = address;
-        this.listener = listener;
+        this.name = Objects.requireNonNull(name, "name");
+        this.address = Objects.requireNonNull(address, "address");
+        this.listener = Objects.requireNonNull(listener, "listener");
         this.onEnd = onEnd;
     }
 
@@ -103,6 +111,7 @@ public final class LockElection implements AutoCloseable {
      * @param address the text that others get, usually the host and the port of this process
      */
     public static LockElection join(LockClient client, String name, String address, Listener listener) {
+        Objects.requireNonNull(client, "client");
         return new LockElection(() -> client, false, name, address, listener, ended -> {}).start();
     }
 
@@ -118,16 +127,17 @@ public final class LockElection implements AutoCloseable {
 
     private void run() {
         try {
-            RetryPauses pauses = new RetryPauses();
-            while (!isClosed.get() && takeTurn(sessions.await())) {
+            while (!isClosed.get() && takeTurn(sessions.await()) && !isClosed.get()) {
                 pauses.pause();
             }
         } catch (InterruptedException e) {
             // The application does not take part any longer.
             Thread.currentThread().interrupt();
         } catch (LockServiceException e) {
+            left.countDown();
             listener.onFailed(e);
         } finally {
+            left.countDown();
             onEnd.accept(this);
         }
     }
@@ -137,8 +147,9 @@ public final class LockElection implements AutoCloseable {
         Throwable thrown;
         boolean hasResigned;
         Runnable stopSignals = client.signal(changes::release);
-        try (HeldLock held =
-                client.acquire(name, LockOptions.EXCLUSIVE.withFence(), null).orElseThrow()) {
+        try (HeldLock granted = client.acquire(name, LockOptions.EXCLUSIVE.withFence(), null)
+                        .orElseThrow();
+                HeldLock held = rejoins ? granted.lend() : granted) {
             held.onRelease(changes::release);
             publish(client, held);
             thrown = hold(client, held);
@@ -156,6 +167,7 @@ public final class LockElection implements AutoCloseable {
             awaitCallbacks();
         }
         if (thrown == null) {
+            pauses.reset();
             // After an expiry, the next request for the lock reports it.
             return rejoins || (!hasResigned && client.state() != LockClient.State.CLOSED);
         }
@@ -171,47 +183,52 @@ public final class LockElection implements AutoCloseable {
 
     /** Leads whenever the session is safe, because the lock survives jeopardy. Returns the exception of {@code onElected}, if any. */
     private @Nullable Throwable hold(LockClient client, HeldLock held) throws InterruptedException {
-        try {
-            while (!isClosed.get() && !client.hasEnded() && !held.isReleased()) {
-                if (!held.isHeld()) {
-                    awaitChange(client.lease());
-                    continue;
-                }
-                LeaderTerm term = lead(client, held);
-                if (!term.stopsWithin(client.lease())) {
-                    ClientLog.warn(
-                            "a callback of the former leader of " + name
-                                    + " still blocks. The candidate gives up the lock, and waits for it to return",
-                            null);
-                    return term.failure();
-                }
-                if (term.failure() != null) {
-                    return term.failure();
-                }
+        while (!isClosed.get() && !client.hasEnded() && !held.isReleased()) {
+            long jeopardies = client.jeopardies();
+            if (!held.isHeld()) {
+                awaitChange(RECOVERY_CHECK);
+                continue;
             }
-            return null;
-        } finally {
-            if (isClosed.get()) {
-                // The application must stop before the next leader can begin.
-                awaitCallbacks();
+            LeaderTerm term = lead(client, held, jeopardies);
+            if (!term.hasStopped() || term.failure() != null) {
+                return term.failure();
             }
         }
+        return null;
     }
 
-    /** Runs one term, and returns it when it has ended. */
-    private LeaderTerm lead(LockClient client, HeldLock held) throws InterruptedException {
+    /** Runs one term. Any further jeopardy ends it, because the application may have seen one that this thread has missed. */
+    private LeaderTerm lead(LockClient client, HeldLock held, long jeopardies) throws InterruptedException {
         LeaderTerm term = new LeaderTerm(held, listener, changes::release);
         lastTerm = term;
         term.begin();
         try {
-            while (!isClosed.get() && held.isHeld() && term.failure() == null) {
+            // Read before the checks, so that the wait cannot outlast the lease that they saw.
+            Duration safe = client.leaseLeft();
+            while (!isClosed.get() && held.isHeld() && client.jeopardies() == jeopardies && term.failure() == null) {
                 // The thread of the session may hang in a DNS lookup when the lease ends.
-                awaitChange(client.leaseLeft());
+                awaitChange(safe);
+                safe = client.leaseLeft();
             }
         } finally {
-            term.end();
+            stop(term, client.lease());
         }
         return term;
+    }
+
+    /** Gives the application time to stop before the next leader can begin. */
+    private void stop(LeaderTerm term, Duration limit) {
+        term.end();
+        term.awaitStop(limit);
+        if (!term.hasStopped()) {
+            ClientLog.warn(
+                    "a callback of the former leader of " + name + " still blocks. The candidate "
+                            + (rejoins ? "gives up the lock" : "waits for it to return"),
+                    null);
+        }
+        if (!rejoins) {
+            term.awaitStopUninterruptibly();
+        }
     }
 
     private void awaitChange(Duration limit) throws InterruptedException {
@@ -220,9 +237,9 @@ public final class LockElection implements AutoCloseable {
         }
     }
 
-    private void awaitCallbacks() {
+    private void awaitCallbacks() throws InterruptedException {
         LeaderTerm term = lastTerm;
-        if (term != null) {
+        if (term != null && !isClosed.get()) {
             term.awaitStop();
         }
     }
@@ -249,21 +266,44 @@ public final class LockElection implements AutoCloseable {
         }
     }
 
-    /** Returns true if the caller is the listener. The election cannot end before it returns. */
+    /** Returns true if the caller is the listener. It must not wait for itself. */
     boolean isCalledBack() {
         LeaderTerm term = lastTerm;
         return thread.equals(Thread.currentThread()) || (term != null && term.runsOn(Thread.currentThread()));
     }
 
-    /** Leaves the election. If this client is the leader, the next candidate follows as soon as the callbacks have returned. */
+    /**
+     * Leaves the election. A leader waits for its callbacks, and then releases the lock. With {@link ReconnectingLockClient#elect}
+     * it waits for at most one lease, and with {@link #join} without a limit.
+     *
+     * <p>A callback does not wait for its own election, or for one whose callback is also closing an election.
+     */
     @Override
     public void close() {
-        leave();
-        if (isCalledBack()) {
-            return;
+        if (Thread.currentThread() instanceof LeaderTerm.CallbackThread caller) {
+            caller.isClosing = true;
+            leave();
+            LeaderTerm term = lastTerm;
+            if (term == null || !term.isClosing()) {
+                awaitEnd();
+            }
+            caller.isClosing = false;
+        } else {
+            leave();
+            if (!isCalledBack()) {
+                awaitEnd();
+            }
         }
+    }
+
+    private void awaitEnd() {
         try {
-            thread.join();
+            if (rejoins) {
+                // The thread may still block in onFailed.
+                left.await();
+            } else {
+                thread.join();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

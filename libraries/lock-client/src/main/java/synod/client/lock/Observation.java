@@ -1,5 +1,8 @@
 package synod.client.lock;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,20 +20,62 @@ final class Observation<T> {
 
     private final Reader<T> reader;
     private final Consumer<T> listener;
+    private final ClientTasks reads;
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+    private final RetryPauses pauses = new RetryPauses();
+    private volatile boolean isClosed;
+    private boolean isFailing;
     private @Nullable T last;
 
-    Observation(String path, Reader<T> reader, Consumer<T> listener) {
+    /** @param listener must not block, because all observations of a client share the thread of their reads */
+    Observation(String path, Reader<T> reader, Consumer<T> listener, ClientTasks reads) {
         this.path = path;
         this.reader = reader;
         this.listener = listener;
+        this.reads = reads;
     }
 
-    /** Calls the listener if the state has changed. Only one thread may call this method. */
-    void refresh() throws InterruptedException {
-        T state = reader.read();
-        if (!state.equals(last)) {
-            last = state;
-            listener.accept(state);
+    /** Queues a read, unless one is waiting. The listener is called if the state has changed. */
+    void refresh() {
+        if (!isQueued.getAndSet(true)) {
+            reads.add(this::read);
         }
+    }
+
+    private void read() throws InterruptedException {
+        if (isClosed) {
+            return;
+        }
+        isQueued.set(false);
+        try {
+            T state = reader.read();
+            isFailing = false;
+            if (!state.equals(last)) {
+                last = state;
+                listener.accept(state);
+            }
+        } catch (SessionExpiredException e) {
+            close();
+        } catch (RuntimeException e) {
+            retry(e);
+        }
+    }
+
+    /** No event follows a failed read, so the listener would never be called again. */
+    private void retry(RuntimeException failure) {
+        if (!isFailing) {
+            isFailing = true;
+            pauses.reset();
+            ClientLog.warn("cannot read " + path + " for its observer, and will keep trying", failure);
+        }
+        if (!isQueued.getAndSet(true)) {
+            CompletableFuture.delayedExecutor(
+                            pauses.nextMillis(System.nanoTime()), TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> reads.add(this::read));
+        }
+    }
+
+    void close() {
+        isClosed = true;
     }
 }

@@ -84,6 +84,7 @@ public final class ReconnectingLockClient implements AutoCloseable {
     private synchronized void remove(Observer<?> observer) {
         observers.remove(observer);
         observer.cancel.run();
+        observer.mailbox.close();
     }
 
     private void checkOpen() {
@@ -151,7 +152,7 @@ public final class ReconnectingLockClient implements AutoCloseable {
         return !isClosed;
     }
 
-    /** Closes all elections, waits for their callbacks, and ends the session. Inside such a callback, it returns at once. */
+    /** Closes all elections, waits up to one lease for their callbacks, and ends the session. Inside such a callback, it returns at once. */
     @Override
     public void close() {
         synchronized (this) {
@@ -174,12 +175,12 @@ public final class ReconnectingLockClient implements AutoCloseable {
     /** A listener that moves from session to session. */
     private final class Observer<T> {
         private final BiFunction<LockClient, Consumer<T>, Runnable> start;
-        private final Consumer<T> listener;
+        private final ObserverMailbox<T> mailbox;
         private Runnable cancel = () -> {};
 
         Observer(BiFunction<LockClient, Consumer<T>, Runnable> start, Consumer<T> listener) {
             this.start = start;
-            this.listener = listener;
+            this.mailbox = new ObserverMailbox<>(listener);
         }
 
         void startIn(LockClient session) {
@@ -188,8 +189,8 @@ public final class ReconnectingLockClient implements AutoCloseable {
 
         /** Each session has its own thread, and a late state of the old one must not follow that of the new one. */
         private synchronized void deliver(LockClient session, T state) {
-            if (session.equals(current) && observers.contains(this)) {
-                listener.accept(state);
+            if (session.equals(current)) {
+                mailbox.accept(state);
             }
         }
     }
