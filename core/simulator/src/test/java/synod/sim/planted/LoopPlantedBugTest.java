@@ -1,5 +1,6 @@
 package synod.sim.planted;
 
+import synod.sim.host.FrameOrder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +62,7 @@ final class LoopPlantedBugTest {
                         ""),
                 PlantedBug.of(
                         "a request overtakes those in the throttle",
-                        "got a reply with xid",
+                        FrameOrder.RULE,
                         "Throttle",
                         "queue.addLast(new Waiting(",
                         "queue.addFirst(new Waiting("),

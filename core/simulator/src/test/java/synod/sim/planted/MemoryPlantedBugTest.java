@@ -1,5 +1,6 @@
 package synod.sim.planted;
 
+import synod.sim.host.FrameOrder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,13 +45,13 @@ final class MemoryPlantedBugTest {
                         .atLevelFour(),
                 PlantedBug.of(
                         "a read waits for room while a later write is applied",
-                        "got a reply with xid",
+                        FrameOrder.RULE,
                         "RequestRouter",
                         "if (!isNextWriteDue && !hasRoom(connection, next.request(), answered++)) {",
                         "if (!hasRoom(connection, next.request(), answered++)) {"),
                 PlantedBug.of(
                         "a read passes a blocked write",
-                        "got a reply with xid",
+                        FrameOrder.RULE,
                         "RequestRouter",
                         "if (backpressure.follows(connection, frame, isLate)) {",
                         "if (header.type() != OpCode.GET_DATA && backpressure.follows(connection, frame, isLate)) {"),

@@ -1,5 +1,6 @@
 package synod.sim.planted;
 
+import synod.sim.host.FrameOrder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,7 +134,7 @@ final class ReplicaPlantedBugTest {
                         "        boolean needsBarrier = false;"),
                 PlantedBug.of(
                         "a write overtakes the sync before it",
-                        "got a reply with xid",
+                        FrameOrder.RULE,
                         "WriteReplies",
                         "        if (connection != null && connection.hasDeferred()) {\n            router.proceed(connection, true);",
                         "        if (connection != null && !connection.hasDeferred()) {\n            router.proceed(connection, true);"),
