@@ -1,10 +1,10 @@
 package synod.sim.planted;
 
-import synod.sim.host.FrameOrder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.sim.host.FrameOrder;
 import synod.testkit.planted.PlantedBug;
 
 /** Removes each limit of the clients' memory in turn. The simulation of greedy clients must then fail. */

@@ -1,11 +1,11 @@
 package synod.sim.planted;
 
-import synod.sim.host.FrameOrder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.sim.host.FrameOrder;
 import synod.testkit.planted.PlantedBug;
 
 /** Removes one rule of the replica at a time from the sources. A simulation of whole replicas must then find an error. */

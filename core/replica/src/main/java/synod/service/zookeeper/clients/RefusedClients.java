@@ -47,8 +47,11 @@ final class RefusedClients {
 
     /** The client of an existing session was refused. */
     void onAttempt(long session, long now) {
-        Attempts attempts = bySession.computeIfAbsent(
-                session, id -> new Attempts(sessions.attachment(id), sessions.timeoutMillis(id) * MILLISECOND));
+        Attempts attempts = bySession.compute(
+                session,
+                (id, known) -> known != null && known.attachment == sessions.attachment(id)
+                        ? known
+                        : new Attempts(sessions.attachment(id), sessions.timeoutMillis(id) * MILLISECOND));
         attempts.count++;
         long pauseNanos = attempts.count > 2 ? Math.min(MAX_PAUSE_NANOS, BACKOFF * (now - attempts.lastAt)) : 0;
         attempts.lastAt = now;

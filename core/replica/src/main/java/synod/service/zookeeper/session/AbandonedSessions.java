@@ -63,7 +63,7 @@ public final class AbandonedSessions {
         }
         timers.resume(now);
         timers.expire(now, (session, silentMillis) -> {
-            boolean isFirst = silentMillis >= 2L * sessions.timeoutMillis(session);
+            boolean isFirst = silentMillis >= 2L * sessions.timeoutMillis(session) + tickMillis;
             (isFirst ? expiry : repetition).expire(session, sessions.attachment(session), silentMillis);
             timers.add(session, tickMillis, now);
         });

@@ -96,4 +96,12 @@ final class RefusedClientsTest extends SessionFixture {
         }
         assertThat(ended).isEmpty();
     }
+
+    @Test
+    void attemptsAfterANewAttachmentCountAnew() {
+        attemptAt(0);
+        sessions.attach(session, TIMEOUT_MILLIS, 2, 2);
+        attemptAt(1, 2);
+        assertThat(renewalsFrom(2)).containsExactly(2L);
+    }
 }

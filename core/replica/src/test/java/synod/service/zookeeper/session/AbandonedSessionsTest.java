@@ -67,4 +67,12 @@ final class AbandonedSessionsTest {
         run(11, 30, true);
         assertThat(ends).containsExactly("ended at 29");
     }
+
+    @Test
+    void timeoutBelowATickIsReportedOnceToo() {
+        expiry.onEnded(session);
+        abandoned.onHeard(sessions.create(1_000, 8, 2), 8, 0);
+        run(0, 8, true);
+        assertThat(ends).containsExactly("ended at 4", "repeated at 6", "repeated at 8");
+    }
 }
