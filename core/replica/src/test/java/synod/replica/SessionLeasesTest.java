@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -181,6 +182,7 @@ final class SessionLeasesTest {
     }
 
     @Test
+    @Tag("full")
     void attemptsKeepTheSessionForFiveMinutesOfProgress() {
         TestClient owner = sentAway();
         attempt(owner, 290, true);
@@ -258,7 +260,9 @@ final class SessionLeasesTest {
     void repeatedAttemptsOfAClientThatIsAheadKeepItsSession() {
         TestClient ahead = TestClient.connect(ensemble, ensemble.leader(), 8_000);
         sentAway();
-        for (int i = 0; i < 10; i++) {
+        // Until it lags by half of the timeout, the server lets such a client wait.
+        ensemble.run(3_000);
+        for (int i = 0; i < 7; i++) {
             TestClient.beginAfter(ensemble, follower, Long.MAX_VALUE, ahead.session, ahead.password);
             ensemble.run(1_000);
         }
