@@ -151,11 +151,12 @@ final class GuaranteePlantedBugTest {
                                 "false")
                         .atLevelFour(),
                 bug(
-                        "the write of a refused local session lands",
-                        Guarantee.NO_LATE_WRITE,
-                        "ClientOperation",
-                        "if (isLate)",
-                        "if (false)"));
+                                "the write of a refused local session lands",
+                                Guarantee.NO_LATE_WRITE,
+                                "ClientOperation",
+                                "if (isLate)",
+                                "if (false)")
+                        .and("LocalWrites", "return connection.gone;", "return false;"));
     }
 
     private static List<PlantedBug> ofZab() {
@@ -168,7 +169,7 @@ final class GuaranteePlantedBugTest {
                         "true"),
                 bug(
                         "a leader asks no quorum",
-                        Guarantee.FRESH_SYNC,
+                        Guarantee.CONNECTED_HOLDER,
                         "PingRounds",
                         "answered.getOrDefault(server, 0L) >= round",
                         "true"));
