@@ -23,6 +23,8 @@ final class DetectionTest {
 
     /** Seeds without the workload of a list are not run. This saves most of the time, and can only lower the share. */
     private static final Map<String, WorkloadKind> NEEDED = Map.ofEntries(
+            Map.entry("leaderLostAtSwitch", WorkloadKind.SWITCH),
+            Map.entry("blockedWrite", WorkloadKind.OVERLOAD),
             Map.entry("locks", WorkloadKind.LOCKS),
             Map.entry("memory", WorkloadKind.OVERLOAD),
             Map.entry("mirrors", WorkloadKind.MIRROR),

@@ -18,6 +18,7 @@ import synod.sim.world.all.WorldShape;
 import synod.sim.world.conditions.BadDays;
 import synod.sim.world.conditions.LastingFaultScripts;
 import synod.sim.world.durability.PowerLosses;
+import synod.sim.world.guarantees.ClientScripts;
 import synod.sim.world.guarantees.GuaranteeWorkload;
 import synod.sim.world.guarantees.Timers;
 import synod.sim.world.locks.LockWorkload;
@@ -65,6 +66,11 @@ public final class Hunt {
     /** Simulates whole replicas with little memory and greedy clients. Returns the first error, or null. */
     public static @Nullable String memory(long seed) {
         return OverloadWorkload.run(seed, 0, null).failure();
+    }
+
+    /** Runs the script of a write that waits behind a read. Ignores the seed. */
+    public static @Nullable String blockedWrite(long seed) {
+        return ClientScripts.blockedWrite();
     }
 
     /** Simulates whole servers with narrow limits around their nodes. Returns the first error, or null. */
@@ -211,6 +217,11 @@ public final class Hunt {
     /** Runs the script of a folder from before two switches. Ignores the seed. */
     public static @Nullable String oldFolder(long seed) {
         return MigrationScripts.oldFolder();
+    }
+
+    /** Runs the script of a leader that fails right after a switch. Ignores the seed. */
+    public static @Nullable String leaderLostAtSwitch(long seed) {
+        return MigrationScripts.leaderLostAtSwitch();
     }
 
     /** Runs a world of {@code sim all}. */

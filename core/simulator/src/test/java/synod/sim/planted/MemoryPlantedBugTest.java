@@ -2,6 +2,7 @@ package synod.sim.planted;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.sim.host.FrameOrder;
@@ -54,14 +55,21 @@ final class MemoryPlantedBugTest {
                         FrameOrder.RULE,
                         "RequestRouter",
                         "if (backpressure.follows(connection, frame, isLate)) {",
-                        "if (header.type() != OpCode.GET_DATA && backpressure.follows(connection, frame, isLate)) {"),
-                PlantedBug.of(
-                                "a blocked write is never released",
-                                "after the election of a new leader",
-                                "RequestRouter",
-                                "        backpressure.onReadsAnswered(connection);\n",
-                                "")
-                        .atLevelFour());
+                        "if (header.type() != OpCode.GET_DATA && backpressure.follows(connection, frame, isLate)) {"));
+    }
+
+    static PlantedBug ofBlockedWrite() {
+        return PlantedBug.of(
+                "a blocked write is never released",
+                "replies to the blocked write",
+                "RequestRouter",
+                "        backpressure.onReadsAnswered(connection);\n",
+                "");
+    }
+
+    @Test
+    void forgottenWriteIsFound() throws Exception {
+        Hunt.SEARCH.assertFound("blockedWrite", ofBlockedWrite());
     }
 
     @ParameterizedTest

@@ -98,13 +98,6 @@ final class SwitchPlantedBugTest {
                         .atLevelFour()
                         .and("replica.paxos.Proposer", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
-                                "SW14: a server leaves the log before a quorum has stored the switch",
-                                "rule SW9 ",
-                                "LogSwitcher",
-                                "hasStored(voter) && change.names(voter, diskOf(voter))",
-                                "true")
-                        .atLevelFour(),
-                PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",
                         "rule SW13 ",
                         "LogSwitcher",
@@ -128,6 +121,20 @@ final class SwitchPlantedBugTest {
     @Test
     void bugOfTheOldFolderIsFoundByItsScript() throws Exception {
         Hunt.SEARCH.assertFound("oldFolder", ofOldFolder());
+    }
+
+    static PlantedBug ofLostLeader() {
+        return PlantedBug.of(
+                "SW14: a server leaves the log before a quorum has stored the switch",
+                "a quorum serves with ZAB",
+                "LogSwitcher",
+                "hasStored(voter) && change.names(voter, diskOf(voter))",
+                "true");
+    }
+
+    @Test
+    void earlyLeaveIsFound() throws Exception {
+        Hunt.SEARCH.assertFound("leaderLostAtSwitch", ofLostLeader());
     }
 
     @ParameterizedTest

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +34,7 @@ final class ClientLibrariesTest {
     private static final long TICK = 2 * SECOND;
     private static final Timers TIMERS = new Timers(2_000, 0, false, false, false);
 
+    @SuppressWarnings("NullAway.Init") // Each test begins with start.
     private World world;
 
     private final class Client implements ClientConnection.User {
@@ -44,6 +47,7 @@ final class ClientLibrariesTest {
         long pingedAt;
 
         /** The pause before the next attempt to connect, after the last pause or 0. Null for a client that stays away. */
+        @Nullable
         LongUnaryOperator backoff;
 
         private final SimServer server;
@@ -65,7 +69,7 @@ final class ClientLibrariesTest {
         }
 
         boolean hasSession() {
-            return leader().node().sessions().contains(connection.session());
+            return Objects.requireNonNull(leader().node()).sessions().contains(connection.session());
         }
 
         @Override
@@ -191,6 +195,17 @@ final class ClientLibrariesTest {
         run(TIMEOUT / 2);
         writeFor(writer, TIMEOUT / 2 + TICK);
         assertThat(dead.hasSession()).isFalse();
+    }
+
+    @Test
+    void writeFollowsAReadThatWaitsForItsLease() {
+        start(worldOf(1, 1));
+        Client client = new Client(ClientProfile.TOKIO_ZOOKEEPER, leader());
+        run(TIMEOUT / 2);
+        client.watch();
+        client.write("");
+        run(100 * MILLISECOND);
+        assertThat(client.writes).as("replies to the blocked write").isEqualTo(1);
     }
 
     private void writeFor(Client writer, long nanos) {

@@ -219,6 +219,30 @@ final class MigrationScriptsTest implements ServerOwner {
                 .isEqualTo(servers.get(1).lastSwitch());
     }
 
+    @Test
+    void followersStartZabWithoutTheLeaderThatHasSwitched() {
+        switchAll(servers, false);
+        SimServer leader =
+                servers.stream().filter(SimServer::isLeading).findFirst().orElseThrow();
+        List<SimServer> followers =
+                servers.stream().filter(server -> server != leader).toList();
+        // Together they would elect a leader, and learn the switch from their own logs.
+        network.cut(followers.get(0).id, followers.get(1).id, false);
+        network.cut(followers.get(1).id, followers.get(0).id, false);
+        followers.forEach(follower -> cutOffAtSwitch.add(follower.id));
+        repeat(
+                "both followers leave",
+                () -> leader.input(replica -> replica.switcher().begin(Set.of())),
+                cutOffAtSwitch::isEmpty);
+
+        leader.crashHere();
+        network.heal();
+        repeat(
+                "a quorum serves with ZAB",
+                () -> {},
+                () -> followers.stream().allMatch(server -> server.usesZab() && server.isServing()));
+    }
+
     private void changeMembers(SimServer asked, String lines) {
         ServerList wanted = ServerList.parse(lines);
         List<MemberChanges.Outcome> outcomes = new ArrayList<>();
