@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -19,6 +20,7 @@ import synod.server.net.Sockets;
 import synod.testkit.Await;
 
 /** A connection whose replies do not fit into its socket. */
+@SuppressWarnings("NullAway.Init") // Each test begins with fill.
 final class BacklogTest {
     private static final int REPLY_BYTES = 3 << 20;
 
@@ -35,7 +37,8 @@ final class BacklogTest {
         node.connect(gateway);
         Socket socket = new Socket();
         socket.setReceiveBufferSize(16 << 10);
-        socket.connect(new InetSocketAddress("127.0.0.1", gateway.start().plain()));
+        socket.connect(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), gateway.start().plain()));
         wire = new Wire(socket);
         wire.frame(new byte[45]);
         wire.frame();
