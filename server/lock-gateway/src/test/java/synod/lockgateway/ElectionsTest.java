@@ -315,7 +315,7 @@ class ElectionsTest {
 
     @Test
     void blockedObserverDelaysOnlyItselfAndThenGetsTheNewestState() throws Exception {
-        LockClient client = closing(server.connect());
+        ReconnectingLockClient client = reconnecting(server.settings());
         BlockingQueue<String> slow = new LinkedBlockingQueue<>();
         List<String> fast = new CopyOnWriteArrayList<>();
         client.observe("file", file -> {
@@ -325,7 +325,7 @@ class ElectionsTest {
         assertThat(slow.take()).isEmpty();
         client.observe("file", file -> fast.add(file.map(FileState::text).orElse("")));
         for (String text : List.of("1", "2", "3")) {
-            client.write("file", text.getBytes(StandardCharsets.UTF_8));
+            client.session().write("file", text.getBytes(StandardCharsets.UTF_8));
             Await.until(() -> fast.contains(text));
         }
         unblocked.complete(true);

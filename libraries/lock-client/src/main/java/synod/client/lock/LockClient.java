@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -339,12 +338,12 @@ public final class LockClient implements AutoCloseable {
      * Observes a file. The listener gets its state now, and after changes, on a thread of this client. If the file changes often,
      * the listener may miss a state, but never the newest one.
      *
-     * <p>Different observers run concurrently, so one that blocks delays only itself. A failed read is logged and retried.
+     * <p>All these listeners share one thread, so they must not block. A failed read is logged and retried.
      *
      * @return ends the observation
      */
     public AutoCloseable observe(String name, Consumer<Optional<FileState>> listener) {
-        return withMailbox(listener, mailbox -> watchFile(path(name), mailbox));
+        return watchFile(path(name), listener)::run;
     }
 
     Runnable watchFile(String path, Consumer<Optional<FileState>> listener) {
@@ -353,21 +352,12 @@ public final class LockClient implements AutoCloseable {
 
     /** Observes the nodes in a directory, as {@link #observe} does for a file. This does not keep ephemeral nodes. */
     public AutoCloseable observeChildren(String name, Consumer<List<NodeMetadata>> listener) {
-        return withMailbox(listener, mailbox -> watchChildren(path(name), mailbox));
+        return watchChildren(path(name), listener)::run;
     }
 
     Runnable watchChildren(String path, Consumer<List<NodeMetadata>> listener) {
         return start(new Observation<List<NodeMetadata>>(
                 path, () -> nodes.observe(path).isPresent() ? nodes.list(path) : List.of(), listener, background));
-    }
-
-    private static <T> AutoCloseable withMailbox(Consumer<T> listener, Function<Consumer<T>, Runnable> watch) {
-        ObserverMailbox<T> mailbox = new ObserverMailbox<>(listener);
-        Runnable cancel = watch.apply(mailbox);
-        return () -> {
-            cancel.run();
-            mailbox.close();
-        };
     }
 
     private Runnable start(Observation<?> observation) {

@@ -47,17 +47,20 @@ final class Observation<T> {
             return;
         }
         isQueued.set(false);
+        T state;
         try {
-            T state = reader.read();
-            isFailing = false;
-            if (!state.equals(last)) {
-                last = state;
-                listener.accept(state);
-            }
+            state = reader.read();
         } catch (SessionExpiredException e) {
             close();
+            return;
         } catch (RuntimeException e) {
             retry(e);
+            return;
+        }
+        isFailing = false;
+        if (!state.equals(last)) {
+            last = state;
+            listener.accept(state);
         }
     }
 

@@ -62,7 +62,10 @@ public final class ReconnectingLockClient implements AutoCloseable {
         return election.start();
     }
 
-    /** Observes a file as {@link LockClient#observe} does. The listener also gets the current state in each new session. */
+    /**
+     * Observes a file as {@link LockClient#observe} does. The listener also gets the current state in each new session. Different
+     * listeners run concurrently, so one that blocks delays only itself.
+     */
     public AutoCloseable observe(String name, Consumer<Optional<FileState>> listener) {
         String path = current.path(name);
         return add(new Observer<>((session, target) -> session.watchFile(path, target), listener));
