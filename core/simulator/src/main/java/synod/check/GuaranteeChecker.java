@@ -139,9 +139,11 @@ public final class GuaranteeChecker {
         } else if (connection.isLost() && session.pingsPunctually) {
             // A server that stands still can neither send a report nor notice that it gets no answer.
             long pauseNanos = before.stream().mapToLong(Fault::pauseNanos).max().orElse(0);
+            // A library that never gives up learns nothing before the pause has ended.
+            long leftNanos = session.timeoutNanos / 4 - 2 * pauseNanos;
             require(
                     Guarantee.EARLY_NOTICE,
-                    session.endedAt - connection.to() >= Math.max(0, session.timeoutNanos / 4 - 2 * pauseNanos),
+                    session.endedAt - connection.to() >= (session.noticesSilence ? Math.max(0, leftNanos) : leftNanos),
                     () -> name + " lost its server at " + time(connection.to()) + ", and had ended at "
                             + time(session.endedAt));
         }
