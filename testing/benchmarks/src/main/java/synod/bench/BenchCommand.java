@@ -118,9 +118,9 @@ public final class BenchCommand {
             top       The same for the samples and figures behind synod top, while it watches. The default rate is 20000.
             pages     Measures the processor time of an idle server with and without ten open pages of the console.
                       Options: --rounds, --seconds, --warm-up, --java-options and --dir.
-            threads   Measures the processor time of the event loop per request, without and with I/O threads, and the rate
-                      that this time allows; about 100 seconds.
-                      --threads N        I/O threads (half of the cores minus 1, at least 1)
+            threads   Measures the processor time of the event loop per request, and the rate that this time allows; about
+                      a minute.
+                      --threads N        has no effect
                       Also --rounds (4), --seconds (2), --payload, --java-options and --dir.
             history   writes: the rate of setData with and without the history of znodes, also with values that do not
                       compress. undo: the time to undo 1,000 deletes in two trees. Without a name both; about 3 minutes.
@@ -309,9 +309,10 @@ public final class BenchCommand {
                 List.of(LoadScenario.GET, LoadScenario.SET),
                 options.count("--rounds", 4),
                 options.text("--java-options", COST_OPTIONS));
-        int threads =
-                options.count("--threads", Math.max(1, Runtime.getRuntime().availableProcessors() / 2 - 1));
-        new ThreadsCost(settings, threads, options.count("--seconds", 2)).run(out);
+        if (options.has("--threads")) {
+            out.println("Note: --threads has no effect, because the event loop serves all sockets.");
+        }
+        new ThreadsCost(settings, options.count("--seconds", 2)).run(out);
         return OK;
     }
 

@@ -10,10 +10,10 @@ class ThreadsCostTest {
     @Test
     void boundFollowsFromTheMedianTimeOfTheEventLoop() {
         List<ThreadsCost.Slice> slices = List.of(
-                new ThreadsCost.Slice(5_000, 300, 90_000),
-                new ThreadsCost.Slice(1_000, 100, 110_000),
-                new ThreadsCost.Slice(2_000, 200, 100_000));
-        assertThat(ThreadsCost.row(LoadScenario.GET, 256, 3, slices))
-                .isEqualTo("| get | 256 | 3 | 2,000 (1,000 to 5,000) | 200 | 100,000 | 500,000 |");
+                new ThreadsCost.Slice(5_000, 90_000),
+                new ThreadsCost.Slice(1_000, 110_000),
+                new ThreadsCost.Slice(2_000, 100_000));
+        assertThat(ThreadsCost.row(LoadScenario.GET, 256, slices))
+                .isEqualTo("| get | 256 | 2,000 (1,000 to 5,000) | 100,000 | 500,000 |");
     }
 }
