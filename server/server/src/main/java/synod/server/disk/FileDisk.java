@@ -38,6 +38,9 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     private static final String LOCK = "LOCK";
 
+    /** With less free space, a disk that refuses a write counts as full. */
+    private static final int MIN_FREE_BYTES = 256 << 10;
+
     private final Path folder;
     private final FileChannel lockFile;
     private final FileLock lock;
@@ -296,7 +299,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         Path directory = path.resolveSibling(".");
         return isUnnamed
                         && Files.isWritable(directory)
-                        && (grows || directory.toFile().getUsableSpace() < Zeros.PIECE_BYTES)
+                        && (grows || directory.toFile().getUsableSpace() < MIN_FREE_BYTES)
                 ? new DiskFullException(message(what, path, e), e)
                 : failure(what, path, e);
     }
