@@ -19,17 +19,31 @@ public record Machine(String processor, String kernel, String memory, String fil
 
     public static Machine describe(Path home, Path folder) throws IOException {
         return new Machine(
-                Runtime.getRuntime().availableProcessors() + " x " + readProcessor(),
-                System.getProperty("os.name") + " " + System.getProperty("os.version"),
+                cores(Runtime.getRuntime().availableProcessors(), readProcessor()),
+                System.getProperty("os.name") + " " + release(System.getProperty("os.version")),
                 readMemory(),
                 Files.getFileStore(folder).type(),
-                System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"),
+                "Java " + release(System.getProperty("java.version")),
                 readCommit(home));
     }
 
     /** Returns true if the sources are those of the commit. */
     public boolean isCommitted() {
         return !commit.endsWith(CHANGED);
+    }
+
+    /** Describes the processor without the trademarks and filler words of its model name. */
+    static String cores(int count, String model) {
+        String plain = model.replaceAll("(?i)\\((R|TM)\\)|\\b(CPU|Processor|\\d+-Cores?)\\b", "")
+                .replaceAll("@ *([\\d.]+) *GHz", "at $1 GHz")
+                .replaceAll("\\s+", " ")
+                .strip();
+        return count + (count == 1 ? " core (" : " cores (") + plain + ")";
+    }
+
+    /** Returns a version without the suffix of its build. */
+    static String release(String version) {
+        return version.replaceFirst("[-+_].*", "");
     }
 
     private static String readProcessor() throws IOException {
@@ -43,11 +57,11 @@ public record Machine(String processor, String kernel, String memory, String fil
     private static String readMemory() throws IOException {
         long kibibytes =
                 ProcessUsage.value(Files.readString(Path.of("/proc/meminfo"), StandardCharsets.UTF_8), "MemTotal:");
-        return Math.round(kibibytes / 1024.0 / 1024.0) + " GiB";
+        return Math.round(kibibytes / 1024.0 / 1024.0) + " GiB of memory";
     }
 
     /** Returns the commit of a checkout, with a note if the sources have changed since. */
-    static String readCommit(Path home) throws IOException {
+    public static String readCommit(Path home) throws IOException {
         String commit = output(home, "git", "rev-parse", "--short=12", "HEAD");
         // Benchmarks write their results into the documentation.
         String changes = output(home, "git", "status", "--porcelain", "--untracked-files=no", ".", ":!docs", ":!*.md");

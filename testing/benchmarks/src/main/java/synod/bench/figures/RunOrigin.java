@@ -17,7 +17,8 @@ record RunOrigin(String commit, String zooKeeper, String machine, String java, b
         return new RunOrigin(
                 machine.commit(),
                 Contender.APACHE_VERSION,
-                String.join(", ", machine.processor(), machine.memory(), machine.kernel(), machine.fileSystem()),
+                machine.processor() + " and " + machine.memory() + ". It runs " + machine.kernel() + " with the "
+                        + machine.fileSystem() + " file system",
                 machine.java(),
                 isQuick);
     }
