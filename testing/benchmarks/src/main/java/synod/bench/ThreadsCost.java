@@ -43,7 +43,8 @@ final class ThreadsCost {
             for (int connections : CONNECTIONS) {
                 measure(server, LoadScenario.MIX, connections, 2 * seconds);
             }
-            out.println("| Scenario | Connections | Event loop, ns per request | Requests/s | Bound: 1 s / event loop |");
+            out.println(
+                    "| Scenario | Connections | Event loop, ns per request | Requests/s | Bound: 1 s / event loop |");
             out.println("| --- | ---: | ---: | ---: | ---: |");
             for (LoadScenario scenario : settings.scenarios()) {
                 for (int connections : CONNECTIONS) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The files that show the figures. In a page, only the text between two marks changes. */
@@ -26,10 +27,16 @@ final class FigurePages {
      */
     static FigurePages fill(Path home, FigureTables tables) throws IOException {
         FigurePages pages = new FigurePages();
-        pages.texts.put(README, withBlocks(home.resolve(README), tables.readme()));
-        pages.texts.put(PAGE, withBlocks(home.resolve(PAGE), tables.page()));
-        pages.texts.put(CHART, tables.chart());
+        pages.texts.put(README, withBlocks(home.resolve(README), tables.readme(), tables));
+        pages.texts.put(PAGE, withBlocks(home.resolve(PAGE), tables.page(), tables));
+        if (tables.renewsSharedBlocks()) {
+            pages.texts.put(CHART, tables.chart());
+        }
         return pages;
+    }
+
+    List<String> names() {
+        return List.copyOf(texts.keySet());
     }
 
     /** Writes the files below a root folder. */
@@ -40,7 +47,7 @@ final class FigurePages {
         }
     }
 
-    private static String withBlocks(Path page, Map<String, String> blocks) throws IOException {
+    private static String withBlocks(Path page, Map<String, String> blocks, FigureTables tables) throws IOException {
         String text = Files.readString(page);
         for (Map.Entry<String, String> block : blocks.entrySet()) {
             String mark = BEGIN + block.getKey() + " -->";
@@ -49,8 +56,10 @@ final class FigurePages {
             if (begin < 0 || end < 0 || text.lastIndexOf(BEGIN, end) != begin) {
                 throw new IllegalArgumentException(page + " needs the line " + mark + ", and then " + END);
             }
-            // Without an empty line, Markdown takes a mark for a part of the table.
-            text = text.substring(0, begin) + mark + "\n\n" + block.getValue() + "\n" + text.substring(end);
+            if (tables.renews(block.getKey())) {
+                // Without an empty line, Markdown takes a mark for a part of the table.
+                text = text.substring(0, begin) + mark + "\n\n" + block.getValue() + "\n" + text.substring(end);
+            }
         }
         return text;
     }

@@ -2,10 +2,12 @@ package synod.bench.figures;
 
 import static synod.bench.figures.Section.CAPACITY;
 import static synod.bench.figures.Section.DURABILITY;
+import static synod.bench.figures.Section.EVERYDAY;
 import static synod.bench.figures.Section.FAULTS;
 import static synod.bench.figures.Section.HISTORY;
 import static synod.bench.figures.Section.IDLE;
 import static synod.bench.figures.Section.LAGGARD;
+import static synod.bench.figures.Section.QUOTA;
 import static synod.bench.figures.Section.SIZES;
 import static synod.bench.figures.Section.SPEED;
 
@@ -21,8 +23,11 @@ import synod.bench.conditions.Gauge;
 
 /** Makes the tables and the chart from the values of a run. Bold marks each figure in which Synod is behind. */
 record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
-    /** The README and the chart show no figure with fewer rounds. */
+    /** The headlines of the README and the chart show no figure with fewer rounds. */
     static final int README_ROUNDS = 5;
+
+    /** Each of these has a block with its name, which states its own origin. All other blocks share one origin. */
+    private static final List<Section> SEPARATE = List.of(EVERYDAY, QUOTA, IDLE);
 
     /** A figure of both systems, with its name in the saved values. */
     private record Row(String label, Section section, String key, boolean isMoreBetter) {}
@@ -58,6 +63,17 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
             less("peak resident memory, MiB", IDLE, "peak resident memory"),
             less("processor time when idle, % of a core", IDLE, "idle"));
 
+    private static final List<Row> EVERYDAY_HEADLINES = List.of(
+            cpu(EVERYDAY, EverydayLoad.FIRST),
+            cpu(EVERYDAY, EverydayLoad.FOURTH),
+            cpu(EVERYDAY, EverydayLoad.IDLE),
+            memory(EVERYDAY, EverydayLoad.FOURTH),
+            p99(EVERYDAY, EverydayLoad.FIRST),
+            p99(EVERYDAY, EverydayLoad.FOURTH));
+
+    private static final List<Row> QUOTA_HEADLINES =
+            List.of(cpu(QUOTA, EverydayLoad.FIRST), memory(QUOTA, EverydayLoad.FIRST), p99(QUOTA, EverydayLoad.FIRST));
+
     private static final List<Gauge> GAUGES =
             List.of(Gauge.SLOWEST_WRITE, Gauge.DISCONNECTS, Gauge.EXPIRED, Gauge.ELECTIONS, Gauge.LOCK_FREE);
 
@@ -65,7 +81,34 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     Map<String, String> readme() {
         StringBuilder text = head("Servers and clients share one machine", Samples.ZOOKEEPER, Samples.SYNOD);
         HEADLINES.forEach(row -> comparison(text, row.label, headline(row)));
-        return Map.of("headlines", text + "\n" + origin.sentences());
+        return Map.of(
+                "headlines",
+                signed(text.toString()),
+                EVERYDAY.id(),
+                signed(table("Everyday load: 60 clients, 500 requests/s, 10 % writes", EVERYDAY_HEADLINES)),
+                QUOTA.id(),
+                table("The same with half a core per server, at commit " + origin.commit(), QUOTA_HEADLINES));
+    }
+
+    /** Returns true if this run replaces a block. Blocks with one origin change together, so that none names a wrong commit. */
+    boolean renews(String block) {
+        return SEPARATE.stream()
+                .filter(section -> section.id().equals(block))
+                .findFirst()
+                .map(this::isMeasured)
+                .orElseGet(this::renewsSharedBlocks);
+    }
+
+    boolean renewsSharedBlocks() {
+        return samples.keySet().stream().anyMatch(section -> !SEPARATE.contains(section) && isMeasured(section));
+    }
+
+    private boolean isMeasured(Section section) {
+        return !of(section).rows().isEmpty();
+    }
+
+    private String signed(String table) {
+        return table + "\n" + origin.sentences();
     }
 
     /** Returns the text for each pair of marks in the page of the benchmarks. */
@@ -78,7 +121,9 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
         blocks.put("disk", table("Both wait for the disk", durability("disk")));
         blocks.put("replicas", table("Neither waits for the disk", durability("replicas")));
         blocks.put("capacity", table("One server", CAPACITY_ROWS));
-        blocks.put("idle", table("One server", IDLE_ROWS));
+        blocks.put(EVERYDAY.id(), signed(everyday("Three servers", EVERYDAY)));
+        blocks.put(QUOTA.id(), signed(everyday("Half a core per server", QUOTA)));
+        blocks.put(IDLE.id(), signed(table("One server", IDLE_ROWS)));
         blocks.put("history", history());
         blocks.put("sizes", sizes());
         return blocks;
@@ -128,13 +173,34 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
         return text.toString();
     }
 
+    /** A baseline has the last column, and no part in the ratio. */
+    private String everyday(String title, Section section) {
+        List<Row> rows = new ArrayList<>();
+        for (String minute : List.of(EverydayLoad.FIRST, EverydayLoad.FOURTH)) {
+            rows.addAll(List.of(cpu(section, minute), memory(section, minute), p99(section, minute)));
+        }
+        rows.addAll(List.of(cpu(section, EverydayLoad.IDLE), memory(section, EverydayLoad.IDLE)));
+        List<String> titles = new ArrayList<>(List.of(Samples.ZOOKEEPER, Samples.SYNOD, "Ratio", "Rounds"));
+        List<String> baselines = of(section).columns().stream()
+                .filter(each -> !titles.contains(each))
+                .toList();
+        titles.addAll(baselines);
+        StringBuilder text = head(List.of(title), titles);
+        for (Row row : rows) {
+            List<String> cells = new ArrayList<>(cells(row.label, pair(row), markedRatio(pair(row))));
+            baselines.forEach(each -> cells.add(Pair.cell(of(section).values(row.key, each))));
+            line(text, cells);
+        }
+        return text.toString();
+    }
+
     private String history() {
         Samples rates = of(HISTORY);
         StringBuilder text = head("Writes per second", "Without a history", "With the history");
         for (String values : rates.rows()) {
             Pair pair =
                     new Pair(rates.values(values, HistoryCost.WITHOUT), rates.values(values, HistoryCost.WITH), true);
-            comparison(text, values, pair, pair.ratio());
+            line(text, cells(values, pair, pair.ratio()));
         }
         return rates.rows().isEmpty() ? notMeasured() : text.toString();
     }
@@ -177,20 +243,16 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     }
 
     private static void comparison(StringBuilder text, String label, Pair pair) {
-        String ratio = pair.ratio();
-        comparison(
-                text, label, pair, pair.isBehind() ? "**" + ratio + (ratio.isEmpty() ? "" : ", ") + "behind**" : ratio);
+        line(text, cells(label, pair, markedRatio(pair)));
     }
 
-    private static void comparison(StringBuilder text, String label, Pair pair, String ratio) {
-        line(
-                text,
-                List.of(
-                        label,
-                        Pair.cell(pair.reference()),
-                        Pair.cell(pair.own()),
-                        ratio,
-                        String.valueOf(pair.rounds())));
+    private static String markedRatio(Pair pair) {
+        String ratio = pair.ratio();
+        return pair.isBehind() ? "**" + ratio + (ratio.isEmpty() ? "" : ", ") + "behind**" : ratio;
+    }
+
+    private static List<String> cells(String label, Pair pair, String ratio) {
+        return List.of(label, Pair.cell(pair.reference()), Pair.cell(pair.own()), ratio, String.valueOf(pair.rounds()));
     }
 
     private static StringBuilder head(String title, String reference, String own) {
@@ -226,6 +288,18 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
 
     private Samples of(Section section) {
         return samples.getOrDefault(section, new Samples());
+    }
+
+    private static Row cpu(Section section, String phase) {
+        return less(phase + ": CPU per server, % of a core", section, phase + EverydayLoad.CPU);
+    }
+
+    private static Row memory(Section section, String phase) {
+        return less(phase + ": resident memory per server, MiB", section, phase + EverydayLoad.MEMORY);
+    }
+
+    private static Row p99(Section section, String phase) {
+        return less(phase + ": p99 latency, ms", section, phase + EverydayLoad.P99);
     }
 
     private static Row more(String label, Section section, String key) {

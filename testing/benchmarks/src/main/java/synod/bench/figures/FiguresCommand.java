@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.bench.BenchCommand;
 import synod.bench.Machine;
 import synod.bench.Options;
@@ -33,7 +34,10 @@ public final class FiguresCommand {
         }
         try {
             return run(
-                    Options.parse(words, Set.of("--results", "--dir", "--home"), Set.of("--quick", "--write-only")),
+                    Options.parse(
+                            words,
+                            Set.of("--results", "--baseline", "--dir", "--home"),
+                            Set.of("--quick", "--write-only")),
                     out);
         } catch (IllegalArgumentException e) {
             out.println("synod bench: " + e.getMessage());
@@ -57,9 +61,9 @@ public final class FiguresCommand {
                 options.has("--write-only") ? SavedRun.open(results) : measure(options, sections, home, results, out);
         // The figures of a trial must never reach the documentation.
         Path root = saved.origin().isQuick() ? results : home;
-        FigurePages.fill(home, new FigureTables(saved.origin(), saved.read())).writeTo(root);
-        out.println("Written below " + root + ": "
-                + String.join(", ", FigurePages.README, FigurePages.PAGE, FigurePages.CHART));
+        FigurePages pages = FigurePages.fill(home, new FigureTables(saved.origin(), saved.read()));
+        pages.writeTo(root);
+        out.println("Written below " + root + ": " + String.join(", ", pages.names()));
         List<String> missing = saved.missing(sections).stream().map(Step::name).toList();
         if (!missing.isEmpty()) {
             out.println("synod bench: no result of " + String.join(", ", missing) + "; a further run on commit "
@@ -72,7 +76,7 @@ public final class FiguresCommand {
             throws IOException, InterruptedException {
         boolean isQuick = options.has("--quick");
         Path folder = Files.createDirectories(home.resolve(options.text("--dir", "target/bench")));
-        Measurements measurements = new Measurements(home, folder, isQuick, out);
+        Measurements measurements = new Measurements(home, baseline(options), folder, isQuick, out);
         measurements.systems().forEach(Contender::checkBuilt);
         Machine machine = Machine.describe(home, folder);
         RunOrigin origin = RunOrigin.of(machine, isQuick);
@@ -92,6 +96,16 @@ public final class FiguresCommand {
                         out)
                 .measure(sections);
         return saved;
+    }
+
+    private static @Nullable Contender baseline(Options options) {
+        if (!options.has("--baseline")) {
+            return null;
+        }
+        Path root = Path.of(options.text("--baseline", "")).toAbsolutePath().normalize();
+        Contender baseline = new Contender(Contender.Kind.BASELINE, root);
+        baseline.checkBuilt();
+        return baseline;
     }
 
     private static Duration limit(Step step) {

@@ -3,11 +3,14 @@ package synod.bench.figures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import synod.bench.Comparison;
 import synod.bench.DurabilityCost;
 import synod.bench.HistoryCost;
+import synod.bench.Machine;
 import synod.bench.abuse.AbuseBench;
 import synod.bench.abuse.CapacityBench;
 import synod.bench.conditions.Condition;
@@ -19,6 +22,8 @@ import synod.bench.conditions.Reading;
 import synod.bench.load.LoadResult;
 import synod.bench.load.LoadScenario;
 import synod.bench.system.Contender;
+import synod.bench.system.CpuQuota;
+import synod.bench.system.Surroundings;
 import synod.bench.trial.Figure;
 import synod.bench.trial.Sizing;
 import synod.bench.trial.Trial;
@@ -28,10 +33,12 @@ import synod.bench.trial.Trials;
 /**
  * Runs the benchmark of each step. The page of the benchmarks states these amounts and options.
  *
+ * @param baseline another build of Synod, which gets the everyday load too
  * @param folder parent of the servers' folders
  * @param isQuick true for the smallest amounts, which show only that a step works
  */
-record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) implements FiguresRun.Meter {
+record Measurements(Path home, @Nullable Contender baseline, Path folder, boolean isQuick, PrintStream out)
+        implements FiguresRun.Meter {
     /** These rows mostly wait, so all but {@code kill} run side by side. */
     static final List<String> FAULTS = List.of(
             "long-links", "resets", "slow-disks", "slow-leader-disk", "paused-leader", "cut-off-leader", "kill");
@@ -47,6 +54,7 @@ record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) im
 
     private static final List<String> COLUMNS = List.of(Samples.ZOOKEEPER, Samples.SYNOD);
     private static final String USUAL_OPTIONS = "-Xms1g -Xmx1g -XX:+UseG1GC";
+    private static final String GROWING_HEAP_OPTIONS = "-Xms128m -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=50";
     private static final int WARM_UP_SECONDS = 30;
 
     /** Half as much follows with single writes, so no load is measured before 36 s. */
@@ -68,6 +76,7 @@ record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) im
             case SPEED -> speed(step.round());
             case FAULTS -> conditions(isQuick ? QUICK_FAULTS : FAULTS, step.round());
             case CAPACITY -> capacity(step.round());
+            case EVERYDAY, QUOTA -> everyday(step);
             case LAGGARD -> conditions(LAGGARD, step.round());
             case DURABILITY -> durability();
             case IDLE -> idle();
@@ -87,7 +96,7 @@ record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) im
 
     private Samples conditions(List<String> names, int round) throws IOException, InterruptedException {
         List<Condition> rows = Conditions.named(names);
-        List<String> options = words("-Xms128m -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=50");
+        List<String> options = words(GROWING_HEAP_OPTIONS);
         ConditionsBench.Settings settings =
                 new ConditionsBench.Settings(systems(), round, rows.size(), options, folder, null);
         ConditionsReport report = new ConditionsBench(settings, out).run(rows, round);
@@ -148,6 +157,21 @@ record Measurements(Path home, Path folder, boolean isQuick, PrintStream out) im
             }
         }
         return samples;
+    }
+
+    private Samples everyday(Step step) throws IOException, InterruptedException {
+        List<Contender> systems = new ArrayList<>(systems());
+        List<String> columns = new ArrayList<>(COLUMNS);
+        if (baseline != null) {
+            systems.add(1, baseline);
+            columns.add(1, "Synod at " + Machine.readCommit(baseline.home()));
+        }
+        List<EverydayLoad.Side> sides = new ArrayList<>();
+        for (int system : Contender.order(systems.size(), step.round())) {
+            Surroundings surroundings = step.section() == Section.QUOTA ? CpuQuota.halfCore() : Surroundings.PLAIN;
+            sides.add(new EverydayLoad.Side(columns.get(system), systems.get(system), surroundings));
+        }
+        return new EverydayLoad(sides, words(GROWING_HEAP_OPTIONS), folder, isQuick ? 5_000 : 60_000, out).measure();
     }
 
     private Samples durability() throws IOException, InterruptedException {

@@ -396,11 +396,26 @@ public final class LoadGenerator implements AutoCloseable {
             if (perSecond == 0) {
                 turn();
             } else {
-                LockSupport.parkNanos(NAP_NANOS);
-                selector.selectNow();
+                awaitReplyOrDue(deadline);
                 readSelected();
                 issueDue();
             }
+        }
+    }
+
+    /** Polls only if the selector's timeout is too coarse. At a low rate, polls would cost as much as the servers' work. */
+    private void awaitReplyOrDue(long deadline) throws IOException {
+        long due = beginNanos + (long) ((issued - issuedBefore) * 1e9 / perSecond);
+        long present = System.nanoTime();
+        long nanos = Math.min(due - present, deadline - present);
+        long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+        if (inFlight == 0) {
+            LockSupport.parkNanos(Math.max(NAP_NANOS, nanos));
+        } else if (millis > 0) {
+            selector.select(millis);
+        } else {
+            LockSupport.parkNanos(NAP_NANOS);
+            selector.selectNow();
         }
     }
 

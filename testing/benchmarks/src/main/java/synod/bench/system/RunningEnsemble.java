@@ -349,9 +349,10 @@ public final class RunningEnsemble implements AutoCloseable {
             process.onExit().join();
         }
         try {
+            surroundings.release();
             delete(folder);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + folder, e);
+            throw new UncheckedIOException("cannot clean up after the servers in " + folder, e);
         }
     }
 

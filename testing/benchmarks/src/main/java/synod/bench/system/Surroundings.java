@@ -29,6 +29,6 @@ public interface Surroundings {
     /** Adapts the process of a server before each of its starts. */
     default void onLaunch(int index, ProcessBuilder process) throws IOException {}
 
-    /** Runs when the servers have ended. */
+    /** Runs when the servers have ended. If the benchmark is exiting, it can run twice. */
     default void release() throws IOException {}
 }

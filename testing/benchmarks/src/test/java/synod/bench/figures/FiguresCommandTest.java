@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,9 @@ import synod.bench.system.Contender;
 final class FiguresCommandTest {
     private static final RunOrigin ORIGIN = new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", false);
     private static final String END = "<!-- bench figures end -->\n";
-    private static final String README = "Before.\n<!-- bench figures: headlines -->\nstale\n" + END + "After.\n";
+    private static final String README =
+            "Before.\n<!-- bench figures: headlines -->\nstale\n" + END + "<!-- bench figures: everyday -->\nstale\n"
+                    + END + "<!-- bench figures: quota -->\nstale\n" + END + "After.\n";
 
     @TempDir
     Path home;
@@ -77,11 +80,49 @@ final class FiguresCommandTest {
         };
         String readme = Files.readString(home.resolve(FigurePages.README));
         assertThat(readme).startsWith("Before.\n").endsWith(END + "After.\n").contains(expected);
-        assertThat(home.resolve(FigurePages.PAGE)).content().contains(expected).doesNotContain("stale");
+        assertThat(home.resolve(FigurePages.PAGE)).content().contains(expected);
+        assertThat(keptBlocks(FigurePages.PAGE)).containsExactly("everyday", "quota", "idle");
         assertThat(home.resolve(FigurePages.CHART)).content().contains("ZooKeeper 3,000", "Synod 6,000");
 
         assertThat(run("--write-only", "capacity")).isZero();
         assertThat(home.resolve(FigurePages.README)).hasContent(readme);
+    }
+
+    private List<String> keptBlocks(String page) throws IOException {
+        return Pattern.compile("(\\w+) -->\nstale")
+                .matcher(Files.readString(home.resolve(page)))
+                .results()
+                .map(each -> each.group(1))
+                .toList();
+    }
+
+    @Test
+    void everydayLoadNamesItsCommitAndLeavesTheOtherTablesAlone() throws IOException {
+        SavedRun saved = SavedRun.begin(home.resolve("target/figures"), ORIGIN);
+        Samples samples = new Samples();
+        samples.add("idle cpu", Samples.ZOOKEEPER, 2);
+        samples.add("idle cpu", "Synod at abc", 7);
+        samples.add("idle cpu", Samples.SYNOD, 3);
+        for (Step step : saved.missing(List.of(Section.EVERYDAY))) {
+            saved.save(step, samples);
+        }
+        assertThat(run("--write-only", "everyday")).as(said()).isZero();
+
+        String row = "| idle: CPU per server, % of a core | 2 | 3 | **1.50, behind** | 2 |";
+        assertThat(home.resolve(FigurePages.README)).content().contains(row + "\n", ORIGIN.sentences());
+        assertThat(home.resolve(FigurePages.PAGE))
+                .content()
+                .contains("| Rounds | Synod at abc |\n", row + " 7 |\n", ORIGIN.sentences());
+        assertThat(keptBlocks(FigurePages.README)).containsExactly("headlines", "quota");
+        assertThat(keptBlocks(FigurePages.PAGE)).contains("origin", "speed", "quota", "idle");
+        assertThat(home.resolve(FigurePages.CHART)).doesNotExist();
+    }
+
+    @Test
+    void refusesABaselineThatIsNotBuilt() {
+        assertThat(run("--baseline", home.resolve("old").toString(), "everyday"))
+                .isEqualTo(2);
+        assertThat(said()).contains("old has no built server");
     }
 
     @Test
