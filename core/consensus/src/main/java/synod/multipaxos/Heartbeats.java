@@ -71,6 +71,11 @@ final class Heartbeats {
         return dueAt;
     }
 
+    /** Returns true if there is no other member. Then nobody waits for a heartbeat, and nobody else can be elected. */
+    boolean isOnlyMember() {
+        return members.others().isEmpty();
+    }
+
     /** Starts a round. */
     void beat(long now, Effects<Message, Record, Value> out) {
         round++;
@@ -149,6 +154,9 @@ final class Heartbeats {
      * a common member with every prepare quorum, have each granted a lease at {@link #confirmedSentAt} or later.
      */
     boolean isLeaseValid(long now) {
+        if (isOnlyMember()) {
+            return !isReleased;
+        }
         return !isReleased && hasLease && now - confirmedSentAt < sent.usableLeaseNanos(confirmedRound);
     }
 
@@ -159,7 +167,7 @@ final class Heartbeats {
     boolean isFollowed(long now) {
         return !isReleased
                 && hasLease
-                && now - confirmedAt < settings.usableLeaseNanos() + peers.quorumRoundTripNanos();
+                && (isOnlyMember() || now - confirmedAt < settings.usableLeaseNanos() + peers.quorumRoundTripNanos());
     }
 
     /** Gives up the lease for good. Afterwards other nodes need not wait for it. */

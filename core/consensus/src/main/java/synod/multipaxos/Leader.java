@@ -132,7 +132,8 @@ final class Leader {
     }
 
     long deadline() {
-        long due = Math.min(heartbeats.dueAt(), Math.min(watermarkAt, sender.repeatAt()));
+        long beatAt = heartbeats.isOnlyMember() ? Long.MAX_VALUE : heartbeats.dueAt();
+        long due = Math.min(beatAt, Math.min(watermarkAt, sender.repeatAt()));
         return transfer == null ? due : Math.min(due, transfer.until());
     }
 

@@ -162,7 +162,7 @@ final class LeaderTest {
         TestReplica alone = alone();
         play(alone, alone.propose("a"));
         assertThat(alone.core.chosenUpTo()).isEqualTo(2);
-        assertThat(alone.core.deadline()).isEqualTo(alone.now + alone.settings.heartbeatNanos());
+        assertThat(alone.core.deadline()).isEqualTo(Long.MAX_VALUE);
     }
 
     /** Returns the only voter of an ensemble, after it became the leader. */
@@ -186,6 +186,15 @@ final class LeaderTest {
         }
         play(alone, alone.tick());
         return alone;
+    }
+
+    @Test
+    void theOnlyMemberKeepsItsLeaseWithoutHeartbeats() {
+        TestReplica alone = alone();
+        long later = alone.now + 100 * alone.settings.leaseNanos();
+        assertThat(alone.core.deadline()).isEqualTo(Long.MAX_VALUE);
+        assertThat(alone.core.isLeaseValid(later)).isTrue();
+        assertThat(alone.core.isFollowed(later)).isTrue();
     }
 
     /** Delivers the messages that the replica sends to itself, as if its disk needed no time. */

@@ -90,6 +90,11 @@ public record Membership(List<Member> voters, List<NodeId> observers, Quorums qu
         return indexOf(node) >= 0 || observers.contains(node);
     }
 
+    /** Returns true for one voter without observers, such as a standalone server. */
+    public boolean hasOneMember() {
+        return voters.size() == 1 && observers.isEmpty();
+    }
+
     /** Returns true if some voters are a quorum of both phases. */
     public boolean isQuorum(Predicate<NodeId> isCounted) {
         long set = 0;

@@ -740,6 +740,10 @@ public final class MemberChanges {
 
     /** Returns the time at which {@link #onTick} is due. */
     public long deadline() {
-        return request == null ? reviewAt : Math.min(reviewAt, askAt);
+        if (request != null) {
+            return Math.min(reviewAt, askAt);
+        }
+        // If no peer waits for a report, the review can wait for a tick that has another reason.
+        return linked.isEmpty() && log.membership().hasOneMember() ? Long.MAX_VALUE : reviewAt;
     }
 }

@@ -56,11 +56,12 @@ public final class PaxosReplica implements Node {
     private final Divergence divergence;
     private final Admission admission;
     private final PeerRouter peers;
+    private final FollowUpTick followUp;
     private long now;
     private long wallMillis;
 
     /** Called by {@link ReplicaStart#start}. */
-    PaxosReplica(ReplicaParts parts, ServerStart start, Runnable heapCheck) {
+    PaxosReplica(ReplicaParts parts, ServerStart start, long heartbeatNanos, Runnable heapCheck) {
         this.self = parts.self();
         this.log = parts.log();
         this.applier = parts.applier();
@@ -78,6 +79,7 @@ public final class PaxosReplica implements Node {
         this.divergence = parts.divergence();
         this.admission = front.admission();
         this.peers = new PeerRouter(parts, start.now());
+        this.followUp = new FollowUpTick(heartbeatNanos, start.now());
         this.now = start.now();
         this.wallMillis = start.wallMillis();
         log.start(new LogDelivery(parts, () -> now, heapCheck));
@@ -153,6 +155,7 @@ public final class PaxosReplica implements Node {
 
     @Override
     public void onTick(long coin) {
+        followUp.onTick(now, applier.appliedSlot());
         log.step(now, new Event.Tick(coin));
         contact.releaseReads();
         contact.onTick(now);
@@ -259,6 +262,7 @@ public final class PaxosReplica implements Node {
             snapshots.advance(now, admission.delaysSnapshots());
         }
         sides.endOfBatch();
+        followUp.endOfBatch(applier.appliedSlot());
     }
 
     @Override
@@ -267,6 +271,9 @@ public final class PaxosReplica implements Node {
         due = Math.min(due, Math.min(snapshots.deadline(now), serving.deadline(log)));
         due = Math.min(due, Math.min(batches.deadline(), contact.deadline()));
         due = Math.min(due, divergence.deadline());
+        if (log.membership().hasOneMember()) {
+            due = Math.min(due, followUp.deadline());
+        }
         return Math.min(due, Math.min(log.core().deadline(), proposer.deadline()));
     }
 

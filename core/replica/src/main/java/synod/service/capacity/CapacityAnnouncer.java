@@ -63,8 +63,7 @@ public final class CapacityAnnouncer implements ClientSide {
 
     private void announce() {
         Membership membership = members.get();
-        loans.onMembers(
-                membership.voters().size() == 1 && membership.observers().isEmpty());
+        loans.onMembers(membership.hasOneMember());
         if (!isServing || isPending || log.turn().featureLevel() < FeatureLevel.SECOND) {
             return;
         }

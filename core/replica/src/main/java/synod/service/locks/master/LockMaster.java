@@ -78,6 +78,9 @@ final class LockMaster {
     /** The time of the last scan at which a quorum followed. */
     private long workedAt;
 
+    /** The time of the last scan that has found a session or a lock delay. */
+    private long usedAt;
+
     /**
      * Takes over. The previous master may have granted a full lease to each session until now, unless the clock knows better.
      *
@@ -91,6 +94,7 @@ final class LockMaster {
         this.actions = actions;
         this.scanAt = now;
         this.workedAt = now;
+        this.usedAt = now;
         this.changes = new FrequentChanges(now);
         this.caches = new CacheInvalidation(this::add, changes);
         this.stretch = new LeaseStretch(table, now);
@@ -243,7 +247,15 @@ final class LockMaster {
     }
 
     long deadline() {
-        return informed.isEmpty() ? scanAt : 0;
+        if (!informed.isEmpty()) {
+            return 0;
+        }
+        // When the nodes of the last session are gone too, the other ticks of the server are frequent enough.
+        return isInUse() || workedAt - usedAt <= UnusedNodes.KEEP_NANOS ? scanAt : Long.MAX_VALUE;
+    }
+
+    private boolean isInUse() {
+        return !leases.isEmpty() || !delays.isEmpty();
     }
 
     /** Ends sessions and lock delays whose time is over. Sessions do not expire while the master cannot answer them. */
@@ -259,6 +271,7 @@ final class LockMaster {
         }
         stretch.onTick(now, actions::submit);
         changes.onTick(now, actions::note);
+        usedAt = isInUse() ? now : usedAt;
         long stalledNanos = now - workedAt - SCAN_NANOS;
         workedAt = now;
         if (stalledNanos >= SCAN_NANOS) {

@@ -86,6 +86,18 @@ class LockMasterTest {
     }
 
     @Test
+    void masterWithoutSessionsStopsAskingForTicks() {
+        LockMaster master = new LockMaster(server.table, new CellClock(), 1, 0, 1, NOTHING);
+        master.onTick(UnusedNodes.KEEP_NANOS, true);
+        long now = master.deadline();
+        assertThat(now).isLessThan(UnusedNodes.KEEP_NANOS + SECOND);
+        master.onTick(now, true);
+        assertThat(master.deadline()).isEqualTo(Long.MAX_VALUE);
+        master.onOpened(LAST, now);
+        assertThat(master.deadline()).isLessThan(now + SECOND);
+    }
+
+    @Test
     void lk8NewMasterGivesFullLeases() {
         server.lead();
         long session = server.open();
