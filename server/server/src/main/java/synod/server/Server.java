@@ -49,7 +49,6 @@ import synod.server.loop.NodeView;
 import synod.server.loop.settings.NodeConfiguration;
 import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
-import synod.server.net.IoThreads;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.server.process.FatalExit;
@@ -121,9 +120,7 @@ public final class Server implements AutoCloseable {
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         gateway.use(connections.quota(Port.CLIENT));
-        if (configuration.ioThreads() > 0 && sockets.isEpoll()) {
-            gateway.use(new IoThreads(configuration.ioThreads()));
-        }
+
         this.upkeep = new Upkeep(folder, node, sockets, background);
         FeatureContext context = context(environment, data, overview, connections, logins);
         list.all().forEach(feature -> features.add(feature.open(context)));

@@ -47,13 +47,8 @@ final class ClientPortKeys {
             "synod.net.transport",
             Sockets.Kind.AUTO,
             "network interface: `epoll` (Linux) or `nio`. `auto` uses `epoll` if it is available");
-    static final Key<Integer> IO_THREADS = Key.number(
-            "synod.ioThreads",
-            0,
-            0,
-            32,
-            "additional threads for client socket I/O; at most 32. They need `epoll`, and serve no port"
-                    + " that accepts TLS");
+    static final Key<Integer> IO_THREADS =
+            Key.number("synod.ioThreads", 0, 0, 32, "has no effect: the event loop does all client socket I/O");
 
     static final List<Key<?>> KEYS = List.of(
             PORT,
@@ -80,6 +75,9 @@ final class ClientPortKeys {
         HostPort address = clientAddress(lineAddress);
         if (address == null) {
             refuseNoPort(isAlone, hasSecurePort);
+        }
+        if (values.get(IO_THREADS) > 0) {
+            values.warn(IO_THREADS + " has no effect: the event loop does all client socket I/O");
         }
         int backlog = values.get(BACKLOG);
         boolean hasLocal = !isAlone && values.get(SessionKeys.LOCAL);

@@ -48,7 +48,6 @@ import synod.service.zookeeper.ZnodeExpirySettings;
  * @param sessions the rules for sessions
  * @param znodeExpiry the settings for the removal of containers and znodes with a time to live
  * @param transport the interface to the operating system's sockets
- * @param ioThreads the number of threads that share the system calls for clients with the event loop
  * @param maxOutstanding the number of requests in process at which this server stops reading their connections
  * @param snapshotEvery the number of transactions between two snapshots; at least 2
  * @param fsyncWarningMillis the duration from which an fsync is logged as slow
@@ -82,7 +81,7 @@ public record ServerConfiguration(
         SessionRules sessions,
         ZnodeExpirySettings znodeExpiry,
         Sockets.Kind transport,
-        int ioThreads,
+
         int maxOutstanding,
         int snapshotEvery,
         long fsyncWarningMillis,

@@ -159,7 +159,6 @@ public final class ZooConfig {
                 new SessionKeys(values).sessions(isAlone, timing.tickMillis(), memory),
                 new ZnodeKeys(values).expiry(),
                 values.get(ClientPortKeys.TRANSPORT),
-                values.get(ClientPortKeys.IO_THREADS),
                 new ThrottleKeys(values).outstanding(ensemble),
                 values.get(StorageKeys.SNAP_COUNT),
                 values.get(StorageKeys.FSYNC_WARNING),

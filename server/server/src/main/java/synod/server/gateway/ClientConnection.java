@@ -550,7 +550,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     }
 
     /** Passes the collected replies to the socket, without a flush. */
-    void writePending() {
+    private void writePending() {
         ByteBuf out = pending;
         if (out != null) {
             pending = null;

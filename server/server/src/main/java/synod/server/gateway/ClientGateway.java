@@ -26,7 +26,6 @@ import synod.server.loop.ClientEvents;
 import synod.server.loop.Clients;
 import synod.server.metrics.Latencies;
 import synod.server.net.FrameCutter;
-import synod.server.net.IoThreads;
 import synod.server.net.MalformedFrameException;
 import synod.server.net.PortQuota;
 import synod.server.net.Sockets;
@@ -102,16 +101,6 @@ public final class ClientGateway implements Clients {
         limits.use(quota);
     }
 
-    /**
-     * Shares the system calls of connections with these threads, unless they use TLS or NIO. Call it before {@link #start}, which starts
-     * the threads.
-     */
-    public void use(IoThreads threads) {
-        SocketBatches batches = new SocketBatches(sockets.loop(), threads);
-        listeners.use(batches);
-        flushes.use(batches);
-    }
-
     /** Returns the source of the gateway's data for the admin server. */
     public GatewayReport report(FourLetterData data) {
         return new GatewayReport(this, data);
@@ -127,7 +116,7 @@ public final class ClientGateway implements Clients {
         return listeners.start();
     }
 
-    /** Stops accepting connections, and ends the I/O threads. The event loop serves the open connections alone. Not for the event loop. */
+    /** Stops accepting connections. The open ones stay. Not for the event loop. */
     public void stopAccepting() {
         listeners.stop();
     }

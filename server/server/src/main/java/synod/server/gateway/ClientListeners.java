@@ -56,16 +56,8 @@ final class ClientListeners {
         this.epollSockets = new EpollSockets(sockets.loop());
     }
 
-    void use(SocketBatches batches) {
-        epollSockets.use(batches);
-    }
-
     /** See {@link ClientGateway#start}. */
     OpenPorts start() throws IOException {
-        SocketBatches batches = epollSockets.batches();
-        if (batches != null) {
-            batches.threads().start();
-        }
         SecurePort tls = secure;
         int plainPort = OpenPorts.NONE;
         int securePort = OpenPorts.NONE;
@@ -109,10 +101,6 @@ final class ClientListeners {
         ScheduledFuture<?> timer = sweep;
         if (timer != null) {
             timer.cancel(false);
-        }
-        SocketBatches batches = epollSockets.batches();
-        if (batches != null) {
-            batches.threads().close();
         }
     }
 

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * closes the socket, because it may belong to an earlier socket with the same file descriptor. Only the result of a
  * read or a write closes it.
  *
- * <p>An I/O thread may call {@link #receive(ByteBuffer, int, int)} and {@link #sendHead}, while the event loop waits in
- * {@link SocketBatches}. All other methods are for the event loop.
+ * <p>For the event loop only.
  */
 // Ignore these futures: the tasks report their results themselves.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -52,9 +50,6 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
 
     private @Nullable ArrayDeque<ByteBuf> rest;
     private byte interest;
-
-    /** True while {@link SocketBatches} has a read of this socket ahead. */
-    private boolean isQueued;
 
     private boolean isReading = true;
     private boolean isFull;
@@ -105,51 +100,11 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             if ((ops & WRITE) != 0 && isFull) {
                 onRoom();
             }
-            SocketBatches batches = shared.batches();
-            if (batches != null && (ops & ~WRITE) == READ) {
-                if (!isQueued) {
-                    batches.readLater(this);
-                    isQueued = true;
-                }
-            } else if ((ops & ~WRITE) != 0) {
+            if ((ops & ~WRITE) != 0) {
                 read((ops & ~(WRITE | READ)) != 0);
             }
         } catch (Throwable e) {
-            onFailure(e);
-        }
-    }
-
-    void onFailure(Throwable cause) {
-        connection.onFailure(cause);
-    }
-
-    void onDequeued() {
-        isQueued = false;
-    }
-
-    /** Reads without I/O threads. */
-    void readNow() {
-        try {
-            read(false);
-        } catch (Throwable e) {
-            onFailure(e);
-        }
-    }
-
-    /** Returns the maximum length of the next read; 0 if the socket must not be read now. */
-    int wantedBytes() {
-        return isClosed || !isReading ? 0 : connection.readBytes();
-    }
-
-    /**
-     * Takes the bytes of a read of a batch.
-     *
-     * @param mayHaveMore true if they have filled their space
-     */
-    void onReceived(ByteBuf in, boolean mayHaveMore) throws IOException {
-        connection.onBytes(in);
-        if (mayHaveMore) {
-            read(false);
+            connection.onFailure(e);
         }
     }
 
@@ -184,12 +139,7 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             return socket.recvAddress(in.memoryAddress(), 0, capacity);
         }
         ByteBuffer window = in.internalNioBuffer(0, capacity);
-        return receive(window, window.position(), window.limit());
-    }
-
-    /** Reads into a range of a direct buffer, and changes neither its position nor its limit. */
-    int receive(ByteBuffer into, int from, int to) throws IOException {
-        return socket.recv(into, from, to);
+        return socket.recv(window, window.position(), window.limit());
     }
 
     @Override
@@ -215,7 +165,7 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
         try {
             boolean hasRoom = true;
             while (head != null && hasRoom) {
-                hasRoom = onHeadSent(sendHead());
+                hasRoom = sendHead(head);
             }
         } catch (IOException e) {
             connection.onFailure(e);
@@ -245,14 +195,9 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
         }
     }
 
-    /** Returns true if a buffer waits, and the last write has not filled the socket. */
-    boolean canSend() {
-        return head != null && !isFull;
-    }
-
-    /** Takes the result of {@link #sendHead}. Returns true if the whole buffer has left. */
-    boolean onHeadSent(int count) {
-        ByteBuf out = Objects.requireNonNull(head);
+    /** Sends the oldest buffer. Returns true if all of it has left. */
+    private boolean sendHead(ByteBuf out) throws IOException {
+        int count = send(out);
         connection.onSent(count);
         if (out.skipBytes(count).isReadable()) {
             return false;
@@ -262,9 +207,8 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
         return true;
     }
 
-    /** Sends as much of the oldest buffer as the socket takes, and returns the number of bytes. It changes no field. */
-    int sendHead() throws IOException {
-        ByteBuf out = Objects.requireNonNull(head);
+    /** Sends as much as the socket takes, and returns the number of bytes. */
+    private int send(ByteBuf out) throws IOException {
         if (out.hasMemoryAddress()) {
             return socket.sendAddress(out.memoryAddress(), out.readerIndex(), out.writerIndex());
         }

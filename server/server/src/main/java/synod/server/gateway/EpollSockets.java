@@ -2,7 +2,6 @@ package synod.server.gateway;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.IoEventLoop;
-import org.jspecify.annotations.Nullable;
 
 /** State that all {@link EpollSocket}s share, to save memory in each of them. For the event loop only. */
 final class EpollSockets {
@@ -15,7 +14,6 @@ final class EpollSockets {
     private final IoEventLoop loop;
     private int readBytes = MIN_READ_BYTES;
     private int smallReads;
-    private @Nullable SocketBatches batches;
 
     EpollSockets(IoEventLoop loop) {
         this.loop = loop;
@@ -23,16 +21,6 @@ final class EpollSockets {
 
     IoEventLoop loop() {
         return loop;
-    }
-
-    void use(SocketBatches shared) {
-        batches = shared;
-    }
-
-    /** Returns null without I/O threads. */
-    @Nullable
-    SocketBatches batches() {
-        return batches;
     }
 
     ByteBufAllocator allocator() {

@@ -2,7 +2,6 @@ package synod.server.gateway;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The connections that have got replies since the last flush. For the event loop only. */
 final class PendingFlushes {
@@ -17,11 +16,6 @@ final class PendingFlushes {
     private List<ClientConnection> unflushed = new ArrayList<>();
     private List<ClientConnection> flushing = new ArrayList<>();
     private long unflushedBytes;
-    private @Nullable SocketBatches batches;
-
-    void use(SocketBatches shared) {
-        batches = shared;
-    }
 
     void add(ClientConnection connection) {
         unflushed.add(connection);
@@ -41,9 +35,6 @@ final class PendingFlushes {
         unflushed = flushing;
         flushing = now;
         unflushedBytes = 0;
-        if (batches != null) {
-            batches.write(now);
-        }
         for (ClientConnection connection : now) {
             connection.flush();
         }

@@ -25,7 +25,7 @@ import synod.testkit.Await;
 import synod.testkit.FourLetters;
 
 @Timeout(60)
-class ClientGatewayTest {
+final class ClientGatewayTest {
     private static final byte[] CONNECT = new byte[45];
     private static final HostPort LOCAL = new HostPort("127.0.0.1", 0);
 
@@ -42,12 +42,8 @@ class ClientGatewayTest {
     private void start(GatewaySettings settings) throws IOException {
         gateway = new ClientGateway(sockets, settings, node, node);
         node.connect(gateway);
-        prepare(gateway);
         port = gateway.start().plain();
     }
-
-    /** Lets a subclass change a gateway before it starts. */
-    void prepare(ClientGateway unstarted) {}
 
     @AfterEach
     void stop() {
