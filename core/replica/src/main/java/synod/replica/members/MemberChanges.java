@@ -93,6 +93,7 @@ public final class MemberChanges {
     private final MemberSettings settings;
     private final PeerPort peers;
     private final OrderedLog log;
+    private final ParsedServers parsed = new ParsedServers();
     private final SortedMap<NodeId, LevelRange> linked;
     private final IntSupplier featureLevel;
     private final Consumer<Note> notes;
@@ -158,7 +159,7 @@ public final class MemberChanges {
 
     /** Returns the servers of the applied members, each with an address that other servers can use if one is known. */
     public ServerList servers() {
-        return listed.named(ServerList.of(log.deliveredMembership()));
+        return listed.named(parsed.of(log.deliveredMembership()));
     }
 
     /** Returns the servers in the configuration file of another server; null if it has not reported them. */
@@ -638,7 +639,7 @@ public final class MemberChanges {
     /** Removes servers that are not listed and not connected any more. They had only learnt. */
     private void dropStrays(long now) {
         Membership current = log.deliveredMembership();
-        ServerList names = ServerList.of(current);
+        ServerList names = parsed.of(current);
         List<NodeId> kept = current.observers().stream()
                 .filter(learner -> names.find(learner) != null || isHere(learner))
                 .toList();

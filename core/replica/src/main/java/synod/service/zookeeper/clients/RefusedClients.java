@@ -62,6 +62,9 @@ final class RefusedClients {
 
     /** Returns the sessions to renew now. */
     long[] takeDue(long now) {
+        if (bySession.isEmpty()) {
+            return new long[0];
+        }
         bySession.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue(), now));
         LongStream.Builder due = LongStream.builder();
         bySession.forEach((session, attempts) -> {
