@@ -172,18 +172,8 @@ final class HttpPorts implements AutoCloseable {
     void start() {
         context.state().start();
         tokens.reload();
-        http.loop()
-                .scheduleAtFixedRate(
-                        () -> context.background().execute(tokens::reload),
-                        TOKEN_SECONDS,
-                        TOKEN_SECONDS,
-                        TimeUnit.SECONDS);
-        http.loop()
-                .scheduleAtFixedRate(
-                        () -> pauses.tick(System.nanoTime()),
-                        PauseMeter.INTERVAL_MILLIS,
-                        PauseMeter.INTERVAL_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        http.every(TOKEN_SECONDS, TimeUnit.SECONDS, () -> context.background().execute(tokens::reload));
+        http.every(PauseMeter.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, () -> pauses.tick(System.nanoTime()));
         if (admin != null) {
             adminPort = admin.start();
         }

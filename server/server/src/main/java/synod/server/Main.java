@@ -44,7 +44,7 @@ import synod.server.state.Release;
 public final class Main {
 
     private static final int SERVING_POLL_MILLIS = 20;
-    private static final int MEMBERS_POLL_MILLIS = 100;
+    private static final int MEMBERS_INTERVAL_MILLIS = 100;
 
     private Main() {}
 
@@ -192,7 +192,7 @@ public final class Main {
                         configuration, Features.OF_OWN_PROCESS, new ProcessEnd(), supervisor, environment));
         server.readServerLinesFrom(() -> serverLines(arguments));
         if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
-            server.writeMembersTo(Path.of(arguments.get(0)), MEMBERS_POLL_MILLIS);
+            server.writeMembersTo(Path.of(arguments.get(0)), MEMBERS_INTERVAL_MILLIS);
         }
         return server;
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +64,7 @@ import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.PoolLoans;
 import synod.service.zookeeper.SaslMode;
+import synod.service.zookeeper.clients.ClientFigures;
 
 /**
  * Running server: it creates and connects the data folder, the event loop, the node, the client port, the features and
@@ -72,6 +73,7 @@ import synod.service.zookeeper.SaslMode;
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("synod");
     private static final long MEASURE_MILLIS = 100;
+    private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final ServerConfiguration configuration;
     private final DataFolder folder;
@@ -240,8 +242,6 @@ public final class Server implements AutoCloseable {
         MemoryKeys.checkFrames(configuration.memory(), configuration.gateway().maxFrameBytes());
     }
 
-    // Ignore the future: the task ends with the event loop.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private SpareMemory spareMemory(ConnectionBudget connections) {
         SpareMemory spare = new SpareMemory(configuration.memory());
         Runnable measure = () -> {
@@ -258,8 +258,21 @@ public final class Server implements AutoCloseable {
                 connections.limitShared(loans.connectionRoom());
             }
         };
-        sockets.loop().scheduleWithFixedDelay(measure, MEASURE_MILLIS, MEASURE_MILLIS, TimeUnit.MILLISECONDS);
+        node.follow(MEASURE_MILLIS, () -> memoryVersion(connections), measure);
         return spare;
+    }
+
+    /** Returns a hash of the inputs of the measurement. The applied slot stands for the data and the sessions. */
+    private long memoryVersion(ConnectionBudget connections) {
+        Node replica = node.replica();
+        if (replica == null) {
+            return 0;
+        }
+        ClientFigures figures = replica.front().clients().figures();
+        long version = System.identityHashCode(replica) * HASH_FACTOR + replica.appliedSlot();
+        version = version * HASH_FACTOR + figures.watches().memoryBytes();
+        version = version * HASH_FACTOR + figures.loans().connectionRoom();
+        return version * HASH_FACTOR + connections.sharedBytes();
     }
 
     private static ConnectionBudget connections(ServerConfiguration configuration, Features features, TlsContexts tls) {
@@ -341,27 +354,24 @@ public final class Server implements AutoCloseable {
         lifecycle.readServerLinesFrom(source);
     }
 
-    /** Keeps the members in the configuration files up to date, as ZooKeeper does: at each interval, and in {@link #stopPolitely}. */
-    // Ignore the future: the task ends with the event loop.
-    @SuppressWarnings("FutureReturnValueIgnored")
+    /** Keeps the members in the configuration files up to date, as ZooKeeper does: at most once per interval, and in {@link #stopPolitely}. */
     void writeMembersTo(Path file, long intervalMillis) {
         DynamicConfigFiles files = new DynamicConfigFiles(file, node.self());
         memberFiles = files;
-        sockets.loop()
-                .scheduleAtFixedRate(
-                        () -> {
-                            String members = reliableMembers();
-                            if (!files.isCurrent(members)) {
-                                background.execute(() -> {
-                                    if (files.write(members)) {
-                                        lifecycle.onServerLinesWritten();
-                                    }
-                                });
-                            }
-                        },
-                        intervalMillis,
-                        intervalMillis,
-                        TimeUnit.MILLISECONDS);
+        LongSupplier version = () -> {
+            Node replica = node.replica();
+            return replica == null ? 0 : node.membersVersion() * HASH_FACTOR + replica.appliedSlot();
+        };
+        node.follow(intervalMillis, version, () -> {
+            String members = reliableMembers();
+            if (!files.isCurrent(members)) {
+                background.execute(() -> {
+                    if (files.write(members)) {
+                        lifecycle.onServerLinesWritten();
+                    }
+                });
+            }
+        });
     }
 
     /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */

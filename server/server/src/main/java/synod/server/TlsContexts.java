@@ -120,9 +120,7 @@ final class TlsContexts implements AutoCloseable {
                 || isReloaded(peers == null ? null : peers.tls())
                 || isReloaded(admin == null ? null : admin.tls())
                 || isReloaded(metrics == null ? null : metrics.tls())) {
-            watch = sockets.loop()
-                    .scheduleAtFixedRate(
-                            () -> background.execute(this::reload), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
+            watch = sockets.every(WATCH_SECONDS, TimeUnit.SECONDS, () -> background.execute(this::reload));
         }
     }
 

@@ -1,7 +1,6 @@
 package synod.feature.audit;
 
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,9 @@ final class AuditLog implements AutoCloseable {
     private static final long LINE_BYTES = 48;
 
     private static final long CLOSE_MILLIS = 1_000;
+
+    /** An entry of the queue that only wakes the thread. */
+    private static final String NO_LINE = "";
 
     private final AuditSettings settings;
     private final Consumer<String> sink;
@@ -117,6 +119,15 @@ final class AuditLog implements AutoCloseable {
         if (settings.whenFull() == AuditSettings.WhenFull.REFUSE && !isFull && isAbove(4)) {
             isFull = true;
             onFull.accept(true);
+            // The thread may have emptied the queue before it could see the flag.
+            wake();
+        }
+    }
+
+    /** Lets the thread look at the flags, as it does after each line. */
+    private void wake() {
+        if (queue.isEmpty()) {
+            queue.offer(NO_LINE);
         }
     }
 
@@ -138,7 +149,7 @@ final class AuditLog implements AutoCloseable {
     private void run() {
         while (!isClosing || !queue.isEmpty()) {
             String line = take();
-            if (line != null) {
+            if (!line.isEmpty()) {
                 queuedBytes.addAndGet(-bytesOf(line));
                 sink.accept(line);
             }
@@ -149,12 +160,12 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    private @Nullable String take() {
+    private String take() {
         try {
-            return queue.poll(100, TimeUnit.MILLISECONDS);
+            return queue.take();
         } catch (InterruptedException e) {
             // Continue: the thread ends with close().
-            return null;
+            return NO_LINE;
         }
     }
 
@@ -162,6 +173,7 @@ final class AuditLog implements AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
+        wake();
         try {
             thread.join(CLOSE_MILLIS);
         } catch (InterruptedException e) {

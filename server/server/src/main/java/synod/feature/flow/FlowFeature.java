@@ -42,7 +42,7 @@ public final class FlowFeature implements Feature {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the event loop.
         public void start() {
-            context.loop().scheduleAtFixedRate(this::measure, 0, 1, TimeUnit.SECONDS);
+            context.sockets().every(1, TimeUnit.SECONDS, this::measure);
         }
 
         private void measure() {

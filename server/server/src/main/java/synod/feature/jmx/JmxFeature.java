@@ -28,8 +28,12 @@ public final class JmxFeature implements Feature {
         return open;
     }
 
+    private static boolean hasBeanServer() {
+        return !MBeanServerFactory.findMBeanServer(null).isEmpty();
+    }
+
     private static boolean isMonitored() {
-        return !MBeanServerFactory.findMBeanServer(null).isEmpty()
+        return hasBeanServer()
                 || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         .anyMatch(option -> option.startsWith("-javaagent:"));
     }
@@ -40,6 +44,9 @@ public final class JmxFeature implements Feature {
         private final long startedMillis = System.currentTimeMillis();
         private volatile @Nullable ScheduledFuture<?> search;
 
+        /** For the event loop only. */
+        private boolean hasLooked;
+
         /** Null until a monitor is found. */
         private volatile @Nullable RegisteredBeans beans;
 
@@ -49,12 +56,15 @@ public final class JmxFeature implements Feature {
 
         @Override
         public void onStarted() {
-            search = context.loop()
-                    .scheduleWithFixedDelay(
-                            () -> thread.execute(this::lookForMonitor),
-                            LOOK_MILLIS,
-                            LOOK_MILLIS,
-                            TimeUnit.MILLISECONDS);
+            search = context.sockets().every(LOOK_MILLIS, TimeUnit.MILLISECONDS, this::search);
+        }
+
+        /** The JVM has no event for a tool that attaches. Its options never change, so later looks need only the list of bean servers. */
+        private void search() {
+            if (!hasLooked || hasBeanServer()) {
+                hasLooked = true;
+                thread.execute(this::lookForMonitor);
+            }
         }
 
         private void lookForMonitor() {

@@ -1,5 +1,6 @@
 package synod.feature.locks;
 
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -27,12 +28,14 @@ final class CellView {
     private final LockSettings settings;
     private final NodeView node;
     private final Executor background;
+    private final EventExecutor loop;
     private final Map<String, List<InetAddress>> addresses = new ConcurrentHashMap<>();
     private final AtomicBoolean isLookingUp = new AtomicBoolean();
     private volatile List<CellServer> servers = List.of();
     private long lookupAt = System.nanoTime();
 
-    CellView(LockSettings settings, NodeView node, Executor background) {
+    CellView(LockSettings settings, NodeView node, Executor background, EventExecutor loop) {
+        this.loop = loop;
         this.settings = settings;
         this.node = node;
         this.background = background;
@@ -53,8 +56,7 @@ final class CellView {
                 .orElse(null);
     }
 
-    /** Copies the members and the leader. For the event loop only. */
-    void refresh(int ownPort) {
+    private void copy(int ownPort) {
         Status status = node.status();
         List<CellServer> next = new ArrayList<>();
         for (Member voter : node.membership().voters()) {
@@ -71,10 +73,18 @@ final class CellView {
             }
         }
         servers = List.copyOf(next);
+    }
+
+    /** Copies the members and the leader, and looks up their addresses if that is due. For the event loop only. */
+    void refresh(int ownPort) {
+        copy(ownPort);
         if (settings.dns() != null && System.nanoTime() - lookupAt >= 0 && isLookingUp.compareAndSet(false, true)) {
             lookupAt = System.nanoTime() + LOOKUP_NANOS;
             background.execute(() -> {
                 addresses.keySet().forEach(this::lookUp);
+                if (!loop.isShuttingDown()) {
+                    loop.execute(() -> copy(ownPort));
+                }
                 isLookingUp.set(false);
             });
         }

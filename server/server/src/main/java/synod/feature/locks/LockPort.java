@@ -73,7 +73,7 @@ final class LockPort implements AutoCloseable {
         ServerConfiguration configuration = context.configuration();
         ConnectionBudget connections = context.connections();
         NodeView node = context.node();
-        CellView view = new CellView(settings, node, lookups);
+        CellView view = new CellView(settings, node, lookups, context.sockets().loop());
         number = gateway.open(
                 new ServiceGateway.Settings(
                         settings.address(),
@@ -87,8 +87,9 @@ final class LockPort implements AutoCloseable {
                         connections.quota(Port.LOCKS),
                         configuration.memory()),
                 node);
-        context.loop().scheduleWithFixedDelay(() -> view.refresh(number), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        node.follow(REFRESH_MILLIS, node::membersVersion, () -> view.refresh(number));
         if (settings.dns() != null) {
+            context.sockets().every(1, TimeUnit.SECONDS, () -> view.refresh(number));
             dns = new DnsResponder(
                     settings.dns(),
                     settings.cell(),

@@ -112,8 +112,11 @@ public final class LocksFeature implements Feature {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the event loop.
         public void start() throws IOException {
-            context.loop()
-                    .scheduleWithFixedDelay(() -> metrics.refresh(context.node().replica()), 1, 1, TimeUnit.SECONDS);
+            context.sockets()
+                    .every(
+                            1,
+                            TimeUnit.SECONDS,
+                            () -> metrics.refresh(context.node().replica()));
             if (settings != null) {
                 lockPort = LockPort.open(settings, context);
             }

@@ -1,9 +1,11 @@
 package synod.feature.migration;
 
 import java.io.IOException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.feature.DataChecks;
@@ -31,6 +33,7 @@ final class FinalMove {
     private final LongSupplier monotonicNanos;
     private final ApacheLeftovers leftovers;
     private volatile boolean isDone;
+    private volatile @Nullable Future<?> polls;
 
     /** For the event loop. */
     private boolean hasServed;
@@ -46,8 +49,6 @@ final class FinalMove {
         this.leftovers = new ApacheLeftovers(DataPaths.of(context.configuration()));
     }
 
-    // Ignore the future: the task ends with the event loop.
-    @SuppressWarnings("FutureReturnValueIgnored")
     void start() {
         try {
             if (leftovers.areRetired() && !DataChecks.mayHaveZooKeeperPeers(context.configuration())) {
@@ -57,7 +58,7 @@ final class FinalMove {
                         "the files of ZooKeeper in {} get no more writes, so a backup of them restores old data. Replace"
                                 + " such a job by synod.backup.dir or synod backup save",
                         leftovers.usual());
-                context.loop().scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+                polls = context.sockets().every(POLL_MILLIS, TimeUnit.MILLISECONDS, this::poll);
             }
             leftovers.makeReadable();
         } catch (IOException e) {
@@ -66,6 +67,10 @@ final class FinalMove {
     }
 
     private void poll() {
+        Future<?> running = polls;
+        if (isDone && running != null) {
+            running.cancel(false);
+        }
         if (isDone || !isFinished.getAsBoolean()) {
             return;
         }

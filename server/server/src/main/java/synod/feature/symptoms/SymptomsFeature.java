@@ -55,7 +55,7 @@ public final class SymptomsFeature implements Feature {
 
         @Override
         public void onStarted() {
-            task = context.loop().scheduleWithFixedDelay(survey::tick, 1, 1, TimeUnit.SECONDS);
+            task = context.sockets().every(1, TimeUnit.SECONDS, survey::tick);
         }
 
         private void logCause() {

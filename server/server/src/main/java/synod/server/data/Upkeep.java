@@ -85,7 +85,8 @@ public final class Upkeep implements AutoCloseable {
 
     /** Starts the work. Not for the event loop. */
     public void start() {
-        task = sockets.loop().scheduleAtFixedRate(this::tick, 0, 1, TimeUnit.SECONDS);
+        sockets.loop().execute(this::tick);
+        task = sockets.every(1, TimeUnit.SECONDS, this::tick);
     }
 
     private void tick() {

@@ -198,8 +198,9 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private void run() {
         long prunedNanos = System.nanoTime();
         while (!isClosing) {
+            Runnable task = null;
             try {
-                Runnable task = queue.poll(PRUNE_NANOS, TimeUnit.NANOSECONDS);
+                task = queue.poll(PRUNE_NANOS, TimeUnit.NANOSECONDS);
                 if (task != null) {
                     task.run();
                 }
@@ -218,7 +219,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
             }
             reach = files.reach();
             bytes = files.bytes();
-            if (queue.isEmpty()) {
+            if (task != null && queue.isEmpty()) {
                 LockSupport.parkNanos(this, GATHER_NANOS);
             }
         }

@@ -69,7 +69,7 @@ final class ClientListeners {
             securePort = listen(tls.address(), new Acceptor(tls, false));
         }
         long interval = settings.handshakeTimeoutMillis();
-        sweep = sockets.loop().scheduleAtFixedRate(gateway::sweep, interval, interval, TimeUnit.MILLISECONDS);
+        sweep = sockets.every(interval, TimeUnit.MILLISECONDS, gateway::sweep);
         return new OpenPorts(plainPort, securePort);
     }
 

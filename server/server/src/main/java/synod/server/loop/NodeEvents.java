@@ -1,5 +1,7 @@
 package synod.server.loop;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Note;
@@ -32,6 +34,7 @@ final class NodeEvents {
     private final SessionHistory sessions;
     private final LongReplies longReplies = new LongReplies();
     private final NodeStats stats;
+    private final List<ChangeWatch> watches = new ArrayList<>();
     private volatile boolean isServing;
     private Runnable onServingChanged = () -> {};
     private @Nullable AuditSink audit;
@@ -90,6 +93,17 @@ final class NodeEvents {
     /** Sets the action after each change of {@link #isServing}. It must not call the node. */
     void onServingChanged(Runnable action) {
         onServingChanged = action;
+    }
+
+    void add(ChangeWatch watch) {
+        watches.add(watch);
+    }
+
+    /** Looks for changes, which only a turn can make to the node. */
+    void onTurnEnded() {
+        for (int i = 0; i < watches.size(); i++) {
+            watches.get(i).check();
+        }
     }
 
     /** Sets the receiver of audited writes. */

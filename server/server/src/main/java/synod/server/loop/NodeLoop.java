@@ -165,6 +165,7 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             if (!isRetired()) {
                 process.events.onServing(isServing());
             }
+            process.events.onTurnEnded();
         } catch (Throwable e) {
             fail(e);
         }

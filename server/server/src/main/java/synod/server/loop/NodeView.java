@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.log.ClientSide;
 import synod.replica.members.MemberChanges;
+import synod.replica.members.ParsedServers;
 import synod.replica.members.list.ServerList;
 import synod.replica.migration.Switcher;
 import synod.replica.paxos.PaxosReplica;
@@ -54,10 +57,7 @@ public final class NodeView {
     private final WriteLimits limits = new WriteLimits();
     private final JournalTimes journalTimes = new JournalTimes();
 
-    /** The members that {@link #servers} lists. */
-    private @Nullable Membership listed;
-
-    private ServerList servers = ServerList.EMPTY;
+    private final ParsedServers servers = new ParsedServers();
 
     NodeView(SingleThreadEventLoop executor, Supplier<NodeState> states, NodeEvents events, ClientEvents clientEvents) {
         this.executor = executor;
@@ -124,6 +124,32 @@ public final class NodeView {
     /** Sets the action after each change of {@link #isServing}. It runs on the event loop, and must not call the node. */
     public void onServingChanged(Runnable action) {
         events.onServingChanged(action);
+    }
+
+    /**
+     * Runs an action on the event loop soon, and again whenever a turn ends with another version. Any thread may call it.
+     *
+     * @param intervalMillis the minimum time between two runs
+     * @param version changes with the inputs of the action. It is read after each turn, so it must be cheap
+     */
+    public void follow(long intervalMillis, LongSupplier version, Runnable action) {
+        ChangeWatch watch = new ChangeWatch(executor, TimeUnit.MILLISECONDS.toNanos(intervalMillis), version, action);
+        executor.execute(() -> {
+            events.add(watch);
+            watch.run();
+        });
+    }
+
+    /** Returns a version for {@link #follow}. It changes with the node, {@link #isServing}, and the members and leader of Multi-Paxos. */
+    public long membersVersion() {
+        Node node = replica();
+        long version = System.identityHashCode(node);
+        if (node instanceof PaxosReplica paxos) {
+            NodeId leader = paxos.log().leader();
+            version = ((version + System.identityHashCode(paxos.membership())) << Integer.SIZE)
+                    + (leader == null ? -1 : leader.value());
+        }
+        return 2 * version + (isServing() ? 1 : 0);
     }
 
     /**
@@ -219,12 +245,7 @@ public final class NodeView {
 
     /** Returns the members with their addresses; none for a server that has always been alone. */
     public ServerList servers() {
-        Membership members = membership();
-        if (!members.equals(listed)) {
-            listed = members;
-            servers = ServerList.of(members);
-        }
-        return servers;
+        return servers.of(membership());
     }
 
     /**

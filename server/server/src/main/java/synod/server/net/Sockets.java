@@ -19,6 +19,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.ThreadFactory;
@@ -41,6 +42,7 @@ public final class Sockets implements AutoCloseable {
 
     private final SingleThreadIoEventLoop loop;
     private final boolean isEpoll;
+    private final long openedAt = System.nanoTime();
 
     private Sockets(boolean isEpoll, IoHandlerFactory factory, String name) {
         this.isEpoll = isEpoll;
@@ -76,6 +78,16 @@ public final class Sockets implements AutoCloseable {
     /** Returns the event loop. That of the server owns the replica and every socket except those for HTTP. */
     public SingleThreadIoEventLoop loop() {
         return loop;
+    }
+
+    /**
+     * Repeats a task on the event loop, the first time within one period. All periods count from the same moment, so tasks that are due
+     * together wake the thread only once. Any thread may call it.
+     */
+    public ScheduledFuture<?> every(long period, TimeUnit unit, Runnable task) {
+        long nanos = unit.toNanos(period);
+        return loop.scheduleAtFixedRate(
+                task, nanos - (System.nanoTime() - openedAt) % nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Returns true if the sockets use epoll, which supports more options. */

@@ -46,7 +46,8 @@ public final class StatePublisher implements AutoCloseable {
         if (task != null) {
             return;
         }
-        task = sockets.loop().scheduleAtFixedRate(this::turn, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        sockets.loop().execute(this::turn);
+        task = sockets.every(INTERVAL_MILLIS, TimeUnit.MILLISECONDS, this::turn);
         // Otherwise a server that has answered a client could still be reported as not ready, or the other way round.
         sockets.loop().execute(() -> node.onServingChanged(this::turnSoon));
     }
