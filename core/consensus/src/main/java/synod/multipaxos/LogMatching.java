@@ -21,6 +21,14 @@ public final class LogMatching {
     /** A report to a peer that cannot match soon is repeated after this many intervals of a retransmission. */
     private static final int SLOW_REPEAT = 5;
 
+    /**
+     * A quorum with a conflicting history, as one of its voters reports it.
+     *
+     * @param hasOwnChange true if it has a membership change that this replica lacks
+     * @param lacksChange true if it lacks a membership change of this replica
+     */
+    public record OtherQuorum(NodeId voter, boolean hasOwnChange, boolean lacksChange) {}
+
     private enum Verdict {
         OPEN,
         MATCHED,
@@ -119,20 +127,19 @@ public final class LogMatching {
         return diverged;
     }
 
-    /**
-     * Returns true if a diverged voter works in a quorum of members that this replica lacks. Quorums of different members need not intersect, so this replica
-     * may have one too. It must serve no clients.
-     */
-    public boolean isOvertaken(long now) {
-        for (NodeId voter : members.otherVoters()) {
-            Message.LineageReport report = ofWorkingQuorum(now, voter, settings.longestSilenceNanos());
-            if (report != null
-                    && (report.membershipSlot() > members.slot()
-                            || report.membershipSlot() >= store.orEmpty().forkSlot(report.lineage()))) {
-                return true;
+    /** Returns the diverged peers, members or not, that work in a quorum. Quorums of different members need not intersect, so this replica may have one too. */
+    public List<OtherQuorum> otherQuorums(long now) {
+        List<OtherQuorum> found = new ArrayList<>();
+        for (NodeId peer : peers.keySet()) {
+            Message.LineageReport report = ofWorkingQuorum(now, peer, settings.longestSilenceNanos());
+            if (report != null) {
+                long fork = store.orEmpty().forkSlot(report.lineage());
+                long own = members.slot();
+                long theirs = report.membershipSlot();
+                found.add(new OtherQuorum(peer, theirs > own || theirs >= fork, own > theirs || own >= fork));
             }
         }
-        return false;
+        return found;
     }
 
     /** Returns a ballot of this node above a known one and above the lineage. With a lineage, not even a restored disk repeats it. */

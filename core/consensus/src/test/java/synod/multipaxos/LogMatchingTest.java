@@ -164,14 +164,13 @@ class LogMatchingTest {
     }
 
     @Test
-    void voterInAQuorumOfLaterMembersStopsTheServiceAndTakesNoData() {
+    void voterInAQuorumOfLaterMembersIsReportedAndTakesNoData() {
         TestReplica replica = withThreeValues(3);
         Lineage grown = Lineage.EMPTY.followedBy(new LeaderTerm(1, ballot(2, 4), List.of(), 2));
         Message report = new Message.LineageReport(grown, 9, 1, true, null, true);
-        receive(replica, 4, grown, report);
-        assertThat(replica.core.matching().isOvertaken(replica.now)).isFalse();
         receive(replica, 3, grown, report);
-        assertThat(replica.core.matching().isOvertaken(replica.now)).isTrue();
+        assertThat(replica.core.matching().otherQuorums(replica.now))
+                .containsExactly(new LogMatching.OtherQuorum(NodeId.of(3), true, false));
         assertThat(replica.notes()).doesNotHaveAnyElementsOfTypes(LineageNote.Outvoted.class);
     }
 

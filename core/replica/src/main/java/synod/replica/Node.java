@@ -240,7 +240,7 @@ public interface Node {
         return ServerList.of(membership()).find(server);
     }
 
-    /** Returns the connected members whose history contradicts that of this server, in ascending order. */
+    /** Returns the members and listed servers whose history contradicts that of this server, in ascending order. */
     default List<NodeId> divergedPeers() {
         return List.of();
     }

@@ -108,7 +108,10 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
             return new IdentityStatus(State.FOREIGN, ForeignClusters.cause(foreign.voters()), Remedy.CHOOSE_CLUSTER);
         }
         Status status = node.status();
-        if (!status.serving() && (node.members().isRemoved() || node.members().isUnlisted())) {
+        // No quorum can add a server that has diverged from it.
+        if (!status.serving()
+                && !node.knowsOtherQuorum()
+                && (node.members().isRemoved() || node.members().isUnlisted())) {
             return new IdentityStatus(
                     State.NON_MEMBER, "this server was removed, or has not been added yet", Remedy.ADD_MEMBER);
         }
@@ -162,7 +165,11 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
     private IdentityStatus diverged(boolean hasQuorum) {
         String cause =
                 "the history of this server has diverged from that of " + IdentityStatus.servers(node.divergedPeers());
-        if (hasQuorum || loss.hasOtherQuorum(now)) {
+        if (hasQuorum && node.knowsOtherQuorum()) {
+            // The other side may have stopped too, so the advice must not empty both.
+            return new IdentityStatus(State.DIVERGED, cause + ", and both sides have a quorum", Remedy.CHOOSE_CLUSTER);
+        }
+        if (hasQuorum || node.knowsOtherQuorum() || loss.hasOtherQuorum(now)) {
             return new IdentityStatus(State.DIVERGED, cause, Remedy.REJOIN);
         }
         return missing().isEmpty()

@@ -15,6 +15,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.Services;
 import synod.replica.identity.links.LinkOwner;
+import synod.replica.identity.links.LinkTable;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
@@ -29,7 +30,7 @@ final class ForeignClusters {
     private static final long SECOND = 1_000_000_000L;
 
     /** A foreign server that starts yields at once, if it can. A server that has clients leaves it this time. */
-    private static final long GRACE_NANOS = 3 * SECOND;
+    static final long GRACE_NANOS = 3 * SECOND;
 
     /** A start waits at most this time for the answers of the voters. */
     private static final long ANSWER_NANOS = 5 * SECOND;
@@ -65,6 +66,7 @@ final class ForeignClusters {
     /** An answer stays when its server stops or is cut off, because that server may still have clients. */
     private final SortedMap<NodeId, Seen> answers = new TreeMap<>();
 
+    private final RemovedVoters removed;
     private final SortedSet<NodeId> unasked;
     private List<NodeId> foreign = List.of();
     private long startedAt;
@@ -77,6 +79,7 @@ final class ForeignClusters {
     ForeignClusters(NodeId self, ServerList file) {
         this.self = self;
         this.file = file;
+        this.removed = new RemovedVoters(self, file);
         this.unasked = new TreeSet<>(file.voters());
         unasked.remove(self);
     }
@@ -87,10 +90,17 @@ final class ForeignClusters {
 
     /** Returns the foreign voters at the last review. */
     List<NodeId> voters() {
-        return foreign;
+        return Stream.concat(foreign.stream(), removed.foreign().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
-    /** Returns the last answers of {@link #voters}. */
+    RemovedVoters removed() {
+        return removed;
+    }
+
+    /** Returns the last answers of the foreign voters to which this server can yield. */
     Stream<LinkOwner.Answer> answers() {
         return ofForeign().map(Seen::answer);
     }
@@ -100,11 +110,11 @@ final class ForeignClusters {
     }
 
     boolean isConflict() {
-        return isConflict;
+        return isConflict || !removed.foreign().isEmpty();
     }
 
     boolean holdsClients() {
-        return isConflict || isStarting;
+        return isConflict() || isStarting;
     }
 
     void onAnswer(long now, LinkOwner.Answer answer) {
@@ -212,16 +222,20 @@ final class ForeignClusters {
                 && !file.membership().isQuorum(voter -> members.indexOf(voter) >= 0 && !foreign.contains(voter));
     }
 
-    /** Returns the voters of the file that this server must dial although they are no members. */
-    SortedMap<NodeId, HostPort> sought(PaxosReplica node) {
+    /** Lets the links dial the voters of the file that are no members. */
+    void seek(long now, PaxosReplica node, LinkTable links) {
         SortedMap<NodeId, HostPort> others = new TreeMap<>();
-        if (isFileCurrent(node)) {
+        boolean isCurrent = isFileCurrent(node);
+        if (isCurrent || removed.areRelevant(now, node, links)) {
             ServerList members = ServerList.of(node.membership());
             file.servers().stream()
                     .filter(line -> !line.isObserver() && !line.id().equals(self) && members.find(line.id()) == null)
                     .forEach(line -> others.put(line.id(), line.peerAddress()));
         }
-        return others;
+        links.seek(others, !isCurrent);
+        removed.retain(others.keySet().stream()
+                .filter(peer -> !isCurrent && !links.isConnected(peer))
+                .toList());
     }
 
     /** Returns false if commands have overtaken the file. Its addresses may have other owners by now. */

@@ -13,6 +13,7 @@ import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
+import synod.multipaxos.LineageNote;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
@@ -165,7 +166,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         foreign.onInstalled(loop.now(), node);
         isHeld = false;
         updateHold(node);
-        links.seek(foreign.sought(node));
+        foreign.seek(loop.now(), node, links);
         planReview();
     }
 
@@ -173,6 +174,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     public void onNote(Note note) {
         if (note instanceof ConsensusNote.LeaderChanged
                 || note instanceof ConsensusNote.MembershipChanged
+                || note instanceof LineageNote.Diverged
                 || note instanceof ReplicaNote.NotServing) {
             planReview();
         }
@@ -198,7 +200,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
             return;
         }
         PaxosReplica node = facts.node();
-        links.seek(foreign.sought(node));
+        foreign.seek(loop.now(), node, links);
         starts.review();
         loss.review(facts.now(), node);
         StartStep yields = foreign.review(facts.now(), node, host::use);
@@ -220,7 +222,9 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     /** Logs a problem when it begins or changes, and once a minute. */
     private void report(long now, IdentityStatus status) {
-        boolean needsAdmin = status.state() == State.FOREIGN || status.state() == State.STUCK;
+        boolean needsAdmin = status.state() == State.FOREIGN
+                || status.state() == State.STUCK
+                || (status.state() == State.DIVERGED && status.remedy() == Remedy.CHOOSE_CLUSTER);
         boolean isUnexplained = status.remedy() == Remedy.INVESTIGATE || status.remedy() == Remedy.COMPARE_SEEDS;
         explainedAt = isUnexplained ? explainedAt : now;
         // After the last voter has connected, the election needs a moment.
@@ -288,6 +292,15 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
+    public void onRemovedAnswer(NodeId dialled, PeerHello hello) {
+        PaxosReplica node = host.replica();
+        if (node != null) {
+            foreign.removed().onAnswer(loop.now(), dialled, hello, node);
+            planReview();
+        }
+    }
+
+    @Override
     public void onDialFailed(NodeId peer) {
         foreign.onDialFailed(peer);
     }
@@ -303,6 +316,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     public void onLinkDown(NodeId peer) {
         loss.onLinkDown(peer);
         host.onLinkDown(peer);
+        planReview();
     }
 
     @Override
@@ -355,7 +369,12 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
             boolean hasUnapplied =
                     node.log().isReplaying() || (!hasQuorum && node.log().intactUpTo() > node.appliedSlot());
             standing = new PeerHello.Standing(
-                    node.log().cluster(), hasUnapplied || host.use() == Services.Use.HOLDS_DATA, hasQuorum);
+                    node.log().cluster(),
+                    hasUnapplied || host.use() == Services.Use.HOLDS_DATA,
+                    hasQuorum,
+                    0,
+                    false,
+                    node.isServing() ? foreign.removed().ownChecksum() : 0);
         }
         return standing;
     }

@@ -3,6 +3,8 @@ package synod.replica.paxos;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
@@ -54,6 +56,7 @@ public final class PaxosReplica implements Node {
     private final MemberChanges members;
     private final ServerReports reports;
     private final Divergence divergence;
+    private final SplitBrain split;
     private final Admission admission;
     private final PeerRouter peers;
     private final FollowUpTick followUp;
@@ -77,6 +80,7 @@ public final class PaxosReplica implements Node {
         this.members = parts.members();
         this.reports = parts.reports();
         this.divergence = parts.divergence();
+        this.split = new SplitBrain(self, log, members);
         this.admission = front.admission();
         this.peers = new PeerRouter(parts, start.now());
         this.followUp = new FollowUpTick(heartbeatNanos, start.now());
@@ -135,7 +139,7 @@ public final class PaxosReplica implements Node {
     /** Returns true if this server hears a leader that has shown its quorum, or is such a leader. */
     public boolean hasWorkingLeader(long freshNow) {
         return log.core().isLeaderWorking(freshNow)
-                || (serving.isServing() && log.core().isInTouch(freshNow));
+                || ((serving.isServing() || knowsOtherQuorum()) && log.core().isInTouch(freshNow));
     }
 
     /** While it is held, this server has no clients, and begins no change of the members by itself. */
@@ -163,7 +167,7 @@ public final class PaxosReplica implements Node {
         members.onTick(now);
         divergence.onTick(now);
         peers.onTick(now);
-        if (serving.check(log, members.isRemoved(), now)) {
+        if (serving.check(log, members.isRemoved(), split.review(now), now)) {
             contact.onLeaderReachable(now);
         }
         sides.onTick(log.core().isFollowed(now), log.core().isLeaderWorking(now));
@@ -270,7 +274,7 @@ public final class PaxosReplica implements Node {
         long due = Math.min(Math.min(sides.deadline(), fetch.deadline()), members.deadline());
         due = Math.min(due, Math.min(snapshots.deadline(now), serving.deadline(log)));
         due = Math.min(due, Math.min(batches.deadline(), contact.deadline()));
-        due = Math.min(due, divergence.deadline());
+        due = Math.min(due, Math.min(divergence.deadline(), split.deadline()));
         if (log.membership().hasOneMember()) {
             due = Math.min(due, followUp.deadline());
         }
@@ -338,7 +342,14 @@ public final class PaxosReplica implements Node {
 
     @Override
     public List<NodeId> divergedPeers() {
-        return log.core().matching().divergedMembers(now);
+        SortedSet<NodeId> diverged = new TreeSet<>(log.core().matching().divergedMembers(now));
+        diverged.addAll(split.otherSide());
+        return List.copyOf(diverged);
+    }
+
+    /** Returns true if one of the {@link #divergedPeers} works in a quorum. */
+    public boolean knowsOtherQuorum() {
+        return !split.otherSide().isEmpty();
     }
 
     /** Returns the log, for its figures. */

@@ -52,7 +52,7 @@ final class ServingState {
     /** True while a member has another history, and this server has no quorum to vouch for its own. */
     private boolean isDiverged;
 
-    /** See {@link LogMatching#isOvertaken}. */
+    /** See {@link SplitBrain}. */
     private boolean isOvertaken;
 
     private long checkedAtNanos;
@@ -136,10 +136,11 @@ final class ServingState {
      * Time has passed.
      *
      * @param removed true if this server is no member any more. Its clients have to find another one
+     * @param overtaken true if this server must leave the clients to another quorum
      * @return true if this server is a member again, hears its leader again or has its disk again, and must ask the leader how far the
      *     log is
      */
-    boolean check(PaxosLog log, boolean removed, long now) {
+    boolean check(PaxosLog log, boolean removed, boolean overtaken, long now) {
         NodeId leader = log.leader();
         boolean isInTouch = log.core().isInTouch(now);
         boolean returns = !removed && leader != null && (isRemoved || (isInTouch && missedNanos > 0 && !serving));
@@ -155,7 +156,7 @@ final class ServingState {
         long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
         checkedAtNanos = now;
         if (!removed) {
-            returns |= checkHistory(log.core().matching(), now) && leader != null;
+            returns |= checkHistory(log.core().matching(), overtaken, now) && leader != null;
             returns |= checkAge() && leader != null;
             returns |= checkDisk(log, ranNanos) && isInTouch;
             checkLeader(log, isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
@@ -172,9 +173,9 @@ final class ServingState {
     }
 
     /** Returns true if a divergence has ended that has kept clients away despite a quorum. */
-    private boolean checkHistory(LogMatching matching, long now) {
+    private boolean checkHistory(LogMatching matching, boolean overtaken, long now) {
         boolean wasOvertaken = isOvertaken;
-        isOvertaken = matching.isOvertaken(now);
+        isOvertaken = overtaken;
         isDiverged = isOvertaken || (!serving && !matching.divergedMembers(now).isEmpty());
         if (isDiverged && (serving || isReadOnly || isDraining)) {
             isReadOnly = false;

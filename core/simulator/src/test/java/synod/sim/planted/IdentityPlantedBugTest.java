@@ -15,7 +15,7 @@ final class IdentityPlantedBugTest {
                         "a server ignores the clusters of the voters in its file",
                         "fork:",
                         "ForeignClusters",
-                        "return isConflict || isStarting;",
+                        "return isConflict() || isStarting;",
                         "return false;"),
                 PlantedBug.of(
                         "a late voter with an empty tree counts as one with data",

@@ -137,7 +137,7 @@ final class PeerLinksTest {
         }
 
         void seek(SortedMap<NodeId, HostPort> servers) {
-            sockets.loop().submit(() -> links.table().seek(servers)).awaitUninterruptibly();
+            sockets.loop().submit(() -> links.table().seek(servers, false)).awaitUninterruptibly();
         }
 
         List<NodeId> missing() {

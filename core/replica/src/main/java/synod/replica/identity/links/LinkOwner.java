@@ -73,4 +73,7 @@ public interface LinkOwner extends LinkEvents {
     default void onDialFailed(NodeId peer) {}
 
     default void onAnswer(Answer answer) {}
+
+    /** Reports the hello from the address of a removed server. It leads to no link. */
+    default void onRemovedAnswer(NodeId dialled, PeerHello hello) {}
 }

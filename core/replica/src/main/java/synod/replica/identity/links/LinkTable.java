@@ -248,11 +248,16 @@ public final class LinkTable {
         });
     }
 
-    /** Sets the servers that this one dials although they are no members, to learn their ensembles. */
-    public void seek(SortedMap<NodeId, HostPort> servers) {
+    /**
+     * Sets the servers that this one dials although they are no members, to learn their histories.
+     *
+     * @param areRemoved true if commands have removed them, so that their addresses may be unused or have other owners
+     */
+    public void seek(SortedMap<NodeId, HostPort> servers, boolean areRemoved) {
         servers.keySet().forEach(peer -> links.computeIfAbsent(peer, absent -> new PeerLink(null)));
         links.forEach((peer, link) -> {
             link.sought = servers.get(peer);
+            link.isSoughtRemoved = areRemoved;
             if (link.sought != null && link.connection == null && host.listener() != null) {
                 dialAfter(firstPauseMillis(peer), peer, link);
             }
@@ -306,15 +311,18 @@ public final class LinkTable {
             return;
         }
         link.dialled = named;
+        link.dialsRemoved = link.address == null && link.isSoughtRemoved;
         host.lookUp(named.host(), outcome -> {
             if (isStopped || link.isTaken()) {
                 link.isDialling = false;
             } else if (host.addressesOf(named.host()).isEmpty()) {
-                warn(
-                        "name of " + peer,
-                        "cannot resolve the host name of server {}: {}. Trying again",
-                        peer.value(),
-                        named);
+                if (!link.dialsRemoved) {
+                    warn(
+                            "name of " + peer,
+                            "cannot resolve the host name of server {}: {}. Trying again",
+                            peer.value(),
+                            named);
+                }
                 onUnreachable(peer, link);
             } else {
                 host.connect(peer, named, () -> onUnreachable(peer, link));

@@ -101,6 +101,14 @@ final class PeerAdmission {
         return (namesSource ? bound.at(connection.wire().localHost()) : bound).checksum();
     }
 
+    /** The address of a removed server may have any owner, so only a second quorum of this log gets a link there. */
+    boolean wantsLink(NodeId dialled, PeerHello said) {
+        PeerLink link = links.get(dialled);
+        return link != null
+                && (!link.dialsRemoved
+                        || (said.ensembleId() == ensembleId() && said.standing().hasQuorum()));
+    }
+
     /** Returns true if a process names the number of a member, and has not shown that it is at the address of that member. */
     boolean doubts(PeerHello said, PeerChannel connection) {
         NodeId peer = said.from();
@@ -293,7 +301,8 @@ final class PeerAdmission {
                 own.holdsData(),
                 own.hasQuorum(),
                 MemberAddress.nameOf(owner.memberAddress()),
-                isAtItsAddress && link != null && link.address != null);
+                isAtItsAddress && link != null && link.address != null,
+                own.servedList());
     }
 
     /** Reports the hello on a dialled connection to the owner, unless the peer has been dropped meanwhile. */

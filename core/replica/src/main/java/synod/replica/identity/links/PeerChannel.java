@@ -121,6 +121,11 @@ public final class PeerChannel {
 
     /** Admits or refuses the peer. */
     public void onHello(PeerHello said) {
+        if (isDialled && peer != null && !admission.wantsLink(peer, said)) {
+            owner.onRemovedAnswer(peer, said);
+            wire.close();
+            return;
+        }
         hasAnswered = true;
         boolean isElsewhere = admission.doubts(said, this);
         isUnverified = isElsewhere && admission.admitsUnverified(said, this);

@@ -22,6 +22,12 @@ final class PeerLink {
     @Nullable
     HostPort sought;
 
+    /** True if a command has removed the server at {@link #sought}. */
+    boolean isSoughtRemoved;
+
+    /** True if the last attempt to connect went to the address of a removed server. */
+    boolean dialsRemoved;
+
     /** The address of the last attempt to connect. */
     @Nullable
     HostPort dialled;

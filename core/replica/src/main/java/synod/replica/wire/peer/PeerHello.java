@@ -30,7 +30,7 @@ import synod.kernel.Quorums;
  * send zeros there, and ignore them.
  *
  * <p>Only servers without an ensemble compare their voters. Any other sends the count 0, and its {@link Standing} in their place:
- * holds data:1 has quorum:1 name:4 has found receiver:1 cluster, then zeros. Earlier releases ignore these bytes, and always send their voters.
+ * holds data:1 has quorum:1 name:4 has found receiver:1 cluster served list:4, then zeros. Earlier releases ignore these bytes, and always send their voters.
  *
  * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
  *
@@ -70,14 +70,20 @@ public record PeerHello(
      * @param hasQuorum true if the sender is part of a working quorum
      * @param name as in {@link Place}, but for the line that the members have for the sender
      * @param hasFoundReceiver true if the receiver is a member for the sender, at the right address
+     * @param servedList a checksum of the member list in the sender's file; 0 if the sender serves no clients
      */
     public record Standing(
-            ClusterId cluster, boolean holdsData, boolean hasQuorum, int name, boolean hasFoundReceiver) {
+            ClusterId cluster,
+            boolean holdsData,
+            boolean hasQuorum,
+            int name,
+            boolean hasFoundReceiver,
+            int servedList) {
         /** The standing of an earlier release. */
         public static final Standing UNKNOWN = new Standing(ClusterId.UNKNOWN, true, false);
 
         public Standing(ClusterId cluster, boolean holdsData, boolean hasQuorum) {
-            this(cluster, holdsData, hasQuorum, 0, false);
+            this(cluster, holdsData, hasQuorum, 0, false, 0);
         }
 
         private void write(ByteWriter out) {
@@ -87,6 +93,7 @@ public record PeerHello(
             out.writeInt(name);
             out.writeBoolean(hasFoundReceiver);
             cluster.write(out);
+            out.writeInt(servedList);
             while (out.length() < end) {
                 out.writeByte(0);
             }
@@ -98,7 +105,7 @@ public record PeerHello(
             boolean hasQuorum = in.readBoolean();
             int name = in.readInt();
             boolean hasFoundReceiver = in.readBoolean();
-            return new Standing(ClusterId.read(in), holdsData, hasQuorum, name, hasFoundReceiver);
+            return new Standing(ClusterId.read(in), holdsData, hasQuorum, name, hasFoundReceiver, in.readInt());
         }
     }
 

@@ -240,7 +240,6 @@ final class IdentityChecker {
                 BitSet second = serving.get(other);
                 boolean isFork = first != null
                         && second != null
-                        && !(isAnyVoteForgotten && areSplitByRollback(one, other))
                         && (one.ensembleId() != other.ensembleId()
                                 || !(without(first, second).isEmpty()
                                         || without(second, first).isEmpty()));
@@ -250,18 +249,6 @@ final class IdentityChecker {
                 }
             }
         }
-    }
-
-    /** Returns true if two servers of one log know that they have diverged, and have different voters. The guarantees leave that to an operator. */
-    static boolean areSplitByRollback(SimHost one, SimHost other) {
-        PaxosReplica first = one.replica();
-        PaxosReplica second = other.replica();
-        return first != null
-                && second != null
-                && first.ensembleId() == second.ensembleId()
-                && !first.membership().voters().equals(second.membership().voters())
-                && (first.divergedPeers().contains(other.files.myid)
-                        || second.divergedPeers().contains(one.files.myid));
     }
 
     /** The quorum then works, and a leader with a wrong line is no outsider. */

@@ -36,7 +36,8 @@ final class Mistakes {
         NEW_ADDRESS,
         POWER_LOSS,
         HASTY_RECOVERY,
-        REMOVE_MEMBER
+        REMOVE_MEMBER,
+        REVERT_MEMBER_CHANGE
     }
 
     private final IdentityWorld world;
@@ -110,6 +111,7 @@ final class Mistakes {
             case POWER_LOSS -> several.forEach(each -> each.crash(CrashStyle.LOST));
             case HASTY_RECOVERY -> recoverHastily(several);
             case REMOVE_MEMBER -> remove(cluster, several);
+            case REVERT_MEMBER_CHANGE -> revertMemberChange(cluster, several);
         }
         if (kind == Kind.STALE_DNS) {
             host.restart();
@@ -191,6 +193,52 @@ final class Mistakes {
                 .filter(SimHost::isServing)
                 .findFirst()
                 .ifPresent(asked -> asked.changeMembers(Deployment.linesOf(rest), outcome -> {}));
+    }
+
+    /** Changes the members, and restores some earlier disks behind a partition. These may then change their members too. */
+    private void revertMemberChange(Deployment cluster, List<SimHost> restored) {
+        for (int changes = random.nextInt(1, 3); changes > 0; changes--) {
+            restored.forEach(this::backUp);
+            chooseMembers(cluster, cluster.hosts(), restored);
+        }
+        for (SimHost host : restored) {
+            host.isIsolated = true;
+            replaceData(host, backupOf(host));
+        }
+        world.pass(3 * IdentityWorld.SECOND);
+        if (random.nextBoolean()) {
+            chooseMembers(
+                    cluster,
+                    restored,
+                    cluster.hosts().stream()
+                            .filter(each -> !restored.contains(each))
+                            .toList());
+        }
+        cluster.hosts().stream().filter(SimHost::isServing).forEach(world.checker::write);
+        world.pass(IdentityWorld.SECOND);
+        if (cluster.hosts().stream()
+                        .filter(SimHost::isServing)
+                        .map(each -> each.isIsolated)
+                        .distinct()
+                        .count()
+                == 2) {
+            world.count("two quorums");
+        }
+        restored.forEach(host -> host.isIsolated = false);
+        // Longer than the checker allows a fork, so that no remedy can hide one.
+        world.pass(random.nextBoolean() ? 0 : 15 * IdentityWorld.SECOND);
+    }
+
+    /** Asks one of some machines for random members, which probably lack the unwanted machines. */
+    private void chooseMembers(Deployment cluster, List<SimHost> askable, List<SimHost> unwanted) {
+        List<SimHost> wanted = cluster.hosts().stream()
+                .filter(each -> world.spared.contains(each) || (random.nextInt(4) == 0) == unwanted.contains(each))
+                .toList();
+        askable.stream()
+                .filter(each -> each.isServing() && !wanted.isEmpty())
+                .findFirst()
+                .ifPresent(asked -> asked.changeMembers(Deployment.linesOf(wanted), outcome -> {}));
+        world.pass(3 * IdentityWorld.SECOND);
     }
 
     /** Recovers on several machines at once, and fences none of the others. */

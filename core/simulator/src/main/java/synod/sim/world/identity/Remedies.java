@@ -67,7 +67,6 @@ final class Remedies {
                 .allMatch(host -> host.isServing() && host.status().remedy() == Remedy.NONE)) {
             // Nothing has failed, but edited files are in force, or the log of a server names a peer that it refuses.
             return correctLines()
-                    || chooseBranch()
                     || addMembers()
                     || wipe(cluster.hosts().stream()
                             .filter(this::isRefused)
@@ -183,20 +182,16 @@ final class Remedies {
                         .thenComparing(host -> host.files.data.shown.cardinality()));
         return wipe(cluster.hosts().stream()
                 .filter(host -> host != kept
-                        && (host.probe != null || (host.ensembleId() != 0 && host.ensembleId() != kept.ensembleId())))
+                        && (host.probe != null
+                                || (host.ensembleId() != 0 && host.ensembleId() != kept.ensembleId())
+                                || namesAsDiverged(kept, host)
+                                || namesAsDiverged(host, kept)))
                 .toList());
     }
 
-    /** After a rollback across a membership change, the logs name two sides that both have a quorum. */
-    private boolean chooseBranch() {
-        return cluster.hosts().stream()
-                .filter(host ->
-                        !Objects.requireNonNull(host.replica()).divergedPeers().isEmpty())
-                .findFirst()
-                .map(kept -> wipe(cluster.hosts().stream()
-                        .filter(host -> IdentityChecker.areSplitByRollback(kept, host))
-                        .toList()))
-                .orElse(false);
+    private static boolean namesAsDiverged(SimHost host, SimHost other) {
+        PaxosReplica node = host.replica();
+        return node != null && node.divergedPeers().contains(other.files.myid);
     }
 
     private boolean wipe(List<SimHost> hosts) {

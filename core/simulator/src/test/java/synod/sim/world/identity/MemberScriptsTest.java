@@ -8,7 +8,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.log.Durability;
 import synod.replica.members.MemberChanges.Outcome;
@@ -176,32 +175,5 @@ final class MemberScriptsTest {
         assertThat(added.status().reason()).contains("may refuse the certificate");
         awaitDone(begin(cluster.host(1), cluster.lines()));
         awaitHealthy(cluster);
-    }
-
-    /** Servers 1 and 2 are a quorum of the new members, and the restored ones of the old. */
-    @ParameterizedTest
-    @EnumSource
-    void rollbackAcrossAMembershipChangeLeavesOneHistory(MemberPolicy policy) {
-        Deployment cluster = running(policy, 5, 5);
-        List<SimHost> restored = cluster.hosts().subList(2, 5);
-        List<SimDirectory> backups =
-                restored.stream().map(host -> host.files.data.copy()).toList();
-        awaitDone(begin(cluster.host(1), Deployment.linesOf(cluster.hosts().subList(0, 3))));
-        world.checker.write(cluster.host(1));
-        world.pass(SECOND);
-
-        world.checker.onCopyUsed();
-        for (int i = 0; i < restored.size(); i++) {
-            restored.get(i).isIsolated = true;
-            Mistakes.replaceData(restored.get(i), backups.get(i));
-        }
-        world.await("two quorums", 30 * SECOND, () -> cluster.hosts().stream().allMatch(SimHost::isServing));
-        cluster.hosts().forEach(world.checker::write);
-        world.pass(SECOND);
-        restored.forEach(host -> host.isIsolated = false);
-        world.pass(30 * SECOND);
-
-        Remedies.apply(world, List.of(cluster));
-        world.checker.checkEnd(cluster);
     }
 }

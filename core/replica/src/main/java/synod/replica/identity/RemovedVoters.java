@@ -1,0 +1,97 @@
+package synod.replica.identity;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import synod.kernel.NodeId;
+import synod.replica.identity.links.LinkTable;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
+import synod.replica.paxos.PaxosReplica;
+import synod.replica.wire.peer.PeerHello;
+
+/**
+ * The voters of the file that commands have removed. Their addresses may have other owners by now, so they matter only while this server
+ * works without a quorum of its file. Of two sides that serve under one member list, at least one is in that position.
+ */
+final class RemovedVoters {
+    /** The other side gets the time to stop or yield by its own rules. */
+    private static final long GRACE_NANOS = 2 * ForeignClusters.GRACE_NANOS;
+
+    private record Seen(long ensembleId, long firstAt, long lastAt) {
+        boolean isLasting() {
+            return lastAt - firstAt >= GRACE_NANOS;
+        }
+    }
+
+    private final NodeId self;
+    private final ServerList file;
+    private final SortedMap<NodeId, Seen> serving = new TreeMap<>();
+
+    RemovedVoters(NodeId self, ServerList file) {
+        this.self = self;
+        this.file = file;
+    }
+
+    /** Returns those that serve another ensemble under the member list of this server. */
+    List<NodeId> foreign() {
+        return serving.keySet().stream()
+                .filter(peer -> serving.get(peer).isLasting())
+                .toList();
+    }
+
+    /** Returns true if this server must ask them. */
+    boolean areRelevant(long now, PaxosReplica node, LinkTable links) {
+        List<NodeId> diverged = node.divergedPeers();
+        return (node.hasWorkingLeader(now) || !serving.isEmpty())
+                && !file.voters().isEmpty()
+                && !file.membership()
+                        .isQuorum(voter -> node.membership().indexOf(voter) >= 0
+                                && (voter.equals(self) || links.isConnected(voter))
+                                && !diverged.contains(voter));
+    }
+
+    void onAnswer(long now, NodeId dialled, PeerHello said, PaxosReplica node) {
+        Seen last = serving.remove(dialled);
+        Seen known =
+                last != null && last.ensembleId == said.ensembleId() ? last : new Seen(said.ensembleId(), now, now);
+        int list = said.standing().servedList();
+        // If both sides have stopped, neither may take that for the end of the conflict.
+        boolean counts = list == 0 ? known.isLasting() : list == checksum(withOwnAddress(node), dialled);
+        if (counts && said.from().equals(dialled) && said.ensembleId() != node.ensembleId()) {
+            serving.put(dialled, new Seen(known.ensembleId, known.firstAt, now));
+        }
+    }
+
+    /** Forgets the answers of all other servers, because no further answer would correct them. */
+    void retain(List<NodeId> asked) {
+        serving.keySet().retainAll(asked);
+    }
+
+    /** Returns the value for {@link PeerHello.Standing#servedList}. */
+    int ownChecksum() {
+        return checksum(file.servers(), self);
+    }
+
+    private List<ServerLine> withOwnAddress(PaxosReplica node) {
+        ServerLine member = node.lineOf(self);
+        return file.servers().stream()
+                .map(line -> member != null
+                                && line.id().equals(self)
+                                && ServerLine.isEverywhere(line.peerAddress().host())
+                        ? member
+                        : line)
+                .toList();
+    }
+
+    /** The own line of the sender can be a wildcard, so it is left out. */
+    private static int checksum(List<ServerLine> lines, NodeId sender) {
+        return lines.stream()
+                                .filter(line -> !line.id().equals(sender))
+                                .map(line -> line.id().value() + "=" + line.peerAddress())
+                                .toList()
+                                .hashCode()
+                        * 2
+                + 1;
+    }
+}

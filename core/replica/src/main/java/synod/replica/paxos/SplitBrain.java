@@ -1,0 +1,95 @@
+package synod.replica.paxos;
+
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
+import synod.multipaxos.LogMatching;
+import synod.replica.members.MemberChanges;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
+
+/**
+ * Lets at most one side serve if a disk rollback across a membership change has left two quorums. The side that lacks a change stops. If both
+ * lack one, a side continues only as a quorum of their common member list, because that list has no second one.
+ *
+ * <p>Only voters count, and servers that have each other in their files. Any other peer may belong to a copy of the ensemble.
+ */
+final class SplitBrain {
+    /** Evidence lasts for this time, so that an election on either side does not let the clients back in. */
+    private static final long EVIDENCE_NANOS = 5_000_000_000L;
+
+    private final NodeId self;
+    private final PaxosLog log;
+    private final MemberChanges members;
+    private final SortedMap<NodeId, Long> seenUntil = new TreeMap<>();
+    private long stoppedUntil = Long.MIN_VALUE;
+
+    SplitBrain(NodeId self, PaxosLog log, MemberChanges members) {
+        this.self = self;
+        this.log = log;
+        this.members = members;
+    }
+
+    /** Returns true if this server must serve no clients. */
+    boolean review(long now) {
+        seenUntil.values().removeIf(until -> until <= now);
+        for (LogMatching.OtherQuorum other : log.core().matching().otherQuorums(now)) {
+            NodeId peer = other.voter();
+            if (log.membership().indexOf(peer) >= 0 || listEachOther(peer)) {
+                seenUntil.put(peer, now + EVIDENCE_NANOS);
+                if (other.hasOwnChange() && !(other.lacksChange() && isQuorumOfCommonList(now, peer))) {
+                    stoppedUntil = now + EVIDENCE_NANOS;
+                }
+            }
+        }
+        return now < stoppedUntil;
+    }
+
+    /** Returns the known voters of the other side, whichever side serves. */
+    Set<NodeId> otherSide() {
+        return seenUntil.keySet();
+    }
+
+    /** Returns when {@link #review} is due at the latest. */
+    long deadline() {
+        long due = Long.MAX_VALUE;
+        for (long until : seenUntil.values()) {
+            due = Math.min(due, until);
+        }
+        return due;
+    }
+
+    private boolean listEachOther(NodeId peer) {
+        ServerList own = members.listedBy(self);
+        ServerList theirs = members.listedBy(peer);
+        return own != null
+                && theirs != null
+                && isSameAddress(own.find(self), theirs.find(self))
+                && isSameAddress(own.find(peer), theirs.find(peer));
+    }
+
+    private static boolean isSameAddress(@Nullable ServerLine one, @Nullable ServerLine other) {
+        return one != null && other != null && one.peerAddress().equals(other.peerAddress());
+    }
+
+    /** An absent server can be a member of both sides, so only connected ones count. */
+    private boolean isQuorumOfCommonList(long now, NodeId peer) {
+        ServerList own = members.listedBy(self);
+        ServerList theirs = members.listedBy(peer);
+        return own != null
+                && theirs != null
+                && listEachOther(peer)
+                && own.voters().equals(theirs.voters())
+                && !own.voters().isEmpty()
+                && own.membership().isQuorum(server -> isOnThisSide(now, server));
+    }
+
+    private boolean isOnThisSide(long now, NodeId server) {
+        return log.membership().indexOf(server) >= 0
+                && members.listedBy(server) != null
+                && !seenUntil.containsKey(server)
+                && !log.core().matching().isDiverged(now, server);
+    }
+}

@@ -1,0 +1,164 @@
+package synod.sim.world.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.replica.identity.IdentityStatus;
+import synod.replica.log.Durability;
+import synod.replica.members.MemberPolicy;
+import synod.replica.members.list.ServerList;
+import synod.sim.disk.CrashStyle;
+
+/** A disk rollback across a membership change leaves two quorums. Each digit of a text is the number of a server. */
+final class SplitBrainScriptsTest {
+    private static final long SECOND = IdentityWorld.SECOND;
+
+    private IdentityWorld world;
+    private Deployment cluster;
+
+    private void start(MemberPolicy policy, int size, String first) {
+        world = new IdentityWorld(1, policy, Durability.Mode.DISK, null);
+        cluster = world.deploy("a", size);
+        Deployment founders = new Deployment("a", hosts(first));
+        founders.hosts().forEach(host -> host.files.lines = founders.lines());
+        founders.hosts().forEach(SimHost::start);
+        world.await("the bootstrap", 60 * SECOND, founders::isHealthy);
+        world.checker.checkEnd(founders);
+    }
+
+    private List<SimHost> hosts(String numbers) {
+        return numbers.chars().mapToObj(digit -> cluster.host(digit - '0')).toList();
+    }
+
+    private void change(String from, String to) {
+        ServerList wanted = Deployment.linesOf(hosts(to));
+        SimHost asked = hosts(from).get(0);
+        world.await("the members " + to, 120 * SECOND, () -> {
+            boolean isDone =
+                    Objects.requireNonNull(asked.replica()).members().servers().equals(wanted);
+            if (!isDone) {
+                asked.changeMembers(wanted, outcome -> {});
+            }
+            return isDone;
+        });
+        world.pass(5 * SECOND);
+    }
+
+    private void writeAndHeal() {
+        assertThat(cluster.hosts())
+                .filteredOn(SimHost::isServing)
+                .map(host -> host.isIsolated)
+                .contains(true, false);
+        cluster.hosts().stream().filter(SimHost::isServing).forEach(world.checker::write);
+        world.pass(SECOND);
+        cluster.hosts().forEach(host -> host.isIsolated = false);
+        world.pass(20 * SECOND);
+    }
+
+    private void assertOnlyServing(String numbers) {
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(numbers));
+        assertThat(cluster.hosts()).allMatch(host -> host.files.quarantined.isEmpty());
+        assertThat(cluster.hosts())
+                .filteredOn(host -> host.isUp() && !host.isServing())
+                .allMatch(host -> host.status().state() == IdentityStatus.State.DIVERGED);
+        cluster.hosts().forEach(SimHost::start);
+        Remedies.apply(world, List.of(cluster));
+        world.checker.checkEnd(cluster);
+        assertThat(cluster.host(1).files.data.shown.get(0))
+                .as("the write before the split")
+                .isTrue();
+    }
+
+    /** The columns: all servers, the members before and after the change, the restored servers, their later members, and the result. */
+    @ParameterizedTest
+    @CsvSource({
+        "12345, 12345, 123, 345, 12345, 12",
+        "123, 123, 1, 23, 123, 1",
+        "123, 1, 123, 1, 1, 23",
+        "123, 1, 23, 1, 1, 23",
+        "123, 123, 1, 23, 23, 23",
+        "12345, 12345, 123, 345, 345, 345",
+        "1234, 134, 12, 34, 34, ''"
+    })
+    void atMostOneQuorumServes(String all, String before, String after, String restored, String later, String serving) {
+        start(MemberPolicy.STRICT, all.length(), all);
+        change(all, before);
+        List<SimDirectory> backups =
+                cluster.hosts().stream().map(host -> host.files.data.copy()).toList();
+        change(before, after);
+        world.checker.onCopyUsed();
+        for (SimHost host : hosts(restored)) {
+            host.isIsolated = true;
+            Mistakes.replaceData(host, backups.get(host.number.value() - 1));
+        }
+        world.pass(10 * SECOND);
+        change(restored, later);
+
+        writeAndHeal();
+
+        assertOnlyServing(serving);
+    }
+
+    /** The edited file lets the restored server begin a change of its own. */
+    @ParameterizedTest
+    @EnumSource
+    void founderThatIsRolledBackToItsTimeAloneDoesNotStopTheOthers(MemberPolicy policy) {
+        start(policy, 3, "1");
+        SimHost founder = cluster.host(1);
+        SimDirectory alone = founder.files.data.copy();
+        founder.files.lines = cluster.lines();
+        cluster.hosts().forEach(SimHost::restart);
+        world.await("the growth", 120 * SECOND, cluster::isHealthy);
+        world.checker.onCopyUsed();
+        founder.isIsolated = true;
+        Mistakes.replaceData(founder, alone);
+        world.pass(10 * SECOND);
+
+        writeAndHeal();
+
+        assertOnlyServing("23");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void emptyServerAtTheAddressOfARemovedOneGetsNoData(MemberPolicy policy) {
+        start(policy, 3, "123");
+        change("1", "1");
+        cluster.host(2).stop(CrashStyle.KEPT);
+        SimHost reused = cluster.host(3);
+        reused.files.lines = Deployment.linesOf(hosts("23"));
+
+        Mistakes.empty(reused);
+
+        assertThat(world.passUntil(
+                        30 * SECOND,
+                        () -> reused.ensembleId() != 0 || !cluster.host(1).isServing()))
+                .isFalse();
+    }
+
+    /** The removed servers run as a cluster of their own, and then get the first member list again. */
+    @ParameterizedTest
+    @CsvSource({"true, 23", "false, 123"})
+    void minorityStopsOnlyIfRemovedServersServeUnderItsMemberList(boolean hasSameList, String serving) {
+        start(MemberPolicy.STRICT, 3, "123");
+        change("1", "1");
+        Deployment removed = new Deployment("a", hosts("23"));
+        removed.hosts().forEach(host -> host.files.lines = removed.lines());
+        removed.hosts().forEach(Mistakes::empty);
+        world.await("the second cluster", 60 * SECOND, removed::isHealthy);
+        world.checker.checkEnd(removed);
+
+        removed.hosts().forEach(host -> host.files.lines = hasSameList ? cluster.lines() : removed.lines());
+        removed.hosts().forEach(SimHost::restart);
+        world.pass(30 * SECOND);
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(serving));
+        assertThat(cluster.hosts()).allMatch(host -> host.files.quarantined.isEmpty());
+        removed.hosts().forEach(Mistakes::empty);
+        world.await("the end of the conflict", 10 * SECOND, cluster.host(1)::isServing);
+    }
+}
