@@ -101,6 +101,7 @@ public final class SimNetwork implements Peers {
     private final SplittableRandom random;
     private final Supplier<NetworkFaults> faults;
     private final List<SimServer> servers = new ArrayList<>();
+    private final SimElectionPorts electionPorts = new SimElectionPorts();
     private final int size;
 
     /** The paths, ordered by sender and then by receiver. */
@@ -175,6 +176,7 @@ public final class SimNetwork implements Peers {
 
     @Override
     public void onEnded(SimServer server, boolean isUnnoticed) {
+        electionPorts.onEnded(server.id);
         boolean isSilent = faults.get().silentCuts();
         for (SimServer other : servers) {
             List<SimSocket> sockets = path(server.id, other.id).sockets;
@@ -288,7 +290,9 @@ public final class SimNetwork implements Peers {
             return;
         }
         Path path = path(from.id, to);
-        if (!path.isCut && !isLost(path, now, now.electionLossPerMille())) {
+        if (!path.isCut && server(to).isUp() && !electionPorts.connect(from, server(to))) {
+            log.count("election message without a connection");
+        } else if (!path.isCut && !isLost(path, now, now.electionLossPerMille())) {
             carry(path, now, () -> {
                 if (!path.isCut) {
                     log.mix(from.id.value(), -to.value());

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +20,7 @@ import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
-import synod.replica.members.list.ServerLine;
+import synod.replica.identity.links.ElectionPeers;
 import synod.replica.wire.quorum.ElectionHello;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.NotificationCodec;
@@ -40,7 +39,6 @@ import synod.server.process.RateLimitedLog;
 public final class ElectionLinks {
     private static final Logger log = LoggerFactory.getLogger("peers");
     private static final int CONNECT_MILLIS = 5_000;
-    private static final int MAX_GUESTS = 64;
     private static final long WARNING_NANOS = 10_000_000_000L;
 
     /** The state belongs to the connection, because a server can lose its data between two connections. */
@@ -61,9 +59,7 @@ public final class ElectionLinks {
     private final PeerGuard guard;
     private final RateLimitedLog warnings = new RateLimitedLog(WARNING_NANOS);
 
-    /** The addresses of the last servers that have connected and are no members. They may want to join. */
-    private final Map<NodeId, HostPort> guests = new LinkedHashMap<>();
-
+    private final ElectionPeers peers;
     private final Map<NodeId, ElectionConnection> open = new TreeMap<>();
     private final Map<NodeId, Bytes> lastVotes = new TreeMap<>();
     private final Map<NodeId, DialAttempts> attempts = new TreeMap<>();
@@ -76,14 +72,10 @@ public final class ElectionLinks {
         this.events = events;
         this.names = names;
         this.self = settings.own().id();
+        this.peers = new ElectionPeers(self, events::lineOf, this::forget);
         this.guard = new PeerGuard(settings.security(), events::memberHosts);
         HostPort address = settings.listen(settings.own().electionAddress());
         this.listener = new PeerListener(sockets, names, address, initializer(null, address), events::memberHosts);
-    }
-
-    private @Nullable HostPort addressOf(NodeId server) {
-        ServerLine member = events.lineOf(server);
-        return member == null ? guests.get(server) : member.electionAddress();
     }
 
     /** Begins to listen. Not for the event loop. */
@@ -179,7 +171,7 @@ public final class ElectionLinks {
 
     /** Begins to connect, and returns true, if that is necessary and possible. */
     private boolean dial(NodeId to) {
-        HostPort address = addressOf(to);
+        HostPort address = peers.addressOf(to);
         if (isStopped || address == null || open.containsKey(to)) {
             return false;
         }
@@ -213,7 +205,7 @@ public final class ElectionLinks {
 
     /** A connection that this server has opened is ready: the hello is written, and the handshake and the login are complete. */
     void onDialled(ElectionConnection connection, NodeId peer) {
-        if (peer.compareTo(self) > 0) {
+        if (!peers.dials(peer)) {
             // The peer opens the connection that stays.
             write(connection.channel(), Bytes.EMPTY).addListener(ChannelFutureListener.CLOSE);
             attemptsFor(peer).onAsked();
@@ -231,15 +223,14 @@ public final class ElectionLinks {
     /** A server has connected. Returns its number if the connection stays. */
     @Nullable
     NodeId onHello(ElectionConnection connection, ElectionHello hello) {
-        long number = hello.server();
-        NodeId peer = number < 0 || number > NodeId.MAX_VALUE ? null : NodeId.of((int) number);
-        if (peer == null || peer.equals(self) || !remember(peer, hello.address())) {
-            warn("refused a connection to the election port from a server with the number " + number
+        NodeId peer = peers.admit(hello);
+        if (peer == null) {
+            warn("refused a connection to the election port from a server with the number " + hello.server()
                     + ": correct its myid and its server line");
             connection.close();
             return null;
         }
-        if (peer.compareTo(self) < 0) {
+        if (peers.dials(peer)) {
             connection.close();
             ElectionConnection present = open.get(peer);
             // A connection that became ready during the question is its answer. An older one is broken.
@@ -253,25 +244,10 @@ public final class ElectionLinks {
         return peer;
     }
 
-    /** Returns false if a server is no member and its address cannot be read. */
-    private boolean remember(NodeId peer, String address) {
-        if (events.lineOf(peer) != null) {
-            return true;
-        }
-        List<String> parts = ServerLine.splitOutsideBrackets(address);
-        try {
-            guests.put(peer, new HostPort(parts.get(0), Integer.parseInt(parts.get(parts.size() - 1))));
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-        if (guests.size() > MAX_GUESTS) {
-            NodeId oldest = guests.keySet().iterator().next();
-            guests.remove(oldest);
-            lastVotes.remove(oldest);
-            attempts.remove(oldest);
-            close(oldest);
-        }
-        return true;
+    private void forget(NodeId peer) {
+        lastVotes.remove(peer);
+        attempts.remove(peer);
+        close(peer);
     }
 
     private void close(NodeId peer) {
@@ -302,8 +278,7 @@ public final class ElectionLinks {
 
     void onClosed(ElectionConnection connection, NodeId peer) {
         if (open.remove(peer, connection) && !isStopped) {
-            attemptsFor(peer)
-                    .onClosed(peer.compareTo(self) < 0, connection.openNanos(), connection.hasReceivedMessages());
+            attemptsFor(peer).onClosed(peers.dials(peer), connection.openNanos(), connection.hasReceivedMessages());
             connectIfNeeded(peer);
         }
     }
