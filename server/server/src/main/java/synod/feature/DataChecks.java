@@ -7,14 +7,10 @@ import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.replica.Capability;
+import synod.replica.identity.StoredData;
 import synod.replica.identity.data.DataProblem;
-import synod.replica.identity.links.StartHistory;
-import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
-import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
-import synod.server.data.DataSurvey;
-import synod.server.peers.StartFiles;
 
 /** The checks of the data that the start of a server and {@code synod doctor} share. */
 public final class DataChecks {
@@ -23,18 +19,8 @@ public final class DataChecks {
     /** Returns the reason why a server would refuse its data, or null. It only reads, and the server may be running. */
     public static @Nullable DataProblem firstProblem(ServerConfiguration configuration, List<Feature> features) {
         DataPaths paths = DataPaths.of(configuration);
-        Ensemble ensemble = configuration.ensemble();
         try {
-            DataProblem problem = DataSurvey.problemOf(paths);
-            if (problem == null && ensemble != null) {
-                // Only a voter with Multi-Paxos can continue the data of a standalone server.
-                problem = ensemble.own().isObserver() || mayHaveZooKeeperPeers(configuration)
-                        ? DataFolder.otherWriter(paths, ensemble.self())
-                        : DataFolder.checkNumber(paths, ensemble.self());
-            }
-            if (problem == null && ensemble != null && !mayHaveZooKeeperPeers(configuration)) {
-                problem = StartHistory.problemOf(new StartFiles(paths.starts(), Runnable::run));
-            }
+            DataProblem problem = StoredData.firstProblem(new ConfiguredData(configuration));
             for (Feature feature : features) {
                 problem = problem == null ? feature.checkData(configuration) : problem;
             }

@@ -1,25 +1,22 @@
 package synod.server;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.jspecify.annotations.Nullable;
+import synod.feature.ConfiguredData;
 import synod.feature.DataChecks;
 import synod.feature.migration.StoppedFolder;
-import synod.kernel.NodeId;
 import synod.replica.StoppedServer;
 import synod.replica.identity.DataDirectory;
 import synod.replica.identity.NewTimeline;
 import synod.replica.identity.data.DataProblem;
+import synod.replica.identity.data.DataVolumes;
 import synod.replica.identity.data.Remains;
-import synod.replica.members.list.ServerList;
-import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.data.DiskSpace;
-import synod.server.data.Quarantine;
-import synod.server.data.QuarantineVeto;
+import synod.server.data.FileVolumes;
 import synod.server.disk.FileDisk;
 import synod.server.disk.UnchangedDisk;
 import synod.server.files.TransferException;
@@ -27,26 +24,20 @@ import synod.server.loop.MemberFiles;
 import synod.server.loop.settings.NodeConfiguration;
 
 /** The real files behind the decisions of {@link synod.replica.identity.Startup}. */
-record ServerDirectory(ServerConfiguration configuration, Quarantine files) implements DataDirectory {
+final class ServerDirectory extends ConfiguredData implements DataDirectory {
+    private final DataVolumes volumes;
+
     ServerDirectory(ServerConfiguration configuration) {
-        this(configuration, new Quarantine(DataPaths.of(configuration)));
+        this(configuration, new FileVolumes(DataPaths.of(configuration)));
     }
 
-    @Override
-    public NodeId self() {
-        Ensemble ensemble = configuration.ensemble();
-        return ensemble == null ? DataFolder.ALONE : ensemble.self();
+    ServerDirectory(ServerConfiguration configuration, DataVolumes volumes) {
+        super(configuration);
+        this.volumes = volumes;
     }
 
-    @Override
-    public ServerList lines() {
-        Ensemble ensemble = configuration.ensemble();
-        return ensemble == null ? ServerList.EMPTY : ensemble.list();
-    }
-
-    @Override
-    public boolean mayHaveZooKeeperPeers() {
-        return DataChecks.mayHaveZooKeeperPeers(configuration);
+    ServerConfiguration configuration() {
+        return configuration;
     }
 
     @Override
@@ -60,29 +51,22 @@ record ServerDirectory(ServerConfiguration configuration, Quarantine files) impl
     }
 
     @Override
-    public boolean needsNewNumber() throws IOException {
-        return files.paths().isHalfRenumbered() || DataFolder.isRenumberedTo(files.paths(), self());
+    public DataVolumes volumes() {
+        return volumes;
     }
 
     @Override
-    public @Nullable String otherOwner() throws IOException {
-        DataFolder.refuseRunning(files.paths());
-        return files.doubtAboutOwner(self());
-    }
-
-    @Override
-    public @Nullable String obstacle() throws IOException {
-        return files.objection();
+    public void refuseRunning() throws IOException {
+        DataFolder.refuseRunning(paths);
     }
 
     @Override
     public long largestSnapshotBytes() throws IOException {
-        return DiskSpace.largestFile(files.paths().snapshots());
+        return DiskSpace.largestFile(paths.snapshots());
     }
 
     @Override
     public Remains remains() throws IOException {
-        DataPaths paths = files.paths();
         return Remains.read(
                 paths.hasJournal() ? new UnchangedDisk(paths.journal()) : null,
                 Files.isDirectory(paths.snapshots()) ? new UnchangedDisk(paths.snapshots()) : null,
@@ -100,35 +84,13 @@ record ServerDirectory(ServerConfiguration configuration, Quarantine files) impl
     }
 
     @Override
-    public String storeVeto(String reason) {
-        return new QuarantineVeto(files.paths()).keep(reason);
-    }
-
-    @Override
-    public void clearVeto() {
-        new QuarantineVeto(files.paths()).forget();
-    }
-
-    @Override
-    @SuppressWarnings("try") // The lock is only held.
-    public String quarantine(@Nullable NewTimeline successor) throws IOException {
-        try (Closeable lock = files.lock()) {
-            return files.run(successor == null ? null : staging -> write(successor, staging))
-                    .toString();
-        }
-    }
-
-    private void write(NewTimeline timeline, DataPaths to) throws IOException {
+    public void stage(NewTimeline timeline) throws IOException {
+        DataPaths to = paths.staging();
         try (FileDisk journal = FileDisk.open(Files.createDirectories(to.journal()));
                 FileDisk snapshots = FileDisk.open(Files.createDirectories(to.snapshots()))) {
             timeline.write(journal, snapshots, NodeConfiguration.journal(configuration));
         }
         MemberFiles.recordIn(to.root(), lines().text());
         DataFolder.complete(to, self());
-    }
-
-    @Override
-    public boolean resume() throws IOException {
-        return files.resume();
     }
 }

@@ -19,11 +19,12 @@ import synod.feature.migration.SeedCommand;
 import synod.feature.migration.StoppedFolder;
 import synod.journal.JournalExtent;
 import synod.replica.identity.StartStep;
+import synod.replica.identity.data.Quarantine;
+import synod.replica.identity.data.QuarantineVeto;
 import synod.replica.paxos.RecoveryPlan;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
-import synod.server.data.Quarantine;
-import synod.server.data.QuarantineVeto;
+import synod.server.data.FileVolumes;
 import synod.server.files.Directories;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
@@ -64,23 +65,24 @@ final class MemberRepairTest {
     }
 
     private static void repair(Machine machine, Quarantine aside) throws IOException {
-        TestSteps.take(StartStep.FIRST, new ServerDirectory(machine.configuration(), aside), status -> {});
+        TestSteps.take(StartStep.FIRST, new ServerDirectory(machine.configuration(), aside.volumes()), status -> {});
     }
 
     private void assertRecovers(Machine machine) throws IOException {
         assertThatThrownBy(machine::start).isInstanceOf(DataFolderException.class);
-        repair(machine, new Quarantine(machine.paths()));
+        repair(machine, machine.paths().quarantine());
         start(List.of(machine));
         assertThat(machine.find(written)).isEqualTo(written);
     }
 
     private static void assertRefuses(Machine machine, String... parts) throws IOException {
-        assertRefuses(machine, new Quarantine(machine.paths()), parts);
+        assertRefuses(machine, machine.paths().quarantine(), parts);
     }
 
     private static void assertRefuses(Machine machine, Quarantine aside, String... parts) throws IOException {
         List<String> before = machine.files();
-        assertThatThrownBy(() -> TestSteps.takeImpatiently(new ServerDirectory(machine.configuration(), aside)))
+        assertThatThrownBy(
+                        () -> TestSteps.takeImpatiently(new ServerDirectory(machine.configuration(), aside.volumes())))
                 .isInstanceOf(DataFolderException.class)
                 .hasMessageContainingAll(parts);
         assertThat(machine.files())
@@ -213,7 +215,7 @@ final class MemberRepairTest {
         Path saved = folder.resolve("saved.backup");
         SavedState.writeRecovered(stopped.get(plan.base().server() - 1), plan.decided(), saved);
         for (Machine machine : site) {
-            new Quarantine(machine.paths()).run(null);
+            machine.paths().quarantine().run(null, places -> {});
             SeedCommand.seed(
                     saved, machine.paths().dataDirectory(), machine.paths().journalDirectory());
         }
@@ -225,7 +227,7 @@ final class MemberRepairTest {
     void sameLossOnTwoOfThreeChangesNothing() throws IOException {
         List<Machine> site = running("site", 3, 30);
         loseJournal(site.get(0));
-        repair(site.get(0), new Quarantine(site.get(0).paths()));
+        repair(site.get(0), site.get(0).paths().quarantine());
         loseJournal(site.get(1));
         assertRefuses(site.get(1), "the journal is missing", "synod recover");
 
@@ -257,7 +259,7 @@ final class MemberRepairTest {
             loseJournal(machine);
         }
         for (Machine machine : two) {
-            repair(machine, new Quarantine(machine.paths()));
+            repair(machine, machine.paths().quarantine());
         }
         start(two);
         assertThat(two.get(0).find(written)).isEqualTo(written);
@@ -331,7 +333,7 @@ final class MemberRepairTest {
         Machine machine = running("site", 3, 3).get(0);
         DataPaths paths = machine.paths();
         loseJournal(machine);
-        assertRefuses(machine, new Quarantine(paths, path -> 1 << 20), "has 1 MiB free");
+        assertRefuses(machine, new Quarantine(new FileVolumes(paths, path -> 1 << 20)), "has 1 MiB free");
 
         Path copies = paths.dataDirectory().resolve(Quarantine.NAME);
         Files.writeString(copies, "no directory can be created");
@@ -339,7 +341,7 @@ final class MemberRepairTest {
         Files.delete(copies);
 
         Files.createSymbolicLink(paths.journalRoot(), Files.createDirectory(folder.resolve("disk")));
-        assertThat(new Quarantine(paths).obstacle()).contains("is a link");
+        assertThat(paths.quarantine().obstacle()).contains("is a link");
         Files.delete(paths.journalRoot());
 
         for (int number = 1; number <= Quarantine.MAX_COPIES; number++) {
@@ -370,7 +372,7 @@ final class MemberRepairTest {
         putBack(staging.resolve("log/synod"), machine.paths().journalRoot());
 
         try {
-            repair(machine, new Quarantine(machine.paths()));
+            repair(machine, machine.paths().quarantine());
         } catch (DataFolderException refused) {
             // The answer depends on the random numbers of the starts.
             assertThat(refused).hasMessageContaining("has not quarantined its data");
@@ -386,7 +388,7 @@ final class MemberRepairTest {
         List<Machine> site = running("site", 3, 3);
         Machine machine = site.get(2);
         loseJournal(machine);
-        repair(machine, new Quarantine(machine.paths()));
+        repair(machine, machine.paths().quarantine());
         site.get(1).close();
         machine.keys.put("4lw.commands.whitelist", "ruok");
         int port = machine.start().server().clientPort();
@@ -404,10 +406,10 @@ final class MemberRepairTest {
         Machine machine = running("site", 3, 3).get(2);
         machine.close();
         Path mark = Files.writeString(machine.paths().root().resolve("no-repair"), "a reason");
-        repair(machine, new Quarantine(machine.paths()));
+        repair(machine, machine.paths().quarantine());
         assertThat(mark).exists();
-        new QuarantineVeto(machine.paths()).keep("a reason");
-        repair(machine, new Quarantine(machine.paths()));
+        new QuarantineVeto(new FileVolumes(machine.paths())).keep("a reason", line -> {});
+        repair(machine, machine.paths().quarantine());
         assertThat(mark).doesNotExist();
     }
 }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.server.data.DataPaths;
-import synod.server.data.Quarantine;
 
 /** A number in {@code synod-aside} names one copy, in both directories. */
 final class QuarantineNumbersTest {
@@ -20,10 +20,13 @@ final class QuarantineNumbersTest {
         for (String directory : directories) {
             Files.createDirectories(folder.resolve(directory));
         }
-        return new Quarantine(new DataPaths(folder.resolve("data"), folder.resolve("log")))
-                .run(null).stream()
-                        .map(place -> folder.relativize(place).toString())
-                        .toList();
+        List<String> places = new ArrayList<>();
+        new DataPaths(folder.resolve("data"), folder.resolve("log"))
+                .quarantine()
+                .run(null, places::addAll);
+        return places.stream()
+                .map(place -> folder.relativize(Path.of(place)).toString())
+                .toList();
     }
 
     @Test

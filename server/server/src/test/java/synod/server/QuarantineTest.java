@@ -14,10 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.replica.identity.StartStep;
+import synod.replica.identity.data.Quarantine;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.DataSurvey;
-import synod.server.data.Quarantine;
+import synod.server.data.FileVolumes;
 import synod.server.files.MigrationMark;
 import synod.server.process.ExitCode;
 import synod.server.process.FatalExit;
@@ -41,16 +42,16 @@ final class QuarantineTest {
     private void assertMoved() throws IOException {
         assertThat(home.resolve("data/synod-aside/1/synod/snapshots/file")).hasContent("snapshot");
         assertThat(home.resolve("log/synod-aside/1/synod/journal/file")).hasContent("journal");
-        assertThat(new Quarantine(paths).copies()).isOne();
+        assertThat(paths.quarantine().copies()).isOne();
         assertThat(DataSurvey.problemOf(paths)).isNull();
-        assertThat(new Quarantine(paths).resume()).isFalse();
+        assertThat(paths.quarantine().isInterrupted()).isFalse();
     }
 
     private void assertRefuses(Quarantine aside, String reason) throws IOException {
         List<String> before = machine.files();
         assertThatThrownBy(() -> TestSteps.take(
                         new StartStep.Quarantine(StartStep.Cause.DIVERGED, "the cause"),
-                        new ServerDirectory(machine.configuration(), aside),
+                        new ServerDirectory(machine.configuration(), aside.volumes()),
                         status -> {}))
                 .isInstanceOf(DataFolderException.class)
                 .hasMessageContainingAll("the cause", reason);
@@ -63,7 +64,7 @@ final class QuarantineTest {
         if (isMigrating) {
             MigrationMark.write(paths.dataDirectory());
         }
-        new Quarantine(paths).run(null);
+        paths.quarantine().run(null, places -> {});
         assertMoved();
         assertThat(MigrationMark.isIn(paths.dataDirectory())).isEqualTo(isMigrating);
     }
@@ -73,18 +74,18 @@ final class QuarantineTest {
     void nextStartFinishesAMoveThatHasBegun(int renames) throws IOException {
         MigrationMark.write(paths.dataDirectory());
         Path blocker = Files.createFile(home.resolve("log/synod-aside"));
-        assertThatThrownBy(() -> new Quarantine(paths).run(null)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> paths.quarantine().run(null, places -> {})).isInstanceOf(IOException.class);
         Files.delete(blocker);
         Files.createDirectories(blocker.resolve("1"));
         for (Path root : List.of(paths.root(), paths.journalRoot()).subList(0, renames)) {
             Files.move(root, root.resolveSibling("synod-aside/1/synod"));
         }
 
-        assertThat(new Quarantine(paths).resume()).isTrue();
+        paths.quarantine().resume();
 
         assertThat(MigrationMark.isIn(paths.dataDirectory())).isTrue();
         if (renames == 0) {
-            assertThat(new Quarantine(paths).copies()).isZero();
+            assertThat(paths.quarantine().copies()).isZero();
         } else {
             assertMoved();
         }
@@ -92,15 +93,15 @@ final class QuarantineTest {
 
     @Test
     void obstaclesChangeNothing() throws IOException {
-        assertRefuses(new Quarantine(paths, path -> 1 << 20), "has 1 MiB free");
+        assertRefuses(new Quarantine(new FileVolumes(paths, path -> 1 << 20)), "has 1 MiB free");
         for (int number = 1; number <= Quarantine.MAX_COPIES; number++) {
             Files.createDirectories(home.resolve("data/synod-aside/" + number + "/synod"));
         }
-        assertRefuses(new Quarantine(paths), "has 10 copies already");
+        assertRefuses(paths.quarantine(), "has 10 copies already");
         Files.createFile(Files.createDirectory(home.resolve("data/version-2")).resolve("snapshot.0"));
-        assertRefuses(new Quarantine(paths), "files of ZooKeeper");
+        assertRefuses(paths.quarantine(), "files of ZooKeeper");
         Files.createFile(paths.journalRoot().resolve("no-repair"));
-        assertRefuses(new Quarantine(paths), "no-repair forbids");
+        assertRefuses(paths.quarantine(), "no-repair forbids");
     }
 
     @Test
@@ -115,11 +116,20 @@ final class QuarantineTest {
 
     private void interruptRecovery(int renames) throws IOException {
         Path blocker = Files.createFile(home.resolve("log/synod-aside"));
-        assertThatThrownBy(() -> new Quarantine(paths).run(staging -> {
-                    Files.writeString(
-                            Files.createDirectories(staging.snapshots()).resolve("file"), "next");
-                    Files.writeString(Files.createDirectories(staging.journal()).resolve("file"), "next");
-                }))
+        assertThatThrownBy(() -> paths.quarantine()
+                        .run(
+                                () -> {
+                                    DataPaths staging = paths.staging();
+                                    Files.writeString(
+                                            Files.createDirectories(staging.snapshots())
+                                                    .resolve("file"),
+                                            "next");
+                                    Files.writeString(
+                                            Files.createDirectories(staging.journal())
+                                                    .resolve("file"),
+                                            "next");
+                                },
+                                places -> {}))
                 .isInstanceOf(IOException.class);
         Files.delete(blocker);
         Files.createDirectories(blocker.resolve("1"));
@@ -138,7 +148,7 @@ final class QuarantineTest {
             Files.move(root, root.resolveSibling("synod.old"));
         }
 
-        assertThat(new Quarantine(paths).resume()).isTrue();
+        paths.quarantine().resume();
 
         assertThat(paths.root()).doesNotExist();
         assertThat(paths.journalRoot()).doesNotExist();
@@ -149,10 +159,10 @@ final class QuarantineTest {
     void interruptedRecoveryWaitsForItsLogVolume(int renames) throws IOException {
         interruptRecovery(renames);
         Files.move(home.resolve("log"), home.resolve("unmounted"));
-        assertThatThrownBy(() -> new Quarantine(paths).resume()).hasMessageContaining("mount dataLogDir");
+        assertThatThrownBy(() -> paths.quarantine().resume()).hasMessageContaining("mount dataLogDir");
         Files.move(home.resolve("unmounted"), home.resolve("log"));
 
-        assertThat(new Quarantine(paths).resume()).isTrue();
+        paths.quarantine().resume();
 
         assertThat(paths.snapshots().resolve("file")).hasContent("next");
         assertThat(paths.journal().resolve("file")).hasContent("next");
@@ -163,7 +173,7 @@ final class QuarantineTest {
     void crashLeavesEitherAllOldDataOrTheWholeSuccessor(int renames) throws IOException {
         interruptRecovery(renames);
 
-        assertThat(new Quarantine(paths).resume()).isTrue();
+        paths.quarantine().resume();
 
         assertThat(paths.snapshots().resolve("file")).hasContent(renames == 0 ? "snapshot" : "next");
         assertThat(paths.journal().resolve("file")).hasContent(renames == 0 ? "journal" : "next");

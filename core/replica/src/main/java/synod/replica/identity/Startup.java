@@ -1,6 +1,8 @@
 package synod.replica.identity;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +11,8 @@ import synod.journal.UnusableFormatException;
 import synod.kernel.LogLine;
 import synod.replica.Services;
 import synod.replica.identity.data.DataProblem;
+import synod.replica.identity.data.Quarantine;
+import synod.replica.identity.data.QuarantineVeto;
 import synod.replica.log.UnusableStateException;
 
 /**
@@ -75,7 +79,9 @@ public final class Startup {
                 return recover(recovery, data);
             } else if (step instanceof StartStep.Refuse refusal && refusal.veto() != null) {
                 return new StartStep.Refuse(
-                        refusal.reason().replace(refusal.veto(), data.storeVeto(refusal.veto())), null);
+                        refusal.reason()
+                                .replace(refusal.veto(), new QuarantineVeto(data.volumes()).keep(refusal.veto(), log)),
+                        null);
             }
             return step;
         } catch (IOException e) {
@@ -87,9 +93,11 @@ public final class Startup {
     }
 
     private StartStep inspect(DataDirectory data) throws IOException {
-        if (data.resume()) {
+        Quarantine quarantine = new Quarantine(data.volumes());
+        if (quarantine.isInterrupted()) {
             log.accept(LogLine.warn(
-                    "cleaned up after an interrupted quarantine: see synod-aside in dataDir. {}", READ_ADVICE));
+                    "cleaning up after an interrupted quarantine: see synod-aside in dataDir. {}", READ_ADVICE));
+            quarantine.resume();
             return StartStep.FIRST;
         }
         DataProblem problem = data.problem();
@@ -99,8 +107,10 @@ public final class Startup {
                     ? askForRepair(problem, data)
                     : new StartStep.Refuse(problem.text(), null);
         }
-        data.clearVeto();
-        if (hasPeers && data.needsNewNumber() && data.lines().voters().size() > 1) {
+        new QuarantineVeto(data.volumes()).forget(log);
+        if (hasPeers
+                && data.ownership().needsNewNumber(data.self())
+                && data.lines().voters().size() > 1) {
             boolean isEmpty = obstacleToYield(StartStep.Cause.EMPTY_TREE, data) == null;
             return new StartStep.Ask(new EmptyPeersProbe(data, coins.getAsLong() | 1, isEmpty, isEmpty && mayYield));
         }
@@ -110,9 +120,9 @@ public final class Startup {
     private StartStep askForRepair(DataProblem problem, DataDirectory data) {
         String obstacle;
         try {
-            // An edit or a mix of volumes is a mistake that the operator can take back.
-            obstacle = data.otherOwner();
-            obstacle = obstacle == null ? data.obstacle() : obstacle;
+            data.refuseRunning();
+            obstacle = data.ownership().doubt(data.self());
+            obstacle = obstacle == null ? new Quarantine(data.volumes()).objection() : obstacle;
             if (obstacle == null) {
                 return new StartStep.Ask(new QuorumProbe(data, problem, data.remains()));
             }
@@ -131,9 +141,9 @@ public final class Startup {
         // The disk decides, because the running node may have accepted a write after its last look.
         String obstacle = cause.isYield() ? obstacleToYield(cause, data) : null;
         try {
-            obstacle = obstacle == null ? data.obstacle() : obstacle;
+            obstacle = obstacle == null ? new Quarantine(data.volumes()).objection() : obstacle;
             if (obstacle == null) {
-                report(cause, data.quarantine(null));
+                move(data, null, places -> report(cause, places));
                 return StartStep.FIRST;
             }
         } catch (IOException e) {
@@ -147,7 +157,17 @@ public final class Startup {
         return StartStep.FIRST;
     }
 
-    private void report(StartStep.Cause cause, String places) {
+    @SuppressWarnings("try") // The lock is only held.
+    private static void move(
+            DataDirectory data, Quarantine.@Nullable Successor successor, Consumer<List<String>> report)
+            throws IOException {
+        Quarantine quarantine = new Quarantine(data.volumes());
+        try (Closeable lock = quarantine.lock()) {
+            quarantine.run(successor, report);
+        }
+    }
+
+    private void report(StartStep.Cause cause, List<String> places) {
         log.accept(LogLine.of(
                 cause == StartStep.Cause.DIVERGED ? LogLine.Level.ERROR : LogLine.Level.WARN,
                 "quarantined the data of this server in {}, because {}. {}",
@@ -172,13 +192,16 @@ public final class Startup {
 
     private StartStep recover(StartStep.Recover recovery, DataDirectory data) {
         try {
-            failedRecovery = data.obstacle();
+            failedRecovery = new Quarantine(data.volumes()).objection();
             if (failedRecovery == null) {
                 NewTimeline next = new NewTimeline(data.self(), data.read(), recovery, coins.getAsLong() | 1);
-                log.accept(LogLine.warn(
-                        "started {} with the data of this server. All sessions have expired. The earlier files are quarantined in {}",
-                        next.cluster(),
-                        data.quarantine(next)));
+                move(
+                        data,
+                        () -> data.stage(next),
+                        places -> log.accept(LogLine.warn(
+                                "started {} with the data of this server. All sessions have expired. The earlier files are quarantined in {}",
+                                next.cluster(),
+                                places)));
                 return StartStep.FIRST;
             }
         } catch (IOException | DiskFailureException | UnusableFormatException | UnusableStateException e) {

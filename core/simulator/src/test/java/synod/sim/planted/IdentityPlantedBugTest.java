@@ -46,7 +46,31 @@ final class IdentityPlantedBugTest {
                         "lacks its writes",
                         "StoppedServer",
                         "recover(undecidedWithoutGap())",
-                        "recover(new java.util.TreeMap<>())"));
+                        "recover(new java.util.TreeMap<>())"),
+                PlantedBug.of(
+                        "a quorum serves next to one of other members",
+                        "fork:",
+                        "SplitBrain",
+                        "return now < stoppedUntil;",
+                        "return false;"),
+                PlantedBug.of(
+                        "a start does not finish an interrupted quarantine",
+                        "only a part",
+                        "Quarantine",
+                        "hasBegun && volumes.isMissing(ROOT)",
+                        "false"),
+                PlantedBug.of(
+                        "a quarantine does not sync its renames",
+                        "only a part",
+                        "Quarantine",
+                        "renameDurably(root, copyOf(root, number));",
+                        "volumes.rename(root, copyOf(root, number));"),
+                PlantedBug.of(
+                        "a quarantine ignores a full disk",
+                        "despite an obstacle",
+                        "Quarantine",
+                        "space.freeBytes() < space.neededBytes()",
+                        "false"));
     }
 
     @ParameterizedTest

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import synod.replica.identity.Startup;
+import synod.replica.identity.data.Quarantine;
 import synod.server.data.ApacheLeftovers;
 import synod.server.data.DataPaths;
-import synod.server.data.Quarantine;
 import synod.server.files.Directories;
 import synod.server.files.ShellWord;
 

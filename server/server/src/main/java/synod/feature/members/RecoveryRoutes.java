@@ -15,7 +15,6 @@ import synod.replica.identity.RecoveryPreview;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.wire.peer.ClusterId;
 import synod.server.data.DataPaths;
-import synod.server.data.Quarantine;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
 import synod.server.http.Route;
@@ -64,7 +63,8 @@ final class RecoveryRoutes {
 
     private @Nullable String objectionOfFiles() {
         try {
-            String objection = new Quarantine(DataPaths.of(context.configuration())).objection();
+            String objection =
+                    DataPaths.of(context.configuration()).quarantine().objection();
             return objection == null
                     ? null
                     : objection + ". The offline recovery has no such condition: see synod recover --help";

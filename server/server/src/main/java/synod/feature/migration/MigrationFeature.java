@@ -60,7 +60,7 @@ public final class MigrationFeature implements Feature {
      * @throws DataFolderException if the folder must not be used
      */
     public static DataFolder openFolder(ServerConfiguration configuration) {
-        Renumbering.run(configuration);
+        RenumberedFiles.run(configuration);
         FirstImport.run(configuration);
         Ensemble ensemble = configuration.ensemble();
         return ensemble != null && configuration.protocol() == ServerProtocol.ZAB

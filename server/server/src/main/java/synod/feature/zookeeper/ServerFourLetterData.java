@@ -30,7 +30,6 @@ import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
-import synod.server.data.Quarantine;
 import synod.server.disk.JournalThread;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.OpenPorts;
@@ -95,7 +94,7 @@ public final class ServerFourLetterData implements FourLetterData {
         Ensemble ensemble = configuration.ensemble();
         this.isVoterWithCopies = ensemble != null
                 && !ensemble.own().isObserver()
-                && new Quarantine(DataPaths.of(configuration)).copies() > 0;
+                && DataPaths.of(configuration).quarantine().copies() > 0;
     }
 
     @Override

@@ -20,7 +20,7 @@ import synod.client.text.TypedText;
 import synod.journal.JournalSettings;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.replica.identity.data.DataProblem;
+import synod.replica.identity.data.Ownership;
 import synod.replica.identity.data.Stamp;
 import synod.server.disk.FileDisk;
 import synod.server.files.Directories;
@@ -119,7 +119,8 @@ public final class DataFolder implements AutoCloseable {
         try {
             DataPaths paths = new DataPaths(dataDirectory, journalDirectory);
             DataFolderException.refuse(DataSurvey.problemOf(paths));
-            DataFolderException.refuse(expected == null ? null : otherWriter(paths, expected));
+            DataFolderException.refuse(
+                    expected == null ? null : ownership(paths).otherWriter(expected));
             Path root = dataDirectory.resolve("synod");
             Files.createDirectories(root);
             locks.add(lock(root));
@@ -219,33 +220,31 @@ public final class DataFolder implements AutoCloseable {
                 : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns a problem if the data belongs to a server with another number, and a start would not change that number. */
-    public static @Nullable DataProblem checkNumber(DataPaths paths, NodeId expected) throws IOException {
-        return paths.isHalfRenumbered() || isRenumberedTo(paths, expected) ? null : otherWriter(paths, expected);
-    }
-
-    /** Returns true if the data has another number, and its server has never recorded server lines. */
-    public static boolean isRenumberedTo(DataPaths paths, NodeId expected) throws IOException {
-        return "".equals(MemberFiles.recordedIn(paths.root())) && otherWriter(paths, expected) != null;
-    }
-
     /** Declares the new files of a server complete. */
     public static void complete(DataPaths paths, NodeId server) throws IOException {
         writeFormat(paths.root(), "format " + FORMAT, server);
     }
 
-    /** Returns a problem if the data belongs to a server with another number. Nothing is changed. */
-    public static @Nullable DataProblem otherWriter(DataPaths paths, NodeId expected) throws IOException {
+    /** Reads the traces of the servers that have used the data. */
+    public static Ownership ownership(DataPaths paths) throws IOException {
+        List<Long> writers = new ArrayList<>();
         List<String> lines = formatLines(paths.root().resolve("format"));
-        Stamp stamp = BindingFiles.stampIn(paths.journal());
-        String own = "server " + expected.value();
-        String writer = lines.size() > 2 && lines.get(2).matches(SERVER) ? lines.get(2) : own;
-        writer = writer.equals(own) && stamp != null ? "server " + stamp.server() : writer;
-        return writer.equals(own)
-                ? null
-                : new DataProblem(
-                        "the data directory " + paths.root() + " was written by " + writer + ", but this is " + own,
-                        "A server must not use the journal of another one: correct myid, or choose another dataDir");
+        if (lines.size() > 2 && lines.get(2).matches(SERVER)) {
+            writers.add(Long.parseLong(lines.get(2).substring("server ".length())));
+        }
+        List<Ownership.LastRun> runs = new ArrayList<>();
+        for (Path part : List.of(paths.root(), paths.snapshots(), paths.journal())) {
+            Stamp stamp = BindingFiles.stampIn(part);
+            if (stamp != null) {
+                runs.add(new Ownership.LastRun(
+                        part.toString(), stamp.server(), DataPaths.of(stamp).isSameAs(paths)));
+                if (part.equals(paths.journal())) {
+                    writers.add(stamp.server());
+                }
+            }
+        }
+        boolean wasStandalone = "".equals(MemberFiles.recordedIn(paths.root()));
+        return new Ownership(paths.root().toString(), writers, runs, wasStandalone, paths.isHalfRenumbered());
     }
 
     /** @throws DataFolderException if a server runs on this data */

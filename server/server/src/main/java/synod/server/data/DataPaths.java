@@ -7,6 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalScan;
+import synod.replica.identity.Renumbering;
+import synod.replica.identity.data.Place;
+import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.Stamp;
 import synod.server.config.ServerConfiguration;
 import synod.server.disk.FileDisk;
@@ -35,6 +38,24 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
         return new DataPaths(Path.of(run.dataDir()), Path.of(run.dataLogDir()));
     }
 
+    Path resolve(Place place) {
+        return (place.isInLogDir() ? journalDirectory : dataDirectory).resolve(place.path());
+    }
+
+    public Quarantine quarantine() {
+        return new Quarantine(new FileVolumes(this));
+    }
+
+    /** Returns the places of a {@link Quarantine.Successor}. */
+    public DataPaths staging() {
+        return new DataPaths(dataDirectory.resolve(Quarantine.STAGING), journalDirectory.resolve(Quarantine.STAGING));
+    }
+
+    boolean isSameAs(DataPaths other) {
+        return root().normalize().equals(other.root().normalize())
+                && journalRoot().normalize().equals(other.journalRoot().normalize());
+    }
+
     public Path root() {
         return dataDirectory.resolve("synod");
     }
@@ -58,12 +79,12 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
 
     /** Returns the file that a server leaves when its data disappears while it runs. */
     Path lossMark() {
-        return dataDirectory.resolve("synod-lost");
+        return resolve(Place.LOSS_MARK);
     }
 
     /** Returns the file that has the state of a standalone server while the server gets another number. */
     public Path renumberedState() {
-        return dataDirectory.resolve("synod-renumber.backup");
+        return resolve(Renumbering.STATE);
     }
 
     /** Returns true if the old files of such a server have left, and the new ones are not complete. */

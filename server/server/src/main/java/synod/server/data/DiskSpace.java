@@ -51,7 +51,7 @@ public final class DiskSpace {
         background.execute(() -> {
             volumes = Volume.Pair.measure(folder.snapshots(), folder.journal());
             fileBytes = largestFile(folder.snapshots());
-            quarantinedCopies = new Quarantine(folder.paths()).copies();
+            quarantinedCopies = folder.paths().quarantine().copies();
         });
         return true;
     }

@@ -1,18 +1,27 @@
 package synod.sim.world.identity;
 
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.NodeId;
 import synod.replica.StoppedServer;
 import synod.replica.identity.DataDirectory;
 import synod.replica.identity.NewTimeline;
+import synod.replica.identity.Renumbering;
+import synod.replica.identity.StoredData;
 import synod.replica.identity.data.DataCheck;
 import synod.replica.identity.data.DataProblem;
+import synod.replica.identity.data.DataVolumes;
+import synod.replica.identity.data.Ownership;
+import synod.replica.identity.data.Place;
+import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.Remains;
+import synod.replica.identity.data.Stamp;
 import synod.replica.identity.links.StartHistory;
 import synod.replica.members.list.ServerList;
 import synod.replica.snapshot.NewState;
@@ -20,16 +29,13 @@ import synod.sim.disk.CrashStyle;
 import synod.snapshot.SnapshotStore;
 
 /** The configuration and the data of one machine, as a start sees them. An operator edits the fields. */
-final class HostFiles implements DataDirectory {
+final class HostFiles implements DataDirectory, Renumbering.Transfer {
     static final JournalSettings JOURNAL = JournalSettings.tiny();
 
-    final List<SimDirectory> quarantined = new ArrayList<>();
+    final SimVolumes volumes = new SimVolumes(this);
     NodeId myid;
     ServerList lines = ServerList.EMPTY;
     SimDirectory data;
-
-    /** True if there is no room for a second copy. */
-    boolean isDiskFull;
 
     private final SplittableRandom random;
 
@@ -41,6 +47,10 @@ final class HostFiles implements DataDirectory {
 
     SimDirectory empty() {
         return new SimDirectory(random);
+    }
+
+    long copies() {
+        return new Quarantine(volumes).copies();
     }
 
     /** A standalone server ignores {@code myid}. */
@@ -66,33 +76,59 @@ final class HostFiles implements DataDirectory {
 
     @Override
     public @Nullable DataProblem problem() {
-        DataProblem problem = DataCheck.of(data.facts());
-        if (problem != null || lines.servers().isEmpty()) {
-            return problem;
+        try {
+            return StoredData.firstProblem(this);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return otherOwner() == null || needsNewNumber()
-                ? StartHistory.problemOf(data.startStore(Runnable::run))
-                : new DataProblem("another server has written the data", "Correct myid, or choose another dataDir");
     }
 
     @Override
-    public boolean needsNewNumber() {
-        return "".equals(data.members) && otherOwner() != null;
+    public @Nullable DataProblem brokenPart() {
+        return ownership().isHalfRenumbered() ? null : DataCheck.of(data.facts());
     }
 
-    /** Continues the data of a standalone server under the number in {@code myid}. Returns false if it has had other voters. */
-    boolean renumber() {
-        StoppedServer stopped = read();
-        if (data.writer == null || !NewTimeline.mayRenumber(stopped, data.writer)) {
-            return false;
+    @Override
+    public Ownership ownership() {
+        List<Long> writers = Stream.concat(
+                        Stream.ofNullable(data.writer).map(writer -> (long) writer.value()),
+                        Stream.ofNullable(data.journalStamp).map(Stamp::server))
+                .toList();
+        List<Ownership.LastRun> runs = Stream.concat(
+                        Stream.ofNullable(data.snapshotStamp), Stream.ofNullable(data.journalStamp))
+                .map(stamp -> new Ownership.LastRun("data", stamp.server(), true))
+                .toList();
+        return new Ownership(
+                "data",
+                writers,
+                runs,
+                "".equals(data.members),
+                data.writer == null && volumes.exists(Renumbering.STATE));
+    }
+
+    @Override
+    public StartHistory.Store starts() {
+        return data.startStore(Runnable::run);
+    }
+
+    @Override
+    public void save() {
+        SimDirectory state = seedOf(read());
+        state.shown.or(data.shown);
+        volumes.put(Renumbering.STATE, state);
+        volumes.sync(Place.DATA_DIR);
+    }
+
+    @Override
+    public void restore() {
+        SimDirectory unfinished = volumes.dataAt(Renumbering.STATE).copy();
+        NewTimeline.formAlone(self(), unfinished.disk, JOURNAL, random.nextLong() | 1);
+        for (Place root : List.of(Place.ROOT, Place.JOURNAL_ROOT)) {
+            volumes.put(root, unfinished);
+            volumes.sync(root);
         }
-        SimDirectory next = seedOf(stopped);
-        NewTimeline.formAlone(myid, next.disk, JOURNAL, random.nextLong() | 1);
-        next.format(myid);
-        next.members = "";
-        next.shown.or(data.shown);
-        replaceBy(next);
-        return true;
+        data.members = "";
+        data.format(self());
     }
 
     /** Returns the result of {@code synod seed --from} a directory. */
@@ -103,15 +139,13 @@ final class HostFiles implements DataDirectory {
     }
 
     @Override
-    public @Nullable String otherOwner() {
-        boolean isOther = (data.writer != null && !data.writer.equals(self()))
-                || (data.journalStamp != null && data.journalStamp.server() != self().value());
-        return isOther ? "another server has written it" : null;
+    public DataVolumes volumes() {
+        return volumes;
     }
 
     @Override
-    public @Nullable String obstacle() {
-        return isDiskFull ? "the disk is full" : data.veto;
+    public void refuseRunning() {
+        // A machine has only one process.
     }
 
     @Override
@@ -133,38 +167,15 @@ final class HostFiles implements DataDirectory {
     }
 
     @Override
-    public String storeVeto(String reason) {
-        data.veto = reason;
-        return reason;
-    }
-
-    @Override
-    public void clearVeto() {
-        data.veto = null;
-    }
-
-    /** A real quarantine is atomic by its intent file, which has tests of its own. */
-    @Override
-    public String quarantine(@Nullable NewTimeline successor) {
+    public void stage(NewTimeline successor) {
         SimDirectory next = empty();
-        if (successor != null) {
-            successor.write(next.disk, next.disk, JOURNAL);
-            next.disk.crash(CrashStyle.LOST);
-            next.format(myid);
-            next.members = lines.text();
-            next.shown.or(data.shown);
+        successor.write(next.disk, next.disk, JOURNAL);
+        next.disk.crash(CrashStyle.LOST);
+        next.format(myid);
+        next.members = lines.text();
+        next.shown.or(data.shown);
+        for (Place volume : List.of(Place.LOG_DIR, Place.DATA_DIR)) {
+            volumes.put(volume.child(Quarantine.STAGING).child(Place.ROOT.path()), next);
         }
-        replaceBy(next);
-        return "synod-aside/" + quarantined.size();
-    }
-
-    private void replaceBy(SimDirectory next) {
-        quarantined.add(data);
-        data = next;
-    }
-
-    @Override
-    public boolean resume() {
-        return false;
     }
 }

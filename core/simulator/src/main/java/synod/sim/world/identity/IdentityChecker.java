@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import synod.kernel.Bytes;
-import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.LineageNote;
@@ -35,9 +34,6 @@ final class IdentityChecker {
     /** Each machine of a healthy quorum serves again within this time after a failover. */
     private static final long GAP_NANOS = 12 * IdentityWorld.SECOND;
 
-    /** The largest number of quarantines of one machine that a run can explain. */
-    private static final int MAX_QUARANTINES = 10;
-
     private record Acknowledged(int write, SimHost host, long ensembleId, long zxid) {}
 
     private final IdentityWorld world;
@@ -47,8 +43,6 @@ final class IdentityChecker {
 
     /** For each machine with a copy of a spared server, the numbers that it has been connected with. */
     private final Map<String, Set<NodeId>> withTwin = new HashMap<>();
-
-    private String lastLine = "";
 
     /** True once a disk may have forgotten a vote, so that an ensemble may have lost an acknowledged write. */
     private boolean isAnyVoteForgotten;
@@ -99,10 +93,6 @@ final class IdentityChecker {
 
     void onPowerLoss() {
         isAnyVoteForgotten |= world.durability == Durability.Mode.REPLICAS;
-    }
-
-    void onLogged(LogLine line) {
-        lastLine = line.text();
     }
 
     /** A disk of the same cluster at the address of a member is that member, not an outsider. Nothing tells that it has run in a clone. */
@@ -165,18 +155,11 @@ final class IdentityChecker {
         }
     }
 
-    void onQuarantined(SimHost host, StartStep step, SimDirectory moved) {
-        if (!lastLine.contains("synod-aside/" + host.files.quarantined.size())) {
-            throw new ViolationException(host + " has quarantined its data without a line in its log");
-        }
-        if (host.files.quarantined.size() > MAX_QUARANTINES) {
-            throw new ViolationException(host + " quarantines its data again and again: " + step.reason());
-        }
+    void onQuarantined(SimHost host, StartStep step, SimDirectory moved, String logged) {
         forgetUnstored(moved);
-        if (lastLine.contains("You can delete the copy") && !moved.shown.isEmpty()) {
+        if (logged.contains("You can delete the copy") && !moved.shown.isEmpty()) {
             throw new ViolationException(host + " calls data with the writes " + moved.shown + " dispensable");
         }
-        lastLine = "";
         world.count(
                 step instanceof StartStep.Quarantine move
                         ? "quarantine: "

@@ -37,7 +37,8 @@ final class Mistakes {
         POWER_LOSS,
         HASTY_RECOVERY,
         REMOVE_MEMBER,
-        REVERT_MEMBER_CHANGE
+        REVERT_MEMBER_CHANGE,
+        BLOCK_QUARANTINE
     }
 
     private final IdentityWorld world;
@@ -112,9 +113,18 @@ final class Mistakes {
             case HASTY_RECOVERY -> recoverHastily(several);
             case REMOVE_MEMBER -> remove(cluster, several);
             case REVERT_MEMBER_CHANGE -> revertMemberChange(cluster, several);
+            case BLOCK_QUARANTINE -> several.forEach(this::blockQuarantine);
         }
         if (kind == Kind.STALE_DNS) {
             host.restart();
+        }
+    }
+
+    private void blockQuarantine(SimHost host) {
+        if (host.files.data.hasRoot() && random.nextInt(4) == 0) {
+            host.files.data.veto = "";
+        } else {
+            host.files.volumes.obstacle = world.pick(List.of(SimVolumes.Obstacle.values()));
         }
     }
 

@@ -27,6 +27,7 @@ public final class OperatorErrors {
         this.mistakes = new Mistakes(world);
         this.production = world.deploy("a", nodes > 0 ? nodes : world.pick(List.of(2, 3, 3, 3, 3, 3, 4, 5)));
         this.staging = world.deploy("b", world.pick(List.of(1, 1, 2, 3, 3)));
+        staging.hosts().forEach(host -> host.files.volumes.isShared = true);
     }
 
     /** @param nodes the size of the first cluster; 0 if the seed decides */
@@ -47,6 +48,9 @@ public final class OperatorErrors {
     private void play() {
         bootstrap();
         world.crashPercent = world.pick(List.of(0, 5, 20));
+        if (kinds.contains(Mistakes.Kind.BLOCK_QUARANTINE)) {
+            world.hosts.forEach(this::drawFileCrashes);
+        }
         for (int left = random.nextInt(1, 6); left > 0; left--) {
             work(random.nextLong(world.pick(List.of(SECOND / 20, 2 * SECOND, 8 * SECOND))));
             List<SimHost> targets = world.hosts.stream()
@@ -64,6 +68,8 @@ public final class OperatorErrors {
         world.crashPercent = 0;
         for (SimHost host : world.hosts) {
             host.isIsolated = false;
+            host.files.volumes.obstacle = null;
+            host.files.data.veto = "".equals(host.files.data.veto) ? null : host.files.data.veto;
             host.start();
             if (host.run != null) {
                 host.run.server.crashAfter(Long.MAX_VALUE);
@@ -73,6 +79,12 @@ public final class OperatorErrors {
         Remedies.apply(world, List.of(production, staging));
         world.checker.checkEnd(production);
         world.checker.checkEnd(staging);
+    }
+
+    /** These crashes outlast the other faults, so that they also hit the remedies. */
+    private void drawFileCrashes(SimHost host) {
+        int[] left = {random.nextInt(3)};
+        host.files.volumes.crashes = () -> random.nextInt(20) == 0 && left[0]-- > 0;
     }
 
     private void bootstrap() {

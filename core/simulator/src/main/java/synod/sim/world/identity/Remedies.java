@@ -180,12 +180,14 @@ final class Remedies {
                 Comparator.comparing(SimHost::isServing)
                         .thenComparing(host -> host.ensembleId() != 0 || host.probe != null)
                         .thenComparing(host -> host.files.data.shown.cardinality()));
+        List<SimHost> keptSide = cluster.hosts().stream()
+                .filter(host -> host == kept || (host.isServing() && !namesAsDiverged(kept, host)))
+                .toList();
         return wipe(cluster.hosts().stream()
                 .filter(host -> host != kept
                         && (host.probe != null
                                 || (host.ensembleId() != 0 && host.ensembleId() != kept.ensembleId())
-                                || namesAsDiverged(kept, host)
-                                || namesAsDiverged(host, kept)))
+                                || keptSide.stream().anyMatch(other -> namesAsDiverged(other, host) || namesAsDiverged(host, other))))
                 .toList());
     }
 

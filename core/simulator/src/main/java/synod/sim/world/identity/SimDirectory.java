@@ -49,6 +49,9 @@ final class SimDirectory {
     @Nullable
     Stamp journalStamp;
 
+    @Nullable
+    String journalVeto;
+
     boolean hasJournalDirectory;
     boolean isOldCopy;
 
@@ -84,10 +87,19 @@ final class SimDirectory {
         other.names(false).forEach(name -> mix.disk.put(name, other.disk.contents(name)));
         mix.starts.putAll(other.starts);
         mix.journalStamp = other.journalStamp;
+        mix.journalVeto = other.journalVeto;
         mix.hasJournalDirectory = other.hasJournalDirectory;
         mix.isOldCopy = other.isOldCopy;
         mix.isOfClone = other.isOfClone;
         return mix;
+    }
+
+    boolean hasRoot() {
+        return writer != null || !names(true).isEmpty();
+    }
+
+    boolean hasJournalRoot() {
+        return hasJournalDirectory || !names(false).isEmpty();
     }
 
     List<String> names(boolean areSnapshots) {

@@ -1,5 +1,6 @@
 package synod.sim.world.identity;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -9,9 +10,11 @@ import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.Probe;
+import synod.replica.identity.Renumbering;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.identity.StartStep;
 import synod.replica.identity.Startup;
+import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.links.IpAddress;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
@@ -63,6 +66,7 @@ final class SimHost {
     long boot;
 
     private final long firstBoot;
+    private final QuarantineChecker quarantines;
     private @Nullable Startup startup;
 
     /** Counts the steps, so that the work of an earlier one has no effect. */
@@ -75,6 +79,7 @@ final class SimHost {
         this.number = number;
         this.address = world.newAddress();
         this.files = new HostFiles(number, world.random.split());
+        this.quarantines = new QuarantineChecker(this, files);
         this.boot = world.random.nextLong() | 1;
         this.firstBoot = boot;
     }
@@ -153,7 +158,7 @@ final class SimHost {
             startup = new Startup(
                     line -> {
                         log(line);
-                        world.checker.onLogged(line);
+                        quarantines.onLogged(line);
                     },
                     world.random::nextLong);
             proceed(StartStep.FIRST);
@@ -220,11 +225,20 @@ final class SimHost {
 
     private void take(StartStep step, Startup decisions) {
         world.trace(name + " takes " + step.getClass().getSimpleName() + ": " + step.reason());
-        SimDirectory before = files.data;
-        StartStep next = decisions.take(step, files);
-        if (files.data != before) {
-            world.checker.onQuarantined(this, step, before);
+        quarantines.beforeStep(step);
+        StartStep next;
+        try {
+            next = renumbered(decisions.take(step, files));
+        } catch (SimVolumes.InterruptedStepException e) {
+            boolean losesPower = world.random.nextBoolean();
+            files.volumes.settle(losesPower);
+            quarantines.afterStep();
+            world.count("crash between file steps");
+            crash(losesPower ? CrashStyle.TORN : CrashStyle.KEPT);
+            return;
         }
+        files.volumes.settle(false);
+        quarantines.afterStep();
         linesInUse = files.lines;
         if (next instanceof StartStep.Refuse) {
             refuse(next.reason());
@@ -235,12 +249,21 @@ final class SimHost {
             own.start(ask.probe().connect(own, own, this::proceed));
         } else if (!(next instanceof StartStep.Run)) {
             proceed(next);
-        } else if (files.needsNewNumber() && !files.renumber()) {
-            refuse("another server has written the data");
         } else {
             NodeRun begun = new NodeRun(this, decisions);
             run = begun;
             begun.start();
+        }
+    }
+
+    private StartStep renumbered(StartStep next) {
+        try {
+            DataProblem problem = next instanceof StartStep.Run
+                    ? new Renumbering(files, files.volumes, files, this::log).run()
+                    : null;
+            return problem == null ? next : new StartStep.Refuse(problem.text(), null);
+        } catch (IOException e) {
+            return new StartStep.Refuse("cannot change the number: " + e.getMessage(), null);
         }
     }
 

@@ -86,13 +86,13 @@ final class IdentityScriptsTest {
     void lateVoterWithAnEmptyTreeStopsNoMajorityEvenIfItCannotYield(boolean hasOwnLine) {
         Deployment cluster = withoutThird(true);
         world.spared.addAll(cluster.hosts().subList(0, 2));
-        cluster.host(3).files.isDiskFull = true;
+        cluster.host(3).files.volumes.obstacle = SimVolumes.Obstacle.FULL_DISK;
 
         new Mistakes(world).runAlone(cluster.host(3), hasOwnLine, Services.Use.EMPTY);
 
         assertThat(world.passUntil(20 * SECOND, () -> !cluster.host(1).isServing()))
                 .isFalse();
-        cluster.host(3).files.isDiskFull = false;
+        cluster.host(3).files.volumes.obstacle = null;
         cluster.host(3).restart();
         awaitHealthy(cluster);
     }
@@ -106,9 +106,7 @@ final class IdentityScriptsTest {
 
         if (isWritten) {
             cluster.hosts().forEach(host -> await(host, State.FOREIGN));
-            assertThat(cluster.hosts())
-                    .noneMatch(SimHost::isServing)
-                    .allMatch(host -> host.files.quarantined.isEmpty());
+            assertThat(cluster.hosts()).noneMatch(SimHost::isServing).allMatch(host -> host.files.copies() == 0);
         } else {
             awaitHealthy(cluster);
             assertThat(cluster.host(1).files.data.shown.get(0)).isTrue();
@@ -122,14 +120,14 @@ final class IdentityScriptsTest {
         cluster.host(slower).staleNames.put("a3", world.newAddress());
         new Mistakes(world).runAlone(cluster.host(3), true, Services.Use.HOLDS_DATA);
         SimHost faster = cluster.host(3 - slower);
-        world.await("the first yield", 30 * SECOND, () -> !faster.files.quarantined.isEmpty());
+        world.await("the first yield", 30 * SECOND, () -> faster.files.copies() > 0);
         world.pass(2 * SECOND);
 
         cluster.host(slower).staleNames.clear();
 
         awaitHealthy(cluster);
         assertThat(faster.files.data.shown.get(0)).isTrue();
-        assertThat(faster.files.quarantined).hasSize(1);
+        assertThat(faster.files.copies()).isOne();
     }
 
     @Test
@@ -289,8 +287,7 @@ final class IdentityScriptsTest {
 
         awaitHealthy(cluster);
         assertThat(cluster.hosts())
-                .allMatch(host ->
-                        host.files.quarantined.size() == 1 && clusterOf(host).timeline() == 2);
+                .allMatch(host -> host.files.copies() == 1 && clusterOf(host).timeline() == 2);
     }
 
     @Test
@@ -334,7 +331,7 @@ final class IdentityScriptsTest {
         world.pass(20 * SECOND);
 
         assertThat(cluster.hosts())
-                .allMatch(host -> host.status().state() == State.FOREIGN && host.files.quarantined.size() == 1);
+                .allMatch(host -> host.status().state() == State.FOREIGN && host.files.copies() == 1);
     }
 
     @Test
@@ -373,9 +370,7 @@ final class IdentityScriptsTest {
         copy.hosts().subList(1, 3).forEach(Mistakes::empty);
         world.pass(30 * SECOND);
 
-        assertThat(copy.hosts().stream()
-                        .mapToInt(host -> host.files.quarantined.size())
-                        .max())
+        assertThat(copy.hosts().stream().mapToLong(host -> host.files.copies()).max())
                 .hasValue(1);
     }
 

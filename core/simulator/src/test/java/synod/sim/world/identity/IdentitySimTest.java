@@ -16,6 +16,10 @@ import synod.sim.world.WorldResult;
 final class IdentitySimTest {
     private static final int WORLDS = Math.max(200, Integer.getInteger("synod.worlds", 0));
 
+    /** A further kind changes the run of each seed, so the recorded seeds keep their draw. */
+    private static final List<Mistakes.Kind> UP_TO_REMOVALS =
+            List.copyOf(EnumSet.range(Mistakes.Kind.CRASH, Mistakes.Kind.REMOVE_MEMBER));
+
     @Test
     void theNamedRemediesRepairEveryMistake() {
         Set<String> seen = new TreeSet<>();
@@ -29,6 +33,8 @@ final class IdentitySimTest {
         assertThat(seen)
                 .contains(
                         "new timeline",
+                        "two quorums",
+                        "crash between file steps",
                         "quarantine: incomplete",
                         "quarantine: outranked",
                         "quarantine: unwritten",
@@ -51,47 +57,48 @@ final class IdentitySimTest {
     @ParameterizedTest
     @ValueSource(longs = {183_053, 185_803})
     void refusedServerNamesItsNamesake(long seed) {
-        assertThat(OperatorErrors.run(seed, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
     /** An empty server knows the starts of a clone; a survivor has learnt the addresses of a clone. */
     @ParameterizedTest
     @ValueSource(longs = {214_753, 236_011})
     void tracesOfACloneDoNotOutlastTheRemedies(long seed) {
-        assertThat(OperatorErrors.run(seed, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
     /** A journal from before the join meets a later snapshot; a follower adds an unverified server; a new timeline is on another machine. */
     @ParameterizedTest
     @ValueSource(longs = {251_106, 237_743, 254_784})
     void mixedUpServersRejoin(long seed) {
-        assertThat(OperatorErrors.run(seed, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
     /** The answer of a wiped server arrives late; a voter is linked with empty strangers; a minority has met a copy of a voter. */
     @ParameterizedTest
     @ValueSource(longs = {304_204, 308_352, 308_432})
     void outdatedEvidenceDecidesNothing(long seed) {
-        assertThat(OperatorErrors.run(seed, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
     /** A member refuses its peers' certificates; a timeline has wrong members; the level is below 5; a rollback leaves two quorums. */
     @ParameterizedTest
     @ValueSource(longs = {327_920, 329_305, 330_645, 324_787})
     void remediesEndRareDeadlocks(long seed) {
-        assertThat(OperatorErrors.run(seed, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
     @Test
     void changeThatWasOpenAtTheStartDoesNotHideAForeignCluster() {
-        assertThat(OperatorErrors.run(352_225, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(352_225, 0, UP_TO_REMOVALS, null).failure())
+                .isNull();
     }
 
     /** Two recoveries have different members; a cluster has added a machine of another one, and lost it again. */
     @ParameterizedTest
     @ValueSource(longs = {371_581, 379_296})
     void clustersThatShareAMachineEndUpApart(long seed) {
-        assertThat(OperatorErrors.run(seed, 0, null).failure()).isNull();
+        assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
     @Test

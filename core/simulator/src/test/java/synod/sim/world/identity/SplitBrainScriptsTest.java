@@ -61,7 +61,7 @@ final class SplitBrainScriptsTest {
 
     private void assertOnlyServing(String numbers) {
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(numbers));
-        assertThat(cluster.hosts()).allMatch(host -> host.files.quarantined.isEmpty());
+        assertThat(cluster.hosts()).allMatch(host -> host.files.copies() == 0);
         assertThat(cluster.hosts())
                 .filteredOn(host -> host.isUp() && !host.isServing())
                 .allMatch(host -> host.status().state() == IdentityStatus.State.DIVERGED);
@@ -157,7 +157,7 @@ final class SplitBrainScriptsTest {
         world.pass(30 * SECOND);
 
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(serving));
-        assertThat(cluster.hosts()).allMatch(host -> host.files.quarantined.isEmpty());
+        assertThat(cluster.hosts()).allMatch(host -> host.files.copies() == 0);
         removed.hosts().forEach(Mistakes::empty);
         world.await("the end of the conflict", 10 * SECOND, cluster.host(1)::isServing);
     }

@@ -1,0 +1,58 @@
+package synod.replica.identity.data;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+
+/** The file systems of {@code dataDir} and {@code dataLogDir}. A change of a directory is durable only after its {@link #sync}. */
+public interface DataVolumes {
+    /** The free bytes of a file system, and those that a second copy of the data needs there. */
+    record Space(Place directory, long freeBytes, long neededBytes) {}
+
+    /** Returns the absolute path, for messages. */
+    String nameOf(Place place);
+
+    /** Returns the absolute path, quoted for a shell. */
+    String shellWordOf(Place place);
+
+    boolean exists(Place place);
+
+    /** Returns true if nothing is there. A place that cannot be examined neither {@link #exists} nor is missing. */
+    boolean isMissing(Place place);
+
+    /** Returns true if two existing places are one. */
+    boolean areSame(Place one, Place other) throws IOException;
+
+    /** Returns true for a symbolic link or a mount point. */
+    boolean leadsElsewhere(Place place) throws IOException;
+
+    /** Returns one entry for each file system that reports its size. */
+    List<Space> space() throws IOException;
+
+    /** Returns true if {@code dataDir} has data that Apache ZooKeeper could still start on. */
+    boolean hasZooKeeperData() throws IOException;
+
+    /** Returns true if the data has the mark of a live migration. */
+    boolean isMigrating();
+
+    /** Sets that mark durably. */
+    void markMigration() throws IOException;
+
+    String read(Place file) throws IOException;
+
+    /** Replaces a file atomically and durably. */
+    void write(Place file, String text) throws IOException;
+
+    void createDirectories(Place directory) throws IOException;
+
+    /** Renames atomically. */
+    void rename(Place from, Place to) throws IOException;
+
+    /** Deletes a file or a whole directory, if it exists. */
+    void delete(Place place) throws IOException;
+
+    void sync(Place directory) throws IOException;
+
+    /** Locks directories against other processes. It throws an unchecked exception if one is in use. */
+    Closeable lock(List<Place> directories) throws IOException;
+}

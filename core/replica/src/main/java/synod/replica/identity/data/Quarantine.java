@@ -1,0 +1,235 @@
+package synod.replica.identity.data;
+
+import static synod.replica.identity.data.Place.DATA_DIR;
+import static synod.replica.identity.data.Place.JOURNAL_ROOT;
+import static synod.replica.identity.data.Place.LOG_DIR;
+import static synod.replica.identity.data.Place.ROOT;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the data of a stopped server to {@code synod-aside/N/synod}, in {@code dataDir} and in {@code dataLogDir}. Commands read such a
+ * copy as a data directory. Nothing is deleted, so the number of copies is limited.
+ *
+ * <p>Each directory moves with one rename, that of {@code dataDir} first. An intent file lets the next start finish after a crash.
+ */
+public record Quarantine(DataVolumes volumes) {
+    /** The name of the directory with the copies. */
+    public static final String NAME = "synod-aside";
+
+    /** The name of the directories that stand for {@code dataDir} and {@code dataLogDir} while a {@link Successor} is written. */
+    public static final String STAGING = "synod-next";
+
+    public static final int MAX_COPIES = 10;
+
+    private static final Place INTENT = DATA_DIR.child("synod-quarantine");
+    private static final List<Place> ROOTS = List.of(ROOT, JOURNAL_ROOT);
+
+    /** The content of the intent file if the empty server needs the mark of a migration, which moves with the data. */
+    private static final String MIGRATING = "migration\n";
+
+    /** The content of the intent file if a complete successor is staged. The number of the copy follows. */
+    private static final String SUCCEEDED = "successor ";
+
+    /** Writes the data that takes the place of the quarantined data into the {@link #STAGING} directories. */
+    public interface Successor {
+        void stage() throws IOException;
+    }
+
+    /** Returns the reason why the server must not replace its data by empty data, or an {@link #obstacle}; otherwise null. */
+    public @Nullable String objection() throws IOException {
+        return new QuarantineVeto(volumes).read() == null && volumes.hasZooKeeperData()
+                ? "an empty server does not start next to the files of ZooKeeper in "
+                        + volumes.nameOf(DATA_DIR.child("version-2"))
+                : obstacle();
+    }
+
+    /** Returns the reason why the data may not or cannot be moved, or why new data would not fit next to it; otherwise null. */
+    public @Nullable String obstacle() throws IOException {
+        String veto = new QuarantineVeto(volumes).read();
+        if (veto != null) {
+            return veto;
+        }
+        for (Place part : List.of(ROOT, ROOT.child("snapshots"), JOURNAL_ROOT, JOURNAL_ROOT.child("journal"))) {
+            if (volumes.leadsElsewhere(part)) {
+                return volumes.nameOf(part)
+                        + " is a link or a volume of its own, so the new data would be on another disk";
+            }
+        }
+        if (!roots().isEmpty() && nextNumber() == 0) {
+            return volumes.nameOf(DATA_DIR.child(NAME)) + " has " + MAX_COPIES
+                    + " copies already, with those in dataLogDir. Delete some of them";
+        }
+        for (DataVolumes.Space space : volumes.space()) {
+            if (space.freeBytes() < space.neededBytes()) {
+                return volumes.nameOf(space.directory()) + " has " + (space.freeBytes() >> 20)
+                        + " MiB free, and the new data needs " + ((space.neededBytes() >> 20) + 1)
+                        + " MiB. Free some space";
+            }
+        }
+        return null;
+    }
+
+    /** Returns the existing directories {@code synod}, in the order of their moves. */
+    private List<Place> roots() throws IOException {
+        List<Place> roots = new ArrayList<>();
+        for (Place root : ROOTS) {
+            if (volumes.exists(root) && (roots.isEmpty() || !volumes.areSame(roots.get(0), root))) {
+                roots.add(root);
+            }
+        }
+        return roots;
+    }
+
+    /** Returns the number of the next copy, which is the same in both directories; 0 if none is free. */
+    private int nextNumber() {
+        int free = 0;
+        for (int number = MAX_COPIES; number >= 1; number--) {
+            Place journal = copyOf(JOURNAL_ROOT, number);
+            if (volumes.exists(journal)) {
+                continue;
+            }
+            if (!volumes.exists(copyOf(ROOT, number))) {
+                free = number;
+            } else if (volumes.isMissing(ROOT) && volumes.exists(journal.parent())) {
+                // A crash between the two renames has left this place prepared.
+                return number;
+            }
+        }
+        return free;
+    }
+
+    /** Returns the number of copies that one of the two directories has. */
+    public long copies() {
+        return IntStream.rangeClosed(1, MAX_COPIES)
+                .filter(number -> volumes.exists(copyOf(ROOT, number)) || volumes.exists(copyOf(JOURNAL_ROOT, number)))
+                .count();
+    }
+
+    private static Place copyOf(Place root, int number) {
+        return root.parent().child(NAME).child(Integer.toString(number)).child(root.path());
+    }
+
+    private static Place staged(Place root) {
+        return root.parent().child(STAGING).child(root.path());
+    }
+
+    /** Returns a lock that stays in its place while the directories with the usual locks move. */
+    public Closeable lock() throws IOException {
+        volumes.createDirectories(DATA_DIR.child(NAME));
+        return volumes.lock(List.of(DATA_DIR.child(NAME)));
+    }
+
+    /**
+     * Moves the data durably. The caller has the {@link #lock}.
+     *
+     * @param successor null to leave no data
+     * @param report gets the new places while the intent file still exists, so that no crash leaves a quarantine unreported
+     */
+    public void run(@Nullable Successor successor, Consumer<List<String>> report) throws IOException {
+        // The intent comes first, so that the next start also deletes an unfinished successor.
+        volumes.write(INTENT, volumes.isMigrating() ? MIGRATING : "");
+        if (successor != null) {
+            deleteStaging();
+            successor.stage();
+            for (Place root : ROOTS) {
+                for (Place directory : List.of(staged(root), staged(root).parent(), root, root.parent())) {
+                    volumes.sync(directory);
+                }
+            }
+            volumes.write(INTENT, SUCCEEDED + nextNumber() + "\n");
+        }
+        report.accept(move());
+        finish(true);
+    }
+
+    /** Returns true if a {@link #run} has not ended. */
+    public boolean isInterrupted() {
+        return volumes.exists(INTENT);
+    }
+
+    /** Finishes an interrupted {@link #run}. If nothing has moved yet, the data stays. */
+    @SuppressWarnings("try") // The lock is only held.
+    public void resume() throws IOException {
+        try (Closeable lock = lock()) {
+            boolean hasBegun = hasBegun(volumes.read(INTENT));
+            if (hasBegun && volumes.isMissing(ROOT)) {
+                move();
+            }
+            finish(hasBegun);
+        }
+    }
+
+    /** Returns true if the first rename has happened. Missing data alone must not install a successor, because an operator may have wiped it. */
+    private boolean hasBegun(String intent) throws IOException {
+        if (!intent.startsWith(SUCCEEDED)) {
+            return volumes.isMissing(ROOT);
+        }
+        boolean hasCopy = IntStream.rangeClosed(1, MAX_COPIES)
+                .anyMatch(number -> intent.equals(SUCCEEDED + number + "\n") && volumes.exists(copyOf(ROOT, number)));
+        boolean isInstalled = volumes.isMissing(staged(ROOT)) && volumes.exists(JOURNAL_ROOT);
+        if (hasCopy && !isInstalled && volumes.isMissing(staged(JOURNAL_ROOT))) {
+            throw new IOException(volumes.nameOf(staged(JOURNAL_ROOT))
+                    + " is missing, which has the new journal of an interrupted recovery: mount dataLogDir");
+        }
+        return hasCopy;
+    }
+
+    private void finish(boolean hasMoved) throws IOException {
+        String intent = volumes.read(INTENT);
+        if (intent.equals(MIGRATING)) {
+            volumes.markMigration();
+        } else if (intent.startsWith(SUCCEEDED)) {
+            for (Place root : ROOTS) {
+                if (hasMoved && volumes.exists(staged(root))) {
+                    renameDurably(staged(root), root);
+                }
+            }
+            // A successor that is half deleted must not look half installed.
+            volumes.write(INTENT, "");
+        }
+        deleteStaging();
+        volumes.delete(INTENT);
+        volumes.sync(DATA_DIR);
+    }
+
+    private void deleteStaging() throws IOException {
+        volumes.delete(DATA_DIR.child(STAGING));
+        volumes.delete(LOG_DIR.child(STAGING));
+    }
+
+    @SuppressWarnings("try") // The locks only keep a running server from losing its data.
+    private List<String> move() throws IOException {
+        List<Place> roots = roots();
+        int number = nextNumber();
+        try (Closeable locks = volumes.lock(roots)) {
+            // The steps that need space or rights come before the first rename.
+            for (Place root : roots) {
+                Place copies = root.parent().child(NAME);
+                if (number == 0) {
+                    throw new IOException("cannot add a copy to " + volumes.nameOf(copies));
+                }
+                volumes.createDirectories(copyOf(root, number).parent());
+                volumes.sync(copies);
+                volumes.sync(root.parent());
+            }
+            for (Place root : roots) {
+                renameDurably(root, copyOf(root, number));
+            }
+            volumes.delete(Place.LOSS_MARK);
+        }
+        return roots.stream().map(root -> volumes.nameOf(copyOf(root, number))).toList();
+    }
+
+    private void renameDurably(Place from, Place to) throws IOException {
+        volumes.rename(from, to);
+        volumes.sync(to.parent());
+        volumes.sync(from.parent());
+    }
+}
