@@ -35,7 +35,7 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
         NO_QUORUM,
         /** There is no quorum, and a power loss may have destroyed early votes. */
         IN_DOUBT,
-        /** There is no quorum, and a member has a conflicting history. */
+        /** Another server has a conflicting history, and neither side has a quorum, or both have. */
         DIVERGED,
         /** Voters of another cluster keep this server from serving. */
         FOREIGN,

@@ -187,7 +187,9 @@ final class Remedies {
                 .filter(host -> host != kept
                         && (host.probe != null
                                 || (host.ensembleId() != 0 && host.ensembleId() != kept.ensembleId())
-                                || keptSide.stream().anyMatch(other -> namesAsDiverged(other, host) || namesAsDiverged(host, other))))
+                                || keptSide.stream()
+                                        .anyMatch(
+                                                other -> namesAsDiverged(other, host) || namesAsDiverged(host, other))))
                 .toList());
     }
 
