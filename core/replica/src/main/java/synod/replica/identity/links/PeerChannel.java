@@ -44,6 +44,7 @@ public final class PeerChannel {
     private boolean fitsEnsemble;
 
     private boolean isForeign;
+    private boolean isStartStored;
     private boolean hasAnswered;
     private boolean hasReceivedMessages;
     private long heardAtNanos = Long.MIN_VALUE / 2;
@@ -191,8 +192,10 @@ public final class PeerChannel {
         } else if (isUnverified) {
             onUnverifiedMessage(said, message);
         } else {
-            if (!hasReceivedMessages) {
-                // Only now has the peer checked its directory. An old copy must not replace the start that reveals it.
+            // Only now has the peer checked its directory. An old copy must not replace the start that reveals it.
+            // A process without a checked address may be a clone, whose start would lock the real server out.
+            if (!isStartStored && links.isPlaced(said.from())) {
+                isStartStored = true;
                 admission.starts.remember(said.from(), said.start());
             }
             hasReceivedMessages = true;
