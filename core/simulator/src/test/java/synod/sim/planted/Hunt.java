@@ -21,6 +21,7 @@ import synod.sim.world.durability.PowerLosses;
 import synod.sim.world.guarantees.ClientScripts;
 import synod.sim.world.guarantees.GuaranteeWorkload;
 import synod.sim.world.guarantees.Timers;
+import synod.sim.world.identity.FileCrashesTest;
 import synod.sim.world.identity.OperatorErrors;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.migration.MigrationScripts;
@@ -380,5 +381,9 @@ public final class Hunt {
     /** Simulates two clusters and an operator who makes mistakes. */
     public static @Nullable String identity(long seed) {
         return OperatorErrors.run(seed, 0, null).failure();
+    }
+
+    public static @Nullable String fileCrashes(long seed) {
+        return FileCrashesTest.failureOf(seed);
     }
 }

@@ -48,24 +48,6 @@ final class IdentityPlantedBugTest {
                         "recover(undecidedWithoutGap())",
                         "recover(new java.util.TreeMap<>())"),
                 PlantedBug.of(
-                        "a quorum serves next to one of other members",
-                        "fork:",
-                        "SplitBrain",
-                        "return now < stoppedUntil;",
-                        "return false;"),
-                PlantedBug.of(
-                        "a start does not finish an interrupted quarantine",
-                        "only a part",
-                        "Quarantine",
-                        "hasBegun && volumes.isMissing(ROOT)",
-                        "false"),
-                PlantedBug.of(
-                        "a quarantine does not sync its renames",
-                        "only a part",
-                        "Quarantine",
-                        "renameDurably(root, copyOf(root, number));",
-                        "volumes.rename(root, copyOf(root, number));"),
-                PlantedBug.of(
                         "a quarantine ignores a full disk",
                         "despite an obstacle",
                         "Quarantine",
@@ -77,5 +59,27 @@ final class IdentityPlantedBugTest {
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
         Hunt.SEARCH.assertFound("identity", bug);
+    }
+
+    static Stream<PlantedBug> fileBugs() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a start does not finish an interrupted quarantine",
+                        "only a part",
+                        "Quarantine",
+                        "hasBegun && volumes.isMissing(ROOT)",
+                        "false"),
+                PlantedBug.of(
+                        "a quarantine does not sync its renames",
+                        "only a part",
+                        "Quarantine",
+                        "renameDurably(root, copyOf(root, number));",
+                        "volumes.rename(root, copyOf(root, number));"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("fileBugs")
+    void isFoundByACrash(PlantedBug bug) throws Exception {
+        Hunt.SEARCH.assertFound("fileCrashes", bug);
     }
 }

@@ -243,7 +243,7 @@ public final class DataFolder implements AutoCloseable {
                 }
             }
         }
-        boolean wasStandalone = "".equals(MemberFiles.recordedIn(paths.root()));
+        boolean wasStandalone = MemberFiles.isEmptyIn(paths.root());
         return new Ownership(paths.root().toString(), writers, runs, wasStandalone, paths.isHalfRenumbered());
     }
 

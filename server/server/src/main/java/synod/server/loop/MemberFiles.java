@@ -32,6 +32,12 @@ public final class MemberFiles implements MemberLines.Store {
         return Files.exists(file) ? Files.readString(file) : null;
     }
 
+    /** Returns true if a standalone server has written the record. It does not fail on a damaged text, which a repair would replace. */
+    public static boolean isEmptyIn(Path folder) throws IOException {
+        Path file = folder.resolve(NAME);
+        return Files.exists(file) && Files.size(file) == 0;
+    }
+
     /** See {@link NodeLifecycle#readServerLinesFrom}. Any thread may call it. */
     void readLinesFrom(Supplier<@Nullable String> source) {
         currentLines = source;

@@ -23,6 +23,7 @@ import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.Remains;
 import synod.replica.identity.data.Stamp;
 import synod.replica.identity.links.StartHistory;
+import synod.replica.log.UnusableStateException;
 import synod.replica.members.list.ServerList;
 import synod.replica.snapshot.NewState;
 import synod.sim.disk.CrashStyle;
@@ -163,6 +164,9 @@ final class HostFiles implements DataDirectory, Renumbering.Transfer {
 
     @Override
     public StoppedServer read() {
+        if (data.writer == null) {
+            throw new UnusableStateException("the file format is missing");
+        }
         return data.read(JOURNAL);
     }
 

@@ -87,7 +87,7 @@ final class QuarantineChecker {
             throw new ViolationException(host + " has quarantined its data despite an obstacle");
         }
         String logged = String.join("\n", lines);
-        if (!logged.contains(Quarantine.NAME)) {
+        if (!logged.contains(Quarantine.NAME + "/" + files.copies()) && !logged.contains("interrupted quarantine")) {
             throw new ViolationException(host + " has quarantined its data without a line in its log");
         }
         host.world.checker.onQuarantined(host, ended.step, ended.data, logged);

@@ -229,6 +229,7 @@ final class SimHost {
         StartStep next;
         try {
             next = renumbered(decisions.take(step, files));
+            files.volumes.endStep();
         } catch (SimVolumes.InterruptedStepException e) {
             boolean losesPower = world.random.nextBoolean();
             files.volumes.settle(losesPower);

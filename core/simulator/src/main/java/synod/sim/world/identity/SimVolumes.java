@@ -108,6 +108,13 @@ final class SimVolumes implements DataVolumes {
         }
     }
 
+    /** The process can also crash after its last operation, if that has left something to lose. */
+    void endStep() {
+        if (!unsynced.isEmpty()) {
+            mayCrash();
+        }
+    }
+
     /** Ends a step of the start. Without a power loss, the kernel writes the rest. */
     void settle(boolean hasLostPower) {
         if (hasLostPower) {
