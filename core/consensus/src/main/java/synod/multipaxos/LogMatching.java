@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.NodeId;
@@ -52,6 +53,7 @@ public final class LogMatching {
     private final long salt;
     private final TreeMap<NodeId, Comparison> peers = new TreeMap<>();
     private @Nullable Lineage ofSnapshot;
+    private LongSupplier membersVersion;
     private boolean isAllowed;
 
     /** The last watermark of a working quorum with this lineage, and its time. */
@@ -78,12 +80,18 @@ public final class LogMatching {
         this.identityStore = identityStore;
         this.store = store;
         this.isInQuorum = isInQuorum;
+        this.membersVersion = members::slot;
         this.salt = TickRandom.mixed(coin);
     }
 
     /** Takes the lineage of the loaded snapshot. Call it before the first step. */
     public void onSnapshotLoaded(@Nullable Lineage lineage) {
         ofSnapshot = lineage;
+    }
+
+    /** Sets the source of the slot of the last membership change. A host can leave out the changes that only add or drop a learner. */
+    public void takeMembersVersionFrom(LongSupplier source) {
+        membersVersion = source;
     }
 
     /** Lets this replica begin a lineage. All members must understand lineages, and any two prepare quorums must intersect. */
@@ -134,7 +142,7 @@ public final class LogMatching {
             Message.LineageReport report = ofWorkingQuorum(now, peer, settings.longestSilenceNanos());
             if (report != null) {
                 long fork = store.orEmpty().forkSlot(report.lineage());
-                long own = members.slot();
+                long own = membersVersion.getAsLong();
                 long theirs = report.membershipSlot();
                 found.add(new OtherQuorum(peer, theirs > own || theirs >= fork, own > theirs || own >= fork));
             }
@@ -309,7 +317,7 @@ public final class LogMatching {
         LineageNote.Diverged divergence = new LineageNote.Diverged(
                 from,
                 own.forkSlot(report.lineage()),
-                new LineageNote.Branch(own.id(), store.settledUpTo(), members.slot(), isWorking(now)),
+                new LineageNote.Branch(own.id(), store.settledUpTo(), membersVersion.getAsLong(), isWorking(now)),
                 new LineageNote.Branch(
                         report.lineage().id(), report.chosenUpTo(), report.membershipSlot(), report.isWorking()));
         List<NodeId> working = new ArrayList<>();
@@ -395,6 +403,6 @@ public final class LogMatching {
         out.sendAhead(
                 to,
                 new Message.LineageReport(
-                        own, store.settledUpTo(), members.slot(), isWorking(now), refused, wantsAnswer));
+                        own, store.settledUpTo(), membersVersion.getAsLong(), isWorking(now), refused, wantsAnswer));
     }
 }

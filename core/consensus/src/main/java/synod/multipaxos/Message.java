@@ -587,7 +587,7 @@ public sealed interface Message {
      * The lineage of the sender, for a peer that is not known to have the same.
      *
      * @param chosenUpTo the sender knows that every slot up to this one is chosen
-     * @param membershipSlot slot of the newest membership that the sender knows
+     * @param membershipSlot slot of the newest change of the member list that the sender knows
      * @param isWorking true if the sender votes in the quorum of an established leader
      * @param refused the id of the receiver's newer lineage if it contradicts the log of the sender; otherwise null
      * @param wantsAnswer false if this report is an answer

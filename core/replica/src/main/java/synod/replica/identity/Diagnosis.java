@@ -165,9 +165,10 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
     private IdentityStatus diverged(boolean hasQuorum) {
         String cause =
                 "the history of this server has diverged from that of " + IdentityStatus.servers(node.divergedPeers());
-        if (hasQuorum && node.knowsOtherQuorum()) {
+        if (hasQuorum ? node.knowsOtherQuorum() : node.mayStopOtherQuorum()) {
             // The other side may have stopped too, so the advice must not empty both.
-            return new IdentityStatus(State.DIVERGED, cause + ", and both sides have a quorum", Remedy.CHOOSE_CLUSTER);
+            return new IdentityStatus(
+                    State.DIVERGED, cause + ", and the two sides have different members", Remedy.CHOOSE_CLUSTER);
         }
         if (hasQuorum || node.knowsOtherQuorum() || loss.hasOtherQuorum(now)) {
             return new IdentityStatus(State.DIVERGED, cause, Remedy.REJOIN);

@@ -198,14 +198,18 @@ final class ForeignClusters {
                 .filter(seen -> foreign.contains(seen.answer.hello().from()));
     }
 
-    /** Returns true if a foreign voter was out of reach at the bootstrap, has never joined, and has data that the clients may expect. */
+    /**
+     * Returns true if this ensemble was bootstrapped without a foreign voter that has data which the clients may expect. That voter was out
+     * of reach, or it serves under the same member list.
+     */
     private boolean mayHaveRealData(PaxosReplica node) {
-        return node.members().settings().isLenient()
-                && node.members().newestVersion() == 0
-                && answers()
-                        .anyMatch(answer -> !answer.hasMet()
-                                && answer.hello().standing().holdsData()
-                                && wasAbsent(node, answer.hello().from()));
+        boolean mayHaveMissedVoters =
+                node.members().settings().isLenient() && node.members().newestVersion() == 0;
+        return answers()
+                .filter(answer -> !answer.hasMet() && answer.hello().standing().holdsData())
+                .map(LinkOwner.Answer::hello)
+                .anyMatch(said -> (mayHaveMissedVoters && wasAbsent(node, said.from()))
+                        || (!node.membership().contains(said.from()) && removed.servesThisList(said, node)));
     }
 
     /** Below level 5, the bootstrap may have been that of a release that does not record the absent voters. */
@@ -222,20 +226,25 @@ final class ForeignClusters {
                 && !file.membership().isQuorum(voter -> members.indexOf(voter) >= 0 && !foreign.contains(voter));
     }
 
-    /** Lets the links dial the voters of the file that are no members. */
+    /** Lets the links dial the servers of the file that are no members. Observers matter only as a part of a second side. */
     void seek(long now, PaxosReplica node, LinkTable links) {
         SortedMap<NodeId, HostPort> others = new TreeMap<>();
         boolean isCurrent = isFileCurrent(node);
-        if (isCurrent || removed.areRelevant(now, node, links)) {
+        boolean mayBeSplit = removed.areRelevant(now, node, links);
+        if (isCurrent || mayBeSplit) {
             ServerList members = ServerList.of(node.membership());
             file.servers().stream()
-                    .filter(line -> !line.isObserver() && !line.id().equals(self) && members.find(line.id()) == null)
+                    .filter(line -> (mayBeSplit || !line.isObserver())
+                            && !line.id().equals(self)
+                            && members.find(line.id()) == null)
                     .forEach(line -> others.put(line.id(), line.peerAddress()));
         }
         links.seek(others, !isCurrent);
-        removed.retain(others.keySet().stream()
-                .filter(peer -> !isCurrent && !links.isConnected(peer))
-                .toList());
+        removed.retain(
+                now,
+                others.keySet().stream()
+                        .filter(peer -> !isCurrent && !links.isConnected(peer))
+                        .toList());
     }
 
     /** Returns false if commands have overtaken the file. Its addresses may have other owners by now. */

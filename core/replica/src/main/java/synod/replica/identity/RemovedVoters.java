@@ -18,6 +18,9 @@ final class RemovedVoters {
     /** The other side gets the time to stop or yield by its own rules. */
     private static final long GRACE_NANOS = 2 * ForeignClusters.GRACE_NANOS;
 
+    /** A removed machine may never answer again, so its last answer must not stop this server for good. */
+    private static final long SILENCE_NANOS = 10_000_000_000L;
+
     private record Seen(long ensembleId, long firstAt, long lastAt) {
         boolean isLasting() {
             return lastAt - firstAt >= GRACE_NANOS;
@@ -53,19 +56,25 @@ final class RemovedVoters {
 
     void onAnswer(long now, NodeId dialled, PeerHello said, PaxosReplica node) {
         Seen last = serving.remove(dialled);
-        Seen known =
-                last != null && last.ensembleId == said.ensembleId() ? last : new Seen(said.ensembleId(), now, now);
-        int list = said.standing().servedList();
+        Seen known = last != null && last.ensembleId == said.ensembleId() && now - last.lastAt < SILENCE_NANOS
+                ? last
+                : new Seen(said.ensembleId(), now, now);
         // If both sides have stopped, neither may take that for the end of the conflict.
-        boolean counts = list == 0 ? known.isLasting() : list == checksum(withOwnAddress(node), dialled);
+        boolean counts = said.standing().servedList() == 0 ? known.isLasting() : servesThisList(said, node);
         if (counts && said.from().equals(dialled) && said.ensembleId() != node.ensembleId()) {
             serving.put(dialled, new Seen(known.ensembleId, known.firstAt, now));
         }
     }
 
-    /** Forgets the answers of all other servers, because no further answer would correct them. */
-    void retain(List<NodeId> asked) {
+    /** Returns true if the sender of a hello has clients, and the member list of this server. */
+    boolean servesThisList(PeerHello said, PaxosReplica node) {
+        return said.standing().servedList() == checksum(withOwnAddress(node), said.from());
+    }
+
+    /** Forgets old answers, and those of servers that are not asked any more. */
+    void retain(long now, List<NodeId> asked) {
         serving.keySet().retainAll(asked);
+        serving.values().removeIf(seen -> now - seen.lastAt >= SILENCE_NANOS);
     }
 
     /** Returns the value for {@link PeerHello.Standing#servedList}. */

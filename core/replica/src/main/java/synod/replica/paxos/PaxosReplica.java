@@ -86,6 +86,7 @@ public final class PaxosReplica implements Node {
         this.followUp = new FollowUpTick(heartbeatNanos, start.now());
         this.now = start.now();
         this.wallMillis = start.wallMillis();
+        log.core().matching().takeMembersVersionFrom(members::newestVersion);
         log.start(new LogDelivery(parts, () -> now, heapCheck));
     }
 
@@ -347,9 +348,14 @@ public final class PaxosReplica implements Node {
         return List.copyOf(diverged);
     }
 
-    /** Returns true if one of the {@link #divergedPeers} works in a quorum. */
+    /** Returns true if one of the {@link #divergedPeers} has worked in a quorum. */
     public boolean knowsOtherQuorum() {
         return !split.otherSide().isEmpty();
+    }
+
+    /** Returns true if such a quorum lacks a membership change of this server, so that it may have stopped serving. */
+    public boolean mayStopOtherQuorum() {
+        return split.mayStopOtherSide();
     }
 
     /** Returns the log, for its figures. */

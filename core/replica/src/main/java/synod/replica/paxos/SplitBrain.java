@@ -1,5 +1,6 @@
 package synod.replica.paxos;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,13 +18,15 @@ import synod.replica.members.list.ServerList;
  * <p>Only voters count, and servers that have each other in their files. Any other peer may belong to a copy of the ensemble.
  */
 final class SplitBrain {
-    /** Evidence lasts for this time, so that an election on either side does not let the clients back in. */
+    /** Evidence outlasts the divergence by this time, so that an election on either side does not let the clients back in. */
     private static final long EVIDENCE_NANOS = 5_000_000_000L;
+
+    private record Seen(LogMatching.OtherQuorum quorum, long until) {}
 
     private final NodeId self;
     private final PaxosLog log;
     private final MemberChanges members;
-    private final SortedMap<NodeId, Long> seenUntil = new TreeMap<>();
+    private final SortedMap<NodeId, Seen> seen = new TreeMap<>();
     private long stoppedUntil = Long.MIN_VALUE;
 
     SplitBrain(NodeId self, PaxosLog log, MemberChanges members) {
@@ -34,31 +37,50 @@ final class SplitBrain {
 
     /** Returns true if this server must serve no clients. */
     boolean review(long now) {
-        seenUntil.values().removeIf(until -> until <= now);
-        for (LogMatching.OtherQuorum other : log.core().matching().otherQuorums(now)) {
-            NodeId peer = other.voter();
-            if (log.membership().indexOf(peer) >= 0 || listEachOther(peer)) {
-                seenUntil.put(peer, now + EVIDENCE_NANOS);
-                if (other.hasOwnChange() && !(other.lacksChange() && isQuorumOfCommonList(now, peer))) {
+        LogMatching matching = log.core().matching();
+        for (LogMatching.OtherQuorum other : matching.otherQuorums(now)) {
+            if (counts(other)) {
+                seen.put(other.voter(), new Seen(other, now + EVIDENCE_NANOS));
+            }
+        }
+        for (Map.Entry<NodeId, Seen> entry : seen.entrySet()) {
+            LogMatching.OtherQuorum other = entry.getValue().quorum;
+            boolean hasOtherMembers = other.hasOwnChange() || other.lacksChange();
+            // Also if that side has lost its quorum. Otherwise clients would alternate between the two histories.
+            if (hasOtherMembers && matching.isDiverged(now, other.voter())) {
+                entry.setValue(new Seen(other, now + EVIDENCE_NANOS));
+                if (other.hasOwnChange() && !(other.lacksChange() && isQuorumOfCommonList(now, other.voter()))) {
                     stoppedUntil = now + EVIDENCE_NANOS;
                 }
             }
         }
+        seen.values().removeIf(each -> each.until <= now);
         return now < stoppedUntil;
     }
 
     /** Returns the known voters of the other side, whichever side serves. */
     Set<NodeId> otherSide() {
-        return seenUntil.keySet();
+        return seen.keySet();
+    }
+
+    boolean mayStopOtherSide() {
+        return seen.values().stream().anyMatch(each -> each.quorum.lacksChange());
     }
 
     /** Returns when {@link #review} is due at the latest. */
     long deadline() {
         long due = Long.MAX_VALUE;
-        for (long until : seenUntil.values()) {
-            due = Math.min(due, until);
+        for (Seen each : seen.values()) {
+            due = Math.min(due, each.until);
         }
         return due;
+    }
+
+    /** A non-member with another list and a missed change is a stale server, which must not stop the present members. */
+    private boolean counts(LogMatching.OtherQuorum other) {
+        NodeId peer = other.voter();
+        return log.membership().indexOf(peer) >= 0
+                || (other.lacksChange() ? haveCommonList(peer) : listEachOther(peer));
     }
 
     private boolean listEachOther(NodeId peer) {
@@ -74,22 +96,25 @@ final class SplitBrain {
         return one != null && other != null && one.peerAddress().equals(other.peerAddress());
     }
 
-    /** An absent server can be a member of both sides, so only connected ones count. */
-    private boolean isQuorumOfCommonList(long now, NodeId peer) {
+    private boolean haveCommonList(NodeId peer) {
         ServerList own = members.listedBy(self);
         ServerList theirs = members.listedBy(peer);
         return own != null
                 && theirs != null
                 && listEachOther(peer)
-                && own.voters().equals(theirs.voters())
-                && !own.voters().isEmpty()
-                && own.membership().isQuorum(server -> isOnThisSide(now, server));
+                && own.voters().equals(theirs.voters());
+    }
+
+    /** An absent server can be a member of both sides, so only connected ones count. */
+    private boolean isQuorumOfCommonList(long now, NodeId peer) {
+        ServerList own = members.listedBy(self);
+        return own != null && haveCommonList(peer) && own.membership().isQuorum(server -> isOnThisSide(now, server));
     }
 
     private boolean isOnThisSide(long now, NodeId server) {
         return log.membership().indexOf(server) >= 0
                 && members.listedBy(server) != null
-                && !seenUntil.containsKey(server)
+                && !seen.containsKey(server)
                 && !log.core().matching().isDiverged(now, server);
     }
 }

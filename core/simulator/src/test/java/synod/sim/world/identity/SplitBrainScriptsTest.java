@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,14 +20,16 @@ final class SplitBrainScriptsTest {
 
     private IdentityWorld world;
     private Deployment cluster;
+    private String observer = "none";
 
     private void start(MemberPolicy policy, int size, String first) {
         world = new IdentityWorld(1, policy, Durability.Mode.DISK, null);
         cluster = world.deploy("a", size);
         Deployment founders = new Deployment("a", hosts(first));
-        founders.hosts().forEach(host -> host.files.lines = founders.lines());
+        founders.hosts().forEach(host -> host.files.lines = linesOf(first));
         founders.hosts().forEach(SimHost::start);
-        world.await("the bootstrap", 60 * SECOND, founders::isHealthy);
+        world.await(
+                "the bootstrap", 60 * SECOND, () -> founders.hosts().stream().allMatch(SimHost::isServing));
         world.checker.checkEnd(founders);
     }
 
@@ -34,8 +37,15 @@ final class SplitBrainScriptsTest {
         return numbers.chars().mapToObj(digit -> cluster.host(digit - '0')).toList();
     }
 
+    private ServerList linesOf(String numbers) {
+        ServerList voters = Deployment.linesOf(hosts(numbers));
+        return voters.withServers(voters.servers().stream()
+                .map(line -> line.withRole(line.peerAddress().host().equals(observer)))
+                .toList());
+    }
+
     private void change(String from, String to) {
-        ServerList wanted = Deployment.linesOf(hosts(to));
+        ServerList wanted = linesOf(to);
         SimHost asked = hosts(from).get(0);
         world.await("the members " + to, 120 * SECOND, () -> {
             boolean isDone =
@@ -85,6 +95,11 @@ final class SplitBrainScriptsTest {
         "1234, 134, 12, 34, 34, ''"
     })
     void atMostOneQuorumServes(String all, String before, String after, String restored, String later, String serving) {
+        split(all, before, after, restored, later);
+        assertOnlyServing(serving);
+    }
+
+    private void split(String all, String before, String after, String restored, String later) {
         start(MemberPolicy.STRICT, all.length(), all);
         change(all, before);
         List<SimDirectory> backups =
@@ -97,10 +112,7 @@ final class SplitBrainScriptsTest {
         }
         world.pass(10 * SECOND);
         change(restored, later);
-
         writeAndHeal();
-
-        assertOnlyServing(serving);
     }
 
     /** The edited file lets the restored server begin a change of its own. */
@@ -140,25 +152,82 @@ final class SplitBrainScriptsTest {
                 .isFalse();
     }
 
-    /** The removed servers run as a cluster of their own, and then get the first member list again. */
+    /** The removed servers run as a cluster of their own, and then get the first member list again, or keep theirs. */
     @ParameterizedTest
-    @CsvSource({"true, 23", "false, 123"})
-    void minorityStopsOnlyIfRemovedServersServeUnderItsMemberList(boolean hasSameList, String serving) {
+    @CsvSource({"true, true, 1", "true, false, 1", "false, true, 123"})
+    void newClusterOfRemovedServersDoesNotStopTheOneWithTheData(
+            boolean hasSameList, boolean isWritten, String serving) {
         start(MemberPolicy.STRICT, 3, "123");
         change("1", "1");
         Deployment removed = new Deployment("a", hosts("23"));
         removed.hosts().forEach(host -> host.files.lines = removed.lines());
         removed.hosts().forEach(Mistakes::empty);
         world.await("the second cluster", 60 * SECOND, removed::isHealthy);
-        world.checker.checkEnd(removed);
+        if (isWritten) {
+            world.checker.checkEnd(removed);
+        }
 
         removed.hosts().forEach(host -> host.files.lines = hasSameList ? cluster.lines() : removed.lines());
         removed.hosts().forEach(SimHost::restart);
-        world.pass(30 * SECOND);
 
+        assertThat(world.passUntil(30 * SECOND, () -> !cluster.host(1).isServing()))
+                .isFalse();
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(serving));
-        assertThat(cluster.hosts()).allMatch(host -> host.files.copies() == 0);
-        removed.hosts().forEach(Mistakes::empty);
-        world.await("the end of the conflict", 10 * SECOND, cluster.host(1)::isServing);
+    }
+
+    @Test
+    void minorityStopsWhileRemovedServersServeAnotherTimelineWithoutIt() {
+        start(MemberPolicy.STRICT, 3, "123");
+        change("1", "1");
+        hosts("23").forEach(host -> host.isIsolated = true);
+        world.await(
+                "the recovery",
+                60 * SECOND,
+                () -> cluster.host(2).files.copies() > 0 || Remedies.recover(cluster.host(2)));
+        world.pass(15 * SECOND);
+        change("2", "23");
+
+        writeAndHeal();
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("23"));
+        hosts("23").forEach(host -> host.stop(CrashStyle.KEPT));
+        world.await("the end of the conflict", 15 * SECOND, cluster.host(1)::isServing);
+    }
+
+    @Test
+    void stoppedSideStaysStoppedIfTheOtherOneLosesItsQuorum() {
+        split("123", "1", "23", "1", "1");
+
+        cluster.host(3).stop(CrashStyle.KEPT);
+
+        assertThat(world.passUntil(30 * SECOND, cluster.host(1)::isServing)).isFalse();
+        assertThat(cluster.host(2).status().remedy()).isEqualTo(IdentityStatus.Remedy.CHOOSE_CLUSTER);
+    }
+
+    @Test
+    void observerStopsWithItsSide() {
+        observer = "a4";
+        split("1234", "234", "1", "234", "234");
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1"));
+    }
+
+    @Test
+    void cloneOfARemovedServerDoesNotLockItOut() {
+        start(MemberPolicy.STRICT, 3, "123");
+        change("1", "12");
+        SimHost removed = cluster.host(3);
+        removed.stop(CrashStyle.KEPT);
+        world.pass(30 * SECOND);
+        SimHost clone = world.deploy("b", 3).host(3);
+        clone.files.lines = Deployment.linesOf(List.of(cluster.host(1), cluster.host(2), clone));
+        Mistakes.replaceData(clone, removed.files.data.copy());
+        world.pass(5 * SECOND);
+        clone.stop(CrashStyle.KEPT);
+
+        removed.start();
+        change("1", "123");
+
+        world.await("the return", 30 * SECOND, cluster::isHealthy);
+        assertThat(removed.files.copies()).isZero();
     }
 }
