@@ -58,10 +58,8 @@ public sealed interface LineageNote extends Note {
             LogLine line;
             if (other.isWorking && other.membershipSlot != own.membershipSlot) {
                 line = LogLine.error(
-                        "{}. The other side has a quorum of other members. If this lasts, stop the servers of one side, move"
-                                + " their data away, and start them empty. See {}",
-                        cause(),
-                        MANUAL);
+                        "{}. The other side has a quorum of other members. If this lasts, choose one side: see \"Split brain after a rollback\" in docs/operate/data.md",
+                        cause());
             } else if (own.isWorking) {
                 line = LogLine.warn("{}. This server has a quorum, and ignores the other one", cause());
             } else {

@@ -108,14 +108,15 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
             return new IdentityStatus(State.FOREIGN, ForeignClusters.cause(foreign.voters()), Remedy.CHOOSE_CLUSTER);
         }
         Status status = node.status();
+        boolean hasPrevailed = hasQuorum && node.mayStopOtherQuorum() && !node.isOvertaken();
         // No quorum can add a server that has diverged from it.
         if (!status.serving()
-                && !node.knowsOtherQuorum()
+                && (hasPrevailed || !node.knowsOtherQuorum())
                 && (node.members().isRemoved() || node.members().isUnlisted())) {
             return new IdentityStatus(
                     State.NON_MEMBER, "this server was removed, or has not been added yet", Remedy.ADD_MEMBER);
         }
-        if (!status.serving() && !node.divergedPeers().isEmpty()) {
+        if (!status.serving() && !hasPrevailed && !node.divergedPeers().isEmpty()) {
             return diverged(hasQuorum);
         }
         // A server that fetches a snapshot sees no new slot chosen, but a leader without a quorum would have stepped
@@ -168,7 +169,7 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
         if (hasQuorum ? node.knowsOtherQuorum() : node.mayStopOtherQuorum()) {
             // The other side may have stopped too, so the advice must not empty both.
             return new IdentityStatus(
-                    State.DIVERGED, cause + ", and the two sides have different members", Remedy.CHOOSE_CLUSTER);
+                    State.DIVERGED, cause + ", and the two sides have different members", Remedy.CHOOSE_SIDE);
         }
         if (hasQuorum || node.knowsOtherQuorum() || loss.hasOtherQuorum(now)) {
             return new IdentityStatus(State.DIVERGED, cause, Remedy.REJOIN);

@@ -65,6 +65,8 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
         CHOOSE_CLUSTER(
                 "If a server line is wrong, correct it and restart this server. Otherwise choose the ensemble whose data stays. Stop the"
                         + " other servers, move the directory synod out of their dataDir and dataLogDir, and start them"),
+        CHOOSE_SIDE(
+                "Keep one side, usually the one that serves clients, and empty the servers of the discarded side: see \"Split brain after a rollback\" in docs/operate/data.md"),
         RECOVER(
                 "Put the lost data directories back, or run synod recover quorum against the server whose data is to stay"),
         COMPARE_SEEDS(

@@ -1,6 +1,7 @@
 package synod.replica.identity;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import synod.kernel.NodeId;
@@ -38,8 +39,9 @@ final class RemovedVoters {
 
     /** Returns those that serve another ensemble under the member list of this server. */
     List<NodeId> foreign() {
-        return serving.keySet().stream()
-                .filter(peer -> serving.get(peer).isLasting())
+        return serving.entrySet().stream()
+                .filter(entry -> entry.getValue().isLasting())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 

@@ -66,6 +66,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     private PeerHello.Standing standing = new PeerHello.Standing(ClusterId.UNKNOWN, true, false);
     private boolean isReviewPlanned;
     private boolean isHeld;
+    private boolean wasOvertaken;
     private boolean isStopping;
     private String logged = "";
     private long loggedAt;
@@ -214,6 +215,12 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         }
         IdentityStatus status = facts.status();
         report(facts.now(), status);
+        if (wasOvertaken && !node.isOvertaken()) {
+            loop.log(
+                    LogLine.warn(
+                            "the other side of the split brain no longer stops this server, so it may serve its own history again. If that history is to be discarded, stop this server"));
+        }
+        wasOvertaken = node.isOvertaken();
         boolean isHealthy = status.state() == State.VOTING || status.state() == State.OBSERVING;
         if (!isHealthy || node.log().membershipSlot() != node.log().newestMembershipSlot()) {
             planReview();
@@ -224,7 +231,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     private void report(long now, IdentityStatus status) {
         boolean needsAdmin = status.state() == State.FOREIGN
                 || status.state() == State.STUCK
-                || (status.state() == State.DIVERGED && status.remedy() == Remedy.CHOOSE_CLUSTER);
+                || status.remedy() == Remedy.CHOOSE_SIDE;
         boolean isUnexplained = status.remedy() == Remedy.INVESTIGATE || status.remedy() == Remedy.COMPARE_SEEDS;
         explainedAt = isUnexplained ? explainedAt : now;
         // After the last voter has connected, the election needs a moment.

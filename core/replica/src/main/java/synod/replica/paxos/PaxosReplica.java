@@ -358,6 +358,11 @@ public final class PaxosReplica implements Node {
         return split.mayStopOtherSide();
     }
 
+    /** Returns true if this server leaves the clients to such a quorum. */
+    public boolean isOvertaken() {
+        return split.isStopped(now);
+    }
+
     /** Returns the log, for its figures. */
     public PaxosLog log() {
         return log;

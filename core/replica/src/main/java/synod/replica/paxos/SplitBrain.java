@@ -55,6 +55,10 @@ final class SplitBrain {
             }
         }
         seen.values().removeIf(each -> each.until <= now);
+        return isStopped(now);
+    }
+
+    boolean isStopped(long now) {
         return now < stoppedUntil;
     }
 

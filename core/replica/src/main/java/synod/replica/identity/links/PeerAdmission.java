@@ -33,6 +33,7 @@ final class PeerAdmission {
     private final Membership configured;
     private final @Nullable HostPort ownLine;
     private final SortedMap<NodeId, PeerLink> links;
+    private final List<NodeId> listed;
     private final LinkOwner owner;
     private final LinkHost host;
     private final Scheduler loop;
@@ -49,6 +50,7 @@ final class PeerAdmission {
         this.host = host;
         this.loop = loop;
         this.incarnation = loop.coin() | 1;
+        this.listed = List.copyOf(setup.listed().keySet());
         this.ownLine = setup.listed().get(self);
     }
 
@@ -104,9 +106,7 @@ final class PeerAdmission {
     /** The address of a removed server may have any owner, so only a second quorum of this log gets a link there. */
     boolean wantsLink(NodeId dialled, PeerHello said) {
         PeerLink link = links.get(dialled);
-        return link != null
-                && (!link.dialsRemoved
-                        || (said.ensembleId() == ensembleId() && said.standing().hasQuorum()));
+        return link != null && (!link.dialsRemoved || hasQuorumOfThisLog(said));
     }
 
     /** Returns true if a process names the number of a member, and has not shown that it is at the address of that member. */
@@ -164,9 +164,18 @@ final class PeerAdmission {
     }
 
     /** Returns true if a connection must end, because it could only use the place that another one has left among the learners. */
-    boolean isLeftover(NodeId peer) {
-        PeerLink link = links.get(peer);
-        return link != null && link.isUnplaced && link.address == null && owner.isLeftover(peer);
+    boolean isLeftover(PeerHello said) {
+        PeerLink link = links.get(said.from());
+        return link != null && link.isUnplaced && link.address == null && wouldInheritPlace(said);
+    }
+
+    /** A listed server with a quorum of this log has the data already. It may be the other side of a split brain, which must not wait. */
+    private boolean wouldInheritPlace(PeerHello said) {
+        return owner.isLeftover(said.from()) && !(listed.contains(said.from()) && hasQuorumOfThisLog(said));
+    }
+
+    private boolean hasQuorumOfThisLog(PeerHello said) {
+        return said.ensembleId() == ensembleId() && said.standing().hasQuorum();
     }
 
     /** Returns the reason to refuse a peer, as the end of a log line, or null. */
@@ -224,7 +233,7 @@ final class PeerAdmission {
             return "belongs to another ensemble (" + Long.toHexString(said.ensembleId()) + ", not "
                     + Long.toHexString(own) + "): correct the dataDir of one of the two";
         }
-        if (!isExpected(said.from()) && owner.isLeftover(said.from())) {
+        if (!isExpected(said.from()) && wouldInheritPlace(said)) {
             return "is no member, and the number " + said.from().value()
                     + " was in use a moment ago. It can connect again in some seconds";
         }

@@ -187,7 +187,7 @@ public final class PeerChannel {
         if (!isOpen || said == null || isForeign(said)) {
             return;
         }
-        if (admission.isLeftover(said.from())) {
+        if (admission.isLeftover(said)) {
             drop();
         } else if (isUnverified) {
             onUnverifiedMessage(said, message);

@@ -109,7 +109,7 @@ final class Remedies {
                         || wipe(cluster.hosts().stream()
                                 .filter(each -> each.status().remedy() == remedy)
                                 .toList());
-            case CHOOSE_CLUSTER -> correctLines() || chooseCluster();
+            case CHOOSE_CLUSTER, CHOOSE_SIDE -> correctLines() || chooseCluster();
         };
     }
 

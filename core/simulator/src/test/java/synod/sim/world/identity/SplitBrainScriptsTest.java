@@ -201,7 +201,7 @@ final class SplitBrainScriptsTest {
         cluster.host(3).stop(CrashStyle.KEPT);
 
         assertThat(world.passUntil(30 * SECOND, cluster.host(1)::isServing)).isFalse();
-        assertThat(cluster.host(2).status().remedy()).isEqualTo(IdentityStatus.Remedy.CHOOSE_CLUSTER);
+        assertThat(cluster.host(2).status().remedy()).isEqualTo(IdentityStatus.Remedy.CHOOSE_SIDE);
     }
 
     @Test
@@ -229,5 +229,22 @@ final class SplitBrainScriptsTest {
 
         world.await("the return", 30 * SECOND, cluster::isHealthy);
         assertThat(removed.files.copies()).isZero();
+    }
+
+    @Test
+    void restoredServerStopsAtOnceAlthoughItsRemovedPeersStillCountAsLearners() {
+        start(MemberPolicy.STRICT, 3, "123");
+        change("1", "1");
+        SimHost restored = cluster.host(1);
+        SimDirectory backup = restored.files.data.copy();
+        change("1", "23");
+        world.checker.onCopyUsed();
+        restored.isIsolated = true;
+        Mistakes.replaceData(restored, backup);
+        world.await("the old history", 10 * SECOND, restored::isServing);
+
+        restored.isIsolated = false;
+
+        world.await("the stop", 4 * SECOND, () -> !restored.isServing());
     }
 }
