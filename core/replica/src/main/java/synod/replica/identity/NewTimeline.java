@@ -1,15 +1,18 @@
 package synod.replica.identity;
 
+import java.util.ArrayList;
 import java.util.List;
 import synod.journal.Disk;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
 import synod.kernel.ByteWriter;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.Lineage;
 import synod.multipaxos.NodeNumbers;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
@@ -64,11 +67,14 @@ public final class NewTimeline {
                 state,
                 new SnapshotHeader(first.membership(), logState.toBytes(), identity.ensembleId(), cluster),
                 SnapshotStore.open(snapshots));
-        writeJournal(
-                journalDisk,
-                settings.withIdentity(identity.diskId()),
-                new Record.Identified(identity),
-                new Record.ChosenUpTo(first.slot(), first.slot()));
+        List<Record> records = new ArrayList<>(
+                List.of(new Record.Identified(identity), new Record.ChosenUpTo(first.slot(), first.slot())));
+        if (state.featureLevel() >= FeatureLevel.FIFTH) {
+            // The survivor elects itself at once. Without a lineage, a restored copy of these files would repeat that
+            // ballot.
+            records.add(new Record.Adopted(Lineage.EMPTY, List.of()));
+        }
+        writeJournal(journalDisk, settings.withIdentity(identity.diskId()), records.toArray(new Record[0]));
     }
 
     /** Returns true if data may continue under another number, because its server has all of it and was the only voter. */
