@@ -72,4 +72,9 @@ public final class ReadBarrier {
     public void confirm(long confirmedSlot) {
         slot = confirmedSlot;
     }
+
+    /** Takes the answer to a later question, if that is lower. */
+    void lowerTo(long later) {
+        slot = Math.min(slot, later);
+    }
 }

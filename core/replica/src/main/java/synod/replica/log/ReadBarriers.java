@@ -127,9 +127,22 @@ public final class ReadBarriers {
      * @return the token for {@link #forget}
      */
     public long askOnce(long[] sessions, LongConsumer answer) {
-        asked.put(++lastToken, answer);
-        ask(lastToken, true, sessions);
-        return lastToken;
+        long token = ++lastToken;
+        asked.put(token, slot -> {
+            lowerOpening(token, slot);
+            answer.accept(slot);
+        });
+        ask(token, true, sessions);
+        return token;
+    }
+
+    /** A disk rollback can shorten the log. An idle ensemble would then never reach the slot that a start waits for. */
+    private void lowerOpening(long token, long slot) {
+        for (ReadBarrier barrier : confirmed) {
+            if (barrier.opensService && barrier.token < token && slot >= 0) {
+                barrier.lowerTo(slot);
+            }
+        }
     }
 
     /** Ignores further answers to a question. */
