@@ -25,6 +25,9 @@ final class EmptyPeersProbe extends Probe {
     /** Only a server without an ensemble accepts this id. */
     private final long inventedId;
 
+    /** Names the file that keeps the data of an interrupted {@link Renumbering} through a wipe; otherwise empty. */
+    private final String savedState;
+
     private final boolean isEmpty;
     private final boolean mayYield;
     private final SortedSet<NodeId> missing;
@@ -33,6 +36,9 @@ final class EmptyPeersProbe extends Probe {
     EmptyPeersProbe(DataDirectory data, long inventedId, boolean isEmpty, boolean mayYield) {
         super(data);
         this.inventedId = inventedId;
+        this.savedState = data.volumes().exists(Renumbering.STATE)
+                ? ". To empty this server, also move " + data.volumes().nameOf(Renumbering.STATE) + " away"
+                : "";
         this.isEmpty = isEmpty;
         this.mayYield = mayYield;
         this.missing = new TreeSet<>(lines.voters());
@@ -67,7 +73,7 @@ final class EmptyPeersProbe extends Probe {
                 ? Diagnosis.ofMissing(State.PROBING, cause, List.copyOf(missing), links(), Remedy.START_VOTERS)
                 : new IdentityStatus(
                         State.PROBING,
-                        cause + "These have data: " + IdentityStatus.servers(foreign),
+                        cause + "These have data: " + IdentityStatus.servers(foreign) + savedState,
                         Remedy.CHOOSE_CLUSTER);
     }
 

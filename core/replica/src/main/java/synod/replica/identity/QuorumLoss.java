@@ -84,7 +84,7 @@ final class QuorumLoss {
     }
 
     void onReport(long now, NodeId from, PeerMessage.CopyReport report, PaxosReplica node) {
-        changedAt = report.equals(of(now, from)) ? changedAt : now;
+        changedAt = report.equals(of(now, from)) || node.membership().indexOf(from) < 0 ? changedAt : now;
         reports.put(from, new Received(report, now));
         if (report.hasQuorum()) {
             onOtherQuorum(now);
@@ -117,7 +117,7 @@ final class QuorumLoss {
         return hadQuorum ? 0 : now - ownQuorumAt;
     }
 
-    /** Returns the time without a quorum in which no other copy has changed. */
+    /** Returns the time without a quorum in which the copy of no other voter has changed. */
     long stalledNanos(long now) {
         return Math.min(lostNanos(now), now - changedAt);
     }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import synod.replica.identity.IdentityStatus.Remedy;
 import synod.replica.identity.IdentityStatus.State;
 import synod.replica.identity.RecoveryPreview;
+import synod.replica.identity.Renumbering;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.identity.data.DataCheck;
 import synod.replica.paxos.PaxosReplica;
@@ -106,6 +107,7 @@ final class Remedies {
                                 && wipe(List.of(host)));
             case REJOIN ->
                 correctLines()
+                        || wipe(namesakesOf(host))
                         || wipe(cluster.hosts().stream()
                                 .filter(each -> each.status().remedy() == remedy)
                                 .toList());
@@ -200,6 +202,9 @@ final class Remedies {
 
     private boolean wipe(List<SimHost> hosts) {
         hosts.forEach(host -> world.checker.onStopping(host, "it is advised to give up its data"));
+        hosts.stream()
+                .filter(host -> host.status().reason().contains(Renumbering.STATE.path()))
+                .forEach(host -> host.files.volumes.moveAway(Renumbering.STATE));
         hosts.forEach(Mistakes::empty);
         return !hosts.isEmpty();
     }

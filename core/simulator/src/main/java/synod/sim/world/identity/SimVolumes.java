@@ -129,6 +129,11 @@ final class SimVolumes implements DataVolumes {
         change(place, new Entry("", data));
     }
 
+    /** The operator takes a file away. */
+    void moveAway(Place file) {
+        set(file, null);
+    }
+
     SimDirectory dataAt(Place place) {
         return Objects.requireNonNull(Objects.requireNonNull(find(place)).data);
     }

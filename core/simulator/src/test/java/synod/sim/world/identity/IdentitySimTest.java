@@ -101,6 +101,17 @@ final class IdentitySimTest {
         assertThat(OperatorErrors.run(seed, 0, UP_TO_REMOVALS, null).failure()).isNull();
     }
 
+    /**
+     * A namesake holds a number; a start waits for a slot that was rolled back; a new timeline is rolled back to its first files; a
+     * non-member keeps rejoining stuck voters; a half renumbered server is wiped.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {602_649, 604_323, 611_283, 612_468, 612_568})
+    void interruptedStartsEndInOneCluster(long seed) {
+        List<Mistakes.Kind> kinds = List.copyOf(EnumSet.range(Mistakes.Kind.CRASH, Mistakes.Kind.BLOCK_QUARANTINE));
+        assertThat(OperatorErrors.run(seed, 0, kinds, null).failure()).isNull();
+    }
+
     @Test
     void aSeedRepeatsItsRun() {
         assertThat(OperatorErrors.run(7, 0, null)).isEqualTo(OperatorErrors.run(7, 0, line -> {}));
