@@ -1,7 +1,7 @@
 package synod.sim.host;
 
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import synod.replica.wire.quorum.ElectionHello;
 
 /** The connections between election ports. A message passes only after the hellos that real servers exchange. */
 final class SimElectionPorts {
-    private record Port(ElectionPeers peers, SortedSet<NodeId> connected) {}
+    private record Port(ElectionPeers peers, Set<NodeId> connected) {}
 
     private final SortedMap<NodeId, Port> ports = new TreeMap<>();
 
@@ -43,7 +43,7 @@ final class SimElectionPorts {
 
     private Port portOf(SimServer server) {
         return ports.computeIfAbsent(server.id, id -> {
-            SortedSet<NodeId> connected = new TreeSet<>();
+            Set<NodeId> connected = new TreeSet<>();
             return new Port(new ElectionPeers(id, peer -> lineOf(server, peer), connected::remove), connected);
         });
     }
