@@ -18,8 +18,8 @@ import synod.sim.disk.CrashStyle;
 final class SplitBrainScriptsTest {
     private static final long SECOND = IdentityWorld.SECOND;
 
-    private IdentityWorld world;
-    private Deployment cluster;
+    private IdentityWorld world = new IdentityWorld(1, MemberPolicy.STRICT, Durability.Mode.DISK, null);
+    private Deployment cluster = new Deployment("a", List.of());
     private String observer = "none";
 
     private void start(MemberPolicy policy, int size, String first) {
