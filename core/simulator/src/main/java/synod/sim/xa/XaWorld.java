@@ -68,23 +68,33 @@ public final class XaWorld {
 
     /** Runs a seed. */
     public static Result run(long seed, Consumer<String> trace) {
+        return run(seed, trace, XaWorld::actWithFaults);
+    }
+
+    /** Runs a script in place of the period with faults. */
+    static Result runScript(long seed, Consumer<XaWorld> script) {
+        return run(seed, line -> {}, world -> {
+            world.isQuiet = true;
+            script.accept(world);
+        });
+    }
+
+    private static Result run(long seed, Consumer<String> trace, Consumer<XaWorld> firstPeriod) {
         XaWorld world = new XaWorld(seed, trace);
         String failure = null;
         try {
-            world.run();
+            world.run(firstPeriod);
         } catch (InvariantViolationException | AssertionError e) {
             failure = e.toString();
         }
         return new Result(failure, world.events, world.fingerprint, world.counts);
     }
 
-    private void run() {
+    private void run(Consumer<XaWorld> firstPeriod) {
         for (int i = 0; i < 3; i++) {
             managers.add(new SimulatedJta(this, "m" + i));
         }
-        for (int i = 0; i < ACTIVITIES; i++) {
-            act();
-        }
+        firstPeriod.accept(this);
         isQuiet = true;
         while (!delayed.isEmpty()) {
             deliver();
@@ -96,6 +106,12 @@ public final class XaWorld {
         managers.forEach(manager -> endSession(manager.session()));
         execute(new RegistryCommand.Sweep(), 0);
         checker.checkEnd(entries());
+    }
+
+    private void actWithFaults() {
+        for (int i = 0; i < ACTIVITIES; i++) {
+            act();
+        }
     }
 
     /** Lets other activities run in the middle of a call. */

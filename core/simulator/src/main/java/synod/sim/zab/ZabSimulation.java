@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MajorityQuorums;
@@ -71,11 +72,15 @@ public final class ZabSimulation {
                 checker,
                 trace,
                 members(voters, observers),
-                ZabSettings.tiny().withReconfiguration(changeInterval > 0),
+                ZabSettings.tiny().withReconfiguration(changesMembers()),
                 3 << random.nextInt(7));
         for (int number = 1; number <= servers; number++) {
             nodes.add(new ZabNode(shared, number, streams.split()));
         }
+    }
+
+    private boolean changesMembers() {
+        return changeInterval > 0 || settings.changesMembership();
     }
 
     private static Membership members(int voters, int observers) {
@@ -93,10 +98,15 @@ public final class ZabSimulation {
      * @param sink receives the readable trace; {@link TraceSink#NONE} is faster
      */
     public static LogRun run(LogSimulationSettings settings, long seed, TraceSink sink) {
+        return run(settings, seed, sink, simulation -> {});
+    }
+
+    /** Runs a script between the start of the servers and the usual phases. */
+    static LogRun run(LogSimulationSettings settings, long seed, TraceSink sink, Consumer<ZabSimulation> script) {
         ZabSimulation simulation = new ZabSimulation(settings, seed, sink);
         Throwable failure = null;
         try {
-            simulation.run();
+            simulation.run(script);
         } catch (RuntimeException | StackOverflowError e) {
             failure = e;
         }
@@ -111,15 +121,20 @@ public final class ZabSimulation {
                 simulation.trace.hash());
     }
 
-    private void run() {
+    private void run(Consumer<ZabSimulation> script) {
         nodes.forEach(ZabNode::start);
-        queue.at(SECOND / 10, this::addOperation);
-        queue.at(SECOND / 10, this::addFault);
+        script.accept(this);
+        queue.at(queue.now() + SECOND / 10, this::addOperation);
+        queue.at(queue.now() + SECOND / 10, this::addFault);
         runUntil(settings.safetySeconds() * SECOND, () -> false);
         checkLiveness();
     }
 
-    private boolean runUntil(long time, BooleanSupplier isDone) {
+    List<ZabNode> nodes() {
+        return nodes;
+    }
+
+    boolean runUntil(long time, BooleanSupplier isDone) {
         while (!isDone.getAsBoolean()) {
             if (queue.next() > time) {
                 return false;
@@ -210,7 +225,7 @@ public final class ZabSimulation {
         faults.end();
         network.partition(0, false);
         // An open change needs a quorum of the old and of the new voters.
-        int spare = changeInterval > 0 ? 0 : (voters - 1) / 2;
+        int spare = changesMembers() ? 0 : (voters - 1) / 2;
         for (int i = 0; i < spare; i++) {
             stopped |= random.nextBoolean() ? 1L << random.nextInt(voters) : 0;
         }
