@@ -126,7 +126,6 @@
     <test.groups></test.groups>
     <synod.worlds>100</synod.worlds>
     <synod.seeds>100</synod.seeds>
-    <synod.search>false</synod.search>
     <synod.it.archive>false</synod.it.archive>
     <synod.it.kills>1</synod.it.kills>
     <synod.it.processes>1</synod.it.processes>
@@ -207,7 +206,6 @@
         <site.skip>false</site.skip>
         <synod.worlds>1000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
-        <synod.search>true</synod.search>
         <synod.it.archive>true</synod.it.archive>
         <synod.it.kills>20</synod.it.kills>
         <!-- Tests with real processes wait for timeouts much of the time. -->
@@ -694,7 +692,6 @@
               <jazzer.instrument>synod.wire.**,synod.replica.wire.**,synod.kernel.**,synod.server.net.FrameCutter**</jazzer.instrument>
               <synod.worlds>${synod.worlds}</synod.worlds>
               <synod.seeds>${synod.seeds}</synod.seeds>
-              <synod.search>${synod.search}</synod.search>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -57,7 +57,8 @@ final class CorePlantedBugTest {
                                 "multipaxos.Acceptor",
                                 "        if (ballot.isBelow(promised)) {\n            throw LogRule.PROMISE_KEPT.broken(\"promised \" + promised + \", would accept",
                                 "        if (ballot.isBelow(Ballot.ZERO)) {\n            throw LogRule.PROMISE_KEPT.broken(\"promised \" + promised + \", would accept")
-                        .and("PrepareHandler", "ballot.isBelow(known)", "ballot.isBelow(Ballot.ZERO)"),
+                        .and("PrepareHandler", "ballot.isBelow(known)", "ballot.isBelow(Ballot.ZERO)")
+                        .inScript("deposedLeaderReturns"),
                 PlantedBug.of(
                         "a candidate does not learn of what was accepted",
                         "P2a:",

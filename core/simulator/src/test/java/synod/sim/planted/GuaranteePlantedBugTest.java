@@ -144,12 +144,11 @@ final class GuaranteePlantedBugTest {
     private static List<PlantedBug> ofLocalSessions() {
         return List.of(
                 bug(
-                                "a local session returns before its lost write",
-                                Guarantee.NO_LATE_WRITE,
-                                "SessionHandshake",
-                                "log.pendingBytes() > 0",
-                                "false")
-                        .atLevelFour(),
+                        "a local session returns before its lost write",
+                        Guarantee.NO_LATE_WRITE,
+                        "SessionHandshake",
+                        "log.pendingBytes() > 0",
+                        "false"),
                 bug(
                                 "the write of a refused local session lands",
                                 Guarantee.NO_LATE_WRITE,

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.check.FaultEpisode;
 import synod.check.FaultEpisode.Kind;
 import synod.kernel.InvariantViolationException;
+import synod.sim.multipaxos.LogScripts;
 import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
@@ -16,6 +17,7 @@ import synod.sim.world.all.CombinedWorld;
 import synod.sim.world.all.WorkloadKind;
 import synod.sim.world.all.WorldShape;
 import synod.sim.world.conditions.BadDays;
+import synod.sim.world.conditions.DiskScripts;
 import synod.sim.world.conditions.LastingFaultScripts;
 import synod.sim.world.durability.PowerLosses;
 import synod.sim.world.guarantees.ClientScripts;
@@ -25,6 +27,7 @@ import synod.sim.world.identity.FileCrashesTest;
 import synod.sim.world.identity.OperatorErrors;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.migration.MigrationScripts;
+import synod.sim.world.migration.SwitchScripts;
 import synod.sim.world.mirror.MirrorScripts;
 import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.mirror.SiteLockWorld;
@@ -33,7 +36,9 @@ import synod.sim.world.overload.OverloadWorkload;
 import synod.sim.world.rollback.Rollbacks;
 import synod.sim.world.upgrade.MixedLevelWorld;
 import synod.sim.world.zookeeper.WorldRun;
+import synod.sim.xa.XaScripts;
 import synod.sim.xa.XaWorld;
+import synod.sim.zab.ZabScripts;
 import synod.sim.zab.ZabSimulation;
 import synod.sim.zab.ZabWorld;
 import synod.testkit.planted.BugSearch;
@@ -385,5 +390,79 @@ public final class Hunt {
 
     public static @Nullable String fileCrashes(long seed) {
         return FileCrashesTest.failureOf(seed);
+    }
+
+    // Scripts that mutants name with inScript.
+
+    public static @Nullable String deposedLeaderReturns(long seed) {
+        return LogScripts.deposedLeaderReturns(seed);
+    }
+
+    public static @Nullable String replacedVoterCampaigns(long seed) {
+        return LogScripts.replacedVoterCampaigns(seed);
+    }
+
+    public static @Nullable String votersGrowDuringRecovery(long seed) {
+        return LogScripts.votersGrowDuringRecovery(seed);
+    }
+
+    public static @Nullable String lateMembership(long seed) {
+        return LogScripts.lateMembership(seed);
+    }
+
+    public static @Nullable String newVoterMissesTheBallot(long seed) {
+        return LogScripts.newVoterMissesTheBallot(seed);
+    }
+
+    public static @Nullable String demotedFollowerIsNeeded(long seed) {
+        return ZabScripts.demotedFollowerIsNeeded(seed);
+    }
+
+    public static @Nullable String takeoverOfManyBranches(long seed) {
+        return XaScripts.takeoverOfManyBranches(seed);
+    }
+
+    public static @Nullable String lateSettlement(long seed) {
+        return XaScripts.lateSettlement(seed);
+    }
+
+    public static @Nullable String takeoverAfterLostAnswer(long seed) {
+        return XaScripts.takeoverAfterLostAnswer(seed);
+    }
+
+    public static @Nullable String snapshotWithoutSpace(long seed) {
+        return DiskScripts.snapshotWithoutSpace(seed);
+    }
+
+    public static @Nullable String lostVotesBeforeElection(long seed) {
+        return DiskScripts.lostVotesBeforeElection(seed);
+    }
+
+    public static @Nullable String onlySnapshotIsDamaged(long seed) {
+        return DiskScripts.onlySnapshotIsDamaged(seed);
+    }
+
+    public static @Nullable String emptyDiskMeetsLaggingServer(long seed) {
+        return SwitchScripts.emptyDiskMeetsLaggingServer(seed);
+    }
+
+    public static @Nullable String switchWithoutQuorum(long seed) {
+        return SwitchScripts.switchWithoutQuorum(seed);
+    }
+
+    public static @Nullable String lateBatch(long seed) {
+        return MirrorScripts.lateBatch(seed);
+    }
+
+    public static @Nullable String recordWithoutSpace(long seed) {
+        return DiskScripts.recordWithoutSpace(seed);
+    }
+
+    public static @Nullable String importedDiskMeetsLaggingServer(long seed) {
+        return SwitchScripts.importedDiskMeetsLaggingServer(seed);
+    }
+
+    public static @Nullable String tornVote(long seed) {
+        return DiskScripts.tornVote(seed);
     }
 }

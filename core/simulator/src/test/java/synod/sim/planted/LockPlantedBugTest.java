@@ -73,12 +73,11 @@ final class LockPlantedBugTest {
     private static Stream<PlantedBug> ofFences() {
         return Stream.of(
                 PlantedBug.of(
-                                "a fence does not grow when its lock ends",
-                                "write of a former holder",
-                                "LockTable",
-                                "if (!isSame) {",
-                                "if (!isSame && after != null) {")
-                        .atLevelFour(),
+                        "a fence does not grow when its lock ends",
+                        "write of a former holder",
+                        "LockTable",
+                        "if (!isSame) {",
+                        "if (!isSame && after != null) {"),
                 PlantedBug.of(
                                 "a fence is tested on arrival",
                                 "write of a former holder",
@@ -125,12 +124,11 @@ final class LockPlantedBugTest {
                         "lease.extend(now, table.cell().stretch());",
                         "lease.untilNanos = now;"),
                 PlantedBug.of(
-                                "a client counts the waiting time twice",
-                                "while another holds it",
-                                MASTER,
-                                "lease.untilNanos - lease.keepAlive.arrivedNanos",
-                                "lease.untilNanos + askedNanos - 2 * lease.keepAlive.arrivedNanos")
-                        .atLevelFour(),
+                        "a client counts the waiting time twice",
+                        "while another holds it",
+                        MASTER,
+                        "lease.untilNanos - lease.keepAlive.arrivedNanos",
+                        "lease.untilNanos + askedNanos - 2 * lease.keepAlive.arrivedNanos"),
                 PlantedBug.of(
                                 "a new holder has the generation of the former one",
                                 "a new holder has",
@@ -182,23 +180,21 @@ final class LockPlantedBugTest {
                         "changing.containsKey(path) || ",
                         ""),
                 PlantedBug.of(
-                                "a late copy of a request acquires a lock",
-                                "request that it has refused",
-                                CLIENTS,
-                                "if (isActive && lease != null && lease.isClosed(acquire.handle())) {",
-                                "if (isActive && lease != null && acquire.handle() < 0) {")
-                        .atLevelFour());
+                        "a late copy of a request acquires a lock",
+                        "request that it has refused",
+                        CLIENTS,
+                        "if (isActive && lease != null && lease.isClosed(acquire.handle())) {",
+                        "if (isActive && lease != null && acquire.handle() < 0) {"));
     }
 
     private static Stream<PlantedBug> ofClient() {
         return Stream.of(
                 PlantedBug.of(
-                                "a client counts its lease from the answer",
-                                "a new holder has",
-                                SESSION,
-                                "lease.extend(sent, ",
-                                "lease.extend(process.now(), ")
-                        .atLevelFour(),
+                        "a client counts its lease from the answer",
+                        "a new holder has",
+                        SESSION,
+                        "lease.extend(sent, ",
+                        "lease.extend(process.now(), "),
                 PlantedBug.of(
                         "a client keeps an invalidated file",
                         "from a cache after the write",

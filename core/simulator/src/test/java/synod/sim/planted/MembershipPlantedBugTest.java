@@ -49,11 +49,12 @@ final class MembershipPlantedBugTest {
                         "isBehind || !members.quorums().isPrepareQuorum(answered)",
                         "isBehind || (released.node() != ballot.node() && !members.quorums().isPrepareQuorum(answered))"),
                 bug(
-                        "MC5 a candidate continues with the promises of earlier voters",
-                        "rule ML18 ",
-                        "MultiPaxos",
-                        "candidate = null;\n        preVoting.end();",
-                        "if (newest.membership().voters().size() != members.voters().size()) candidate = null;\n preVoting.end();"),
+                                "MC5 a candidate continues with the promises of earlier voters",
+                                "rule ML18 ",
+                                "MultiPaxos",
+                                "candidate = null;\n        preVoting.end();",
+                                "if (newest.membership().voters().size() != members.voters().size()) candidate = null;\n preVoting.end();")
+                        .inScript("replacedVoterCampaigns"),
                 bug(
                         "MC6 a leader keeps the lease of the earlier voters",
                         "MC6:",
@@ -78,7 +79,8 @@ final class MembershipPlantedBugTest {
                                 "MultiPaxos",
                                 "highest = newest.ballot().isAbove(highest) ? newest.ballot() : highest;",
                                 "")
-                        .and("ReplayedRecords", "max(promised, members.ballot())", "promised"));
+                        .and("ReplayedRecords", "max(promised, members.ballot())", "promised")
+                        .inScript("newVoterMissesTheBallot"));
     }
 
     private static Stream<PlantedBug> bugsOfVoters() {
@@ -114,11 +116,12 @@ final class MembershipPlantedBugTest {
                         "this.membership = membership;",
                         ""),
                 bug(
-                        "MC12 a late membership undoes a later one",
-                        "MC12:",
-                        "multipaxos.Learner",
-                        "configure.replacedSlot() != (membership == null ? 0 : membership.slot())",
-                        "slot < 0"),
+                                "MC12 a late membership undoes a later one",
+                                "MC12:",
+                                "multipaxos.Learner",
+                                "configure.replacedSlot() != (membership == null ? 0 : membership.slot())",
+                                "slot < 0")
+                        .inScript("lateMembership"),
                 bug(
                                 "MC14 the votes for a slot count for the slots before it",
                                 "S3:",
@@ -144,11 +147,12 @@ final class MembershipPlantedBugTest {
                                 "false")
                         .and("VotingStatus", "withVoting(isNamed)", "withVoting(isNamed || identity.isVoting())"),
                 bug(
-                        "MC9 a recovery does not ask the new voters",
-                        "MC9:",
-                        "VotingStatus",
-                        "identityStore.save(next, out);",
-                        "identityStore.save(next, out);\n if (recovery != null && members.isVoter()) return;"));
+                                "MC9 a recovery does not ask the new voters",
+                                "MC9:",
+                                "VotingStatus",
+                                "identityStore.save(next, out);",
+                                "identityStore.save(next, out);\n if (recovery != null && members.isVoter()) return;")
+                        .inScript("votersGrowDuringRecovery"));
     }
 
     @ParameterizedTest

@@ -38,12 +38,11 @@ final class MemoryPlantedBugTest {
                         "if (backlog.bytes() > limit) {",
                         "if (backlog.bytes() < 0) {"),
                 PlantedBug.of(
-                                "watches have no limit",
-                                "bytes of watches",
-                                "WatchBudget",
-                                "if (total <= limit / 2) {",
-                                "if (total >= 0) {")
-                        .atLevelFour(),
+                        "watches have no limit",
+                        "bytes of watches",
+                        "WatchBudget",
+                        "if (total <= limit / 2) {",
+                        "if (total >= 0) {"),
                 PlantedBug.of(
                         "a read waits for room while a later write is applied",
                         FrameOrder.RULE,

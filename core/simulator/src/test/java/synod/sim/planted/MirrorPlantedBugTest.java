@@ -25,7 +25,7 @@ final class MirrorPlantedBugTest {
                                 "MirrorApplier",
                                 "mirror == null || mirror.position().zxid() != batch.from().zxid()",
                                 "mirror == null")
-                        .atLevelFour(),
+                        .inScript("lateBatch"),
                 PlantedBug.of(
                         "a gap between batches is skipped",
                         "that its source did not have",

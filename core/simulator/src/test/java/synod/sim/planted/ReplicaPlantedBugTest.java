@@ -26,7 +26,6 @@ final class ReplicaPlantedBugTest {
                                 "ValueSelection",
                                 "                return new Selected(intact, Ballot.ZERO);",
                                 "                return new Selected(Value.NO_OP, Ballot.ZERO);")
-                        .atLevelFour()
                         .and("Candidate", "            requireHighest(slot, slotReports, value);\n", ""),
                 PlantedBug.of(
                         "an answer leaves before the force",
@@ -75,14 +74,14 @@ final class ReplicaPlantedBugTest {
                                 "SegmentScan",
                                 "        if (whole >= 0 && format.isBodyGood(reader.window(), whole)) {",
                                 "        if (whole >= 0) {")
-                        .atLevelFour(),
+                        .inScript("tornVote"),
                 PlantedBug.of(
                                 "corruption is cut as if it were a torn tail",
                                 "there before its restart",
                                 "SegmentScan",
                                 "        return wanted <= proven;",
                                 "        return false;")
-                        .atLevelFour(),
+                        .inScript("lostVotesBeforeElection"),
                 PlantedBug.of(
                         "the journal is trimmed and the promise goes with it",
                         "a new leader after the loss",
@@ -95,7 +94,7 @@ final class ReplicaPlantedBugTest {
                                 "ReplayedRecords",
                                 "            identity = identity.withVoting(false);",
                                 "            identity = identity.withVoting(true);")
-                        .atLevelFour(),
+                        .inScript("lostVotesBeforeElection"),
                 // The leader skips repeated batches, and so does each server when it applies a slot. One check is
                 // enough, so the bug removes both.
                 PlantedBug.of(
@@ -163,11 +162,12 @@ final class ReplicaPlantedBugTest {
                         "                ports.send(peer, new PeerMessage.SendAgain());\n            }\n        }\n        outgoingBatches",
                         "            }\n        }\n        outgoingBatches"),
                 PlantedBug.of(
-                        "what was read of a damaged snapshot is not forgotten",
-                        "differs from that of others",
-                        "StateLoader",
-                        "        appliedBatches = new AppliedBatches();",
-                        ""));
+                                "what was read of a damaged snapshot is not forgotten",
+                                "differs from that of others",
+                                "StateLoader",
+                                "        appliedBatches = new AppliedBatches();",
+                                "")
+                        .inScript("onlySnapshotIsDamaged"));
     }
 
     @ParameterizedTest

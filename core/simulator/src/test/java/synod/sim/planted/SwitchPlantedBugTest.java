@@ -18,7 +18,7 @@ final class SwitchPlantedBugTest {
                                 "ZabStart",
                                 "core.undelivered()",
                                 "List.of()")
-                        .atLevelFour(),
+                        .inScript("importedDiskMeetsLaggingServer"),
                 PlantedBug.of(
                         "SW4: sessions lose their passwords at a switch",
                         "rule SW13 ",
@@ -38,12 +38,13 @@ final class SwitchPlantedBugTest {
                         "return isRequested || isProposed || hasLeft;",
                         "return isRequested;"),
                 PlantedBug.of(
-                        "SW7: a server leaves when it has logged the switch",
-                        "rule SW9 ",
-                        "ZabReplica",
-                        "switcher.onTick(now);",
-                        "switcher.onTick(now); if (!switcher.hasLeft() && ZabSwitcher.logged(core) != null) {"
-                                + " core.undelivered().forEach(open -> effects.deliver(open.zxid(), open)); }"),
+                                "SW7: a server leaves when it has logged the switch",
+                                "rule SW9 ",
+                                "ZabReplica",
+                                "switcher.onTick(now);",
+                                "switcher.onTick(now); if (!switcher.hasLeft() && ZabSwitcher.logged(core) != null) {"
+                                        + " core.undelivered().forEach(open -> effects.deliver(open.zxid(), open)); }")
+                        .inScript("switchWithoutQuorum"),
                 PlantedBug.of(
                         "SW8: a crash leaves files of both protocols",
                         "rule SW9 ",
@@ -58,12 +59,11 @@ final class SwitchPlantedBugTest {
                         "journal.exists(CURRENT) ? read(CURRENT) : null;",
                         "journal.exists(CURRENT) ? read(CURRENT) : null; journal.delete(CURRENT);"),
                 PlantedBug.of(
-                                "SW9: the log waits for every voter",
-                                "rule SW9 ",
-                                "NextProtocol",
-                                "log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));",
-                                "")
-                        .atLevelFour(),
+                        "SW9: the log waits for every voter",
+                        "rule SW9 ",
+                        "NextProtocol",
+                        "log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));",
+                        ""),
                 PlantedBug.of(
                         "SW10: a late server ignores the switch",
                         "rule SW10 ",
@@ -82,7 +82,7 @@ final class SwitchPlantedBugTest {
                                 "ZabStart",
                                 "isLost || isEmpty ? Zxid.UNKNOWN",
                                 "isLost ? Zxid.UNKNOWN")
-                        .atLevelFour(),
+                        .inScript("emptyDiskMeetsLaggingServer"),
                 PlantedBug.of(
                         "SW12: ZAB begins again with its first epoch",
                         "rule I14 ",
@@ -95,7 +95,6 @@ final class SwitchPlantedBugTest {
                                 "LogApplier",
                                 "if (end != null) {",
                                 "if (false) {")
-                        .atLevelFour()
                         .and("replica.paxos.Proposer", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",

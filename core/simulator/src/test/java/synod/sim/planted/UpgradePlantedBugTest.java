@@ -31,12 +31,11 @@ final class UpgradePlantedBugTest {
                         "            common = Math.min(common, highestOf(voter.id()));\n",
                         ""),
                 PlantedBug.of(
-                                "a snapshot is without the feature level",
-                                "operation of a later level",
-                                "StateSnapshot",
-                                "        out.writeInt(applier.featureLevel());\n",
-                                "        out.writeInt(FeatureLevel.FIRST);\n")
-                        .atLevelFour());
+                        "a snapshot is without the feature level",
+                        "operation of a later level",
+                        "StateSnapshot",
+                        "        out.writeInt(applier.featureLevel());\n",
+                        "        out.writeInt(FeatureLevel.FIRST);\n"));
     }
 
     @ParameterizedTest

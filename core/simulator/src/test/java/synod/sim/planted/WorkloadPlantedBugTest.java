@@ -36,19 +36,17 @@ final class WorkloadPlantedBugTest {
                                         "tellOfChildren(EventType.DELETED, path, zxid, acl, true, filter, sink);",
                                         ""),
                                 PlantedBug.of(
-                                                "a change of data during a reconnect is lost",
-                                                "reads a change before the event",
-                                                "Watches",
-                                                "node.mzxid() > relativeZxid",
-                                                "node.czxid() > relativeZxid")
-                                        .atLevelFour(),
+                                        "a change of data during a reconnect is lost",
+                                        "reads a change before the event",
+                                        "Watches",
+                                        "node.mzxid() > relativeZxid",
+                                        "node.czxid() > relativeZxid"),
                                 PlantedBug.of(
-                                                "a reconnect reports a known change",
-                                                "event without a change",
-                                                "Watches",
-                                                "node.pzxid() > relativeZxid",
-                                                "node.pzxid() >= relativeZxid")
-                                        .atLevelFour())),
+                                        "a reconnect reports a known change",
+                                        "event without a change",
+                                        "Watches",
+                                        "node.pzxid() > relativeZxid",
+                                        "node.pzxid() >= relativeZxid"))),
                 new BugList(
                         "access",
                         List.of(
@@ -84,12 +82,11 @@ final class WorkloadPlantedBugTest {
                 new BugList(
                         "journalSpace",
                         List.of(PlantedBug.of(
-                                        "a new segment is sparse",
-                                        "without space for it",
-                                        "NextSegment",
-                                        "file.preallocate(size);",
-                                        "file.extend(size);")
-                                .atLevelFour())),
+                                "a new segment is sparse",
+                                "without space for it",
+                                "NextSegment",
+                                "file.preallocate(size);",
+                                "file.extend(size);"))),
                 new BugList(
                         "all",
                         List.of(
@@ -104,17 +101,19 @@ final class WorkloadPlantedBugTest {
                                                 "journal.trimBelow(trimBelow);",
                                                 "journal.fsync(); journal.trimBelow(trimBelow);"),
                                 PlantedBug.of(
-                                        "a record is dropped on a full disk",
-                                        "has given",
-                                        "JournalWriter",
-                                        "fullDisk = e;",
-                                        "fullDisk = e; queue.poll();"),
+                                                "a record is dropped on a full disk",
+                                                "has given",
+                                                "JournalWriter",
+                                                "fullDisk = e;",
+                                                "fullDisk = e; queue.poll();")
+                                        .inScript("recordWithoutSpace"),
                                 PlantedBug.of(
-                                        "the node never hears of a snapshot without space",
-                                        "first members do not return",
-                                        "SnapshotWork",
-                                        "events.onAbandoned();",
-                                        ""))));
+                                                "the node never hears of a snapshot without space",
+                                                "first members do not return",
+                                                "SnapshotWork",
+                                                "events.onAbandoned();",
+                                                "")
+                                        .inScript("snapshotWithoutSpace"))));
     }
 
     static Stream<Arguments> bugs() {

@@ -88,11 +88,12 @@ final class XaPlantedBugTest {
                         "if (reply == null) {",
                         "if (reply == null) { finish(prepared, false);"),
                 bug(
-                        "R4: a repeated decision believes FENCED",
-                        "R4:",
-                        COMMIT,
-                        "boolean isOnlyCopy = decisionsSent == 1;",
-                        "boolean isOnlyCopy = decisionsSent == 1 || ruling == Ruling.FENCED;"),
+                                "R4: a repeated decision believes FENCED",
+                                "R4:",
+                                COMMIT,
+                                "boolean isOnlyCopy = decisionsSent == 1;",
+                                "boolean isOnlyCopy = decisionsSent == 1 || ruling == Ruling.FENCED;")
+                        .inScript("takeoverAfterLostAnswer"),
                 bug(
                         "a failed prepare counts as a read-only vote",
                         "one phase with other changes",
@@ -140,11 +141,12 @@ final class XaPlantedBugTest {
                         "PhaseTwo.noteFailedScan(host, source, e);",
                         "listed.put(source.name(), new java.util.LinkedHashSet<>());"),
                 bug(
-                        "J1: a scan stops after its first page",
-                        "R7:",
-                        PHASE_TWO,
-                        "if (!collect(host, source, listed, seen, own)) {",
-                        "if (collect(host, source, listed, seen, own) || calls == 0) {"),
+                                "J1: a scan stops after its first page",
+                                "R7:",
+                                PHASE_TWO,
+                                "if (!collect(host, source, listed, seen, own)) {",
+                                "if (collect(host, source, listed, seen, own) || calls == 0) {")
+                        .inScript("takeoverOfManyBranches"),
                 bug(
                         "R7: an entry that is newer than the scan is finished",
                         "R7:",
@@ -193,11 +195,12 @@ final class XaPlantedBugTest {
                         "Settlement.ask(host, markers, id)",
                         "Settlement.settle(host, markers, id, false)"),
                 bug(
-                        "R10: a settled outcome is settled again",
-                        "R7:",
-                        REALM,
-                        "entry == null || known(settle.id()) != Ruling.DELEGATED",
-                        "entry == null"));
+                                "R10: a settled outcome is settled again",
+                                "R7:",
+                                REALM,
+                                "entry == null || known(settle.id()) != Ruling.DELEGATED",
+                                "entry == null")
+                        .inScript("lateSettlement"));
     }
 
     @ParameterizedTest

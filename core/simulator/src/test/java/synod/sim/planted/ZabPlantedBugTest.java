@@ -107,11 +107,12 @@ final class ZabPlantedBugTest {
                         "announced.version() <= Math.max(Zxid.of(epoch, 0), history.deliveredUpTo())",
                         "true"),
                 PlantedBug.of(
-                        "a follower that becomes an observer counts as a new voter",
-                        "not within 60 s without faults",
-                        "Zab",
-                        "!members.isObserver(voter)",
-                        "true"));
+                                "a follower that becomes an observer counts as a new voter",
+                                "not within 60 s without faults",
+                                "Zab",
+                                "!members.isObserver(voter)",
+                                "true")
+                        .inScript("demotedFollowerIsNeeded"));
     }
 
     /** Returns the bugs of whole servers, by the simulation or the check that must find them. */

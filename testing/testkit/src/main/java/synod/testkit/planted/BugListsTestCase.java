@@ -10,13 +10,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that each planted bug of a module fits the sources, and that no seed outlives its bug. */
+/** Tests that each planted bug of a module fits the sources, and that no seed is rare or outlives its bug. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class BugListsTestCase {
     /**
      * The planted bugs of one protocol.
      *
-     * @param simulation the method that must find them
+     * @param simulation the method that must find those without a script
      * @param bugs at least one
      */
     public record BugList(String simulation, List<PlantedBug> bugs) {
@@ -35,6 +35,11 @@ public abstract class BugListsTestCase {
         assertThat(list.bugs())
                 .isNotEmpty()
                 .allSatisfy(bug -> assertThat(bug.editedSources()).isNotEmpty());
+    }
+
+    @Test
+    protected void noBugNeedsARareSeed() {
+        RememberedSeeds.read().assertNoneIsRare();
     }
 
     @Test

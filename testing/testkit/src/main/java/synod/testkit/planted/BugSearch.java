@@ -12,23 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches for a seed that finds a planted bug: first the remembered seed, then the seeds from 1 on.
  *
- * <p>A miss always fails, because a stale seed and a blind checker look the same. The search is short, unless
- * {@code -Dsynod.search=true} is set.
+ * <p>A miss always fails, because a stale seed and a blind checker look the same.
  *
  * <p>{@code -Dsynod.hunt=true} ignores the remembered seeds. {@code -Dsynod.rewrite=true} records the seeds that a search finds.
  */
 public final class BugSearch {
-    /** The rarest bugs show in one of a few thousand runs. */
-    private static final int LONG_SEARCH = 10_000;
-
-    /** Most changes of a protocol make some seeds stale. Nearly all bugs show again in this many runs. */
-    private static final int SHORT_SEARCH = 200;
+    /** Most changes of a protocol make some seeds stale. The margin lets a bug near the limit pass until its seed is recorded again. */
+    private static final int SEEDS = 2 * RememberedSeeds.HIGHEST_SEED;
 
     private static final boolean REWRITES = Boolean.getBoolean("synod.rewrite");
     private static final boolean HUNTS = Boolean.getBoolean("synod.hunt");
-
-    private static final int SEEDS =
-            HUNTS || REWRITES || Boolean.getBoolean("synod.search") ? LONG_SEARCH : SHORT_SEARCH;
 
     private final Class<?> simulations;
 
@@ -51,7 +44,7 @@ public final class BugSearch {
         Method run = simulation(simulation, bug);
         for (long seed : seeds.toArray()) {
             if (run.invoke(null, seed) != null) {
-                assertPassesWithoutBug(simulation, bug, seed);
+                assertPassesWithoutBug(simulation, seed);
                 return OptionalLong.of(seed);
             }
         }
@@ -61,15 +54,16 @@ public final class BugSearch {
     /**
      * Fails unless a simulation among the broken classes breaks the rule of the bug, and passes without the bug.
      *
-     * @param simulation the name of its method
+     * @param ofList the name of its method, unless the bug has a script
      */
-    public void assertFound(String simulation, PlantedBug bug) throws Exception {
+    public void assertFound(String ofList, PlantedBug bug) throws Exception {
+        String simulation = bug.simulation(ofList);
         Method run = simulation(simulation, bug);
         String key = RememberedSeeds.key(simulation, bug);
         RememberedSeeds remembered = RememberedSeeds.read();
         OptionalLong known = HUNTS ? OptionalLong.empty() : remembered.seed(key);
         if (known.isPresent() && bug.isShownBy(run.invoke(null, known.getAsLong()))) {
-            assertPassesWithoutBug(simulation, bug, known.getAsLong());
+            assertPassesWithoutBug(simulation, known.getAsLong());
             return;
         }
         long seed = 1;
@@ -79,10 +73,10 @@ public final class BugSearch {
         assertThat(seed)
                 .withFailMessage(
                         "'%s' did not break '%s' in %d runs of the simulation '%s'. Either a checker is blind, or the bug"
-                                + " is rare: CONTRIBUTING.md has the command that searches longer and records the seed",
-                        bug, bug.rule(), SEEDS, simulation)
+                                + " is rare: %s",
+                        bug, bug.rule(), SEEDS, simulation, RememberedSeeds.ADVICE)
                 .isLessThanOrEqualTo(SEEDS);
-        assertPassesWithoutBug(simulation, bug, seed);
+        assertPassesWithoutBug(simulation, seed);
         if (REWRITES) {
             remembered.record(key, seed);
         } else if (!HUNTS) {
@@ -92,12 +86,9 @@ public final class BugSearch {
         }
     }
 
-    private void assertPassesWithoutBug(String simulation, PlantedBug bug, long seed)
-            throws ReflectiveOperationException {
-        PlantedBug control = bug.control();
-        if (passing.add(simulation + " " + seed + " " + control)) {
-            Method run =
-                    control == null ? simulations.getMethod(simulation, long.class) : simulation(simulation, control);
+    private void assertPassesWithoutBug(String simulation, long seed) throws ReflectiveOperationException {
+        if (passing.add(simulation + " " + seed)) {
+            Method run = simulations.getMethod(simulation, long.class);
             assertThat((@Nullable Object) run.invoke(null, seed))
                     .as("seed %d without the bug", seed)
                     .isNull();

@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param name describes the wrong behaviour
  * @param rule the rule that must fail: its id, or words that only its failure contains. Another failure does not count
  * @param edits the changes of the sources
+ * @param script the simulation that must find it in place of that of its list, or null
  */
-public record PlantedBug(String name, String rule, List<Edit> edits) {
-    private static final Edit LEVEL_FOUR = new Edit("FeatureLevel", "(FIRST, FIFTH)", "(FIRST, FOURTH)");
-
+public record PlantedBug(
+        String name,
+        String rule,
+        List<Edit> edits,
+        @Nullable String script) {
     /**
      * A change of a class.
      *
@@ -32,27 +35,27 @@ public record PlantedBug(String name, String rule, List<Edit> edits) {
     public record Edit(String type, String healthy, String broken) {}
 
     public static PlantedBug of(String name, String rule, String type, String healthy, String broken) {
-        return new PlantedBug(name, rule, List.of(new Edit(type, healthy, broken)));
+        return new PlantedBug(name, rule, List.of(new Edit(type, healthy, broken)), null);
     }
 
     public PlantedBug and(String type, String healthy, String broken) {
         List<Edit> more = new java.util.ArrayList<>(edits);
         more.add(new Edit(type, healthy, broken));
-        return new PlantedBug(name, rule, List.copyOf(more));
+        return new PlantedBug(name, rule, List.copyOf(more), script);
     }
 
     /**
-     * Returns this bug among servers of feature level 4. Later levels do not change their runs, so a seed that took a long search stays
-     * valid.
+     * Returns this bug with a script that builds its situation on purpose, because random runs rarely reach it.
+     *
+     * @param method the name of the script among the simulations of the {@link BugSearch}
      */
-    public PlantedBug atLevelFour() {
-        return and(LEVEL_FOUR.type, LEVEL_FOUR.healthy, LEVEL_FOUR.broken);
+    public PlantedBug inScript(String method) {
+        return new PlantedBug(name, rule, edits, method);
     }
 
-    /** Returns the edits that a run without the bug needs too; null if there are none. */
-    @Nullable
-    PlantedBug control() {
-        return edits.contains(LEVEL_FOUR) ? new PlantedBug("feature level 4", rule, List.of(LEVEL_FOUR)) : null;
+    /** Returns the simulation that must find this bug. */
+    String simulation(String ofList) {
+        return script == null ? ofList : script;
     }
 
     /** Returns true if this result of a simulation is a failure of the rule. */

@@ -13,6 +13,12 @@ import java.util.TreeMap;
  * simulation, the name of the bug, and the seed.
  */
 final class RememberedSeeds {
+    /** The highest seed that the file may have. A bug that shows in one of 20 runs exceeds it in one of 2,000 recordings. */
+    static final int HIGHEST_SEED = 150;
+
+    static final String ADVICE =
+            "write a script that builds its situation, and name it with inScript (see \"Golden files\" in CONTRIBUTING.md)";
+
     private static final Path FILE = Path.of("src/test/resources/planted-bug-seeds.txt");
     private static final String SEPARATOR = " | ";
 
@@ -36,7 +42,7 @@ final class RememberedSeeds {
 
     /** Names a bug as the file does. */
     static String key(String simulation, PlantedBug bug) {
-        return simulation + SEPARATOR + bug.name();
+        return bug.simulation(simulation) + SEPARATOR + bug.name();
     }
 
     /** Returns the seed that shows a bug, if one is known. */
@@ -50,8 +56,22 @@ final class RememberedSeeds {
         return seeds.keySet();
     }
 
+    /** Fails if a bug is so rare that an unrelated change could hide it from the search. */
+    private static void assertNotRare(String key, long seed) {
+        if (seed > HIGHEST_SEED) {
+            throw new AssertionError(
+                    "'" + key + "' needs seed " + seed + ", but the limit is " + HIGHEST_SEED + ": " + ADVICE);
+        }
+    }
+
+    /** Fails if a seed of the file is above the limit. */
+    void assertNoneIsRare() {
+        seeds.forEach(RememberedSeeds::assertNotRare);
+    }
+
     /** Writes the seed of a bug to the file. */
     void record(String key, long seed) {
+        assertNotRare(key, seed);
         seeds.put(key, seed);
         write();
     }

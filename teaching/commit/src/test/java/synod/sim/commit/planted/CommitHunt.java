@@ -7,6 +7,7 @@ import synod.commit.threephase.ThreePhaseVariant;
 import synod.commit.twophase.Presumption;
 import synod.kernel.NodeId;
 import synod.sim.commit.ClusterListener;
+import synod.sim.commit.CommitScripts;
 import synod.sim.commit.CommitWorld;
 import synod.sim.commit.Protocol;
 import synod.sim.commit.Protocols;
@@ -74,5 +75,23 @@ public final class CommitHunt {
     /** Runs transfers between stores with each protocol. Returns the first error, or null. */
     public static @Nullable String bank(long seed) {
         return BankWorld.run(seed);
+    }
+
+    // Scripts that mutants name with inScript.
+
+    public static @Nullable String restartAfterMark(long seed) {
+        return CommitScripts.restartAfterMark();
+    }
+
+    public static @Nullable String restartAfterPromise(long seed) {
+        return CommitScripts.restartAfterPromise();
+    }
+
+    public static @Nullable String restartAfterElection(long seed) {
+        return CommitScripts.restartAfterElection();
+    }
+
+    public static @Nullable String requestAfterRestart(long seed) {
+        return CommitScripts.requestAfterRestart();
     }
 }

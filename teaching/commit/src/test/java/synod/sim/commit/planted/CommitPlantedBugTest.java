@@ -79,11 +79,12 @@ final class CommitPlantedBugTest {
                         "        } else if (closed.contains(id)) {\n            refusal = Reason.TOO_LATE;\n",
                         ""),
                 PlantedBug.of(
-                        "a transaction of an earlier incarnation begins",
-                        "T8 ",
-                        "twophase.Coordinator",
-                        "        if (id.incarnation() != incarnation) {\n            refusal",
-                        "        if (id.incarnation() > incarnation) {\n            refusal"),
+                                "a transaction of an earlier incarnation begins",
+                                "T8 ",
+                                "twophase.Coordinator",
+                                "        if (id.incarnation() != incarnation) {\n            refusal",
+                                "        if (id.incarnation() > incarnation) {\n            refusal")
+                        .inScript("requestAfterRestart"),
                 PlantedBug.of(
                         "a restart does not restore the locks of prepared transactions",
                         "T1 ",
@@ -126,11 +127,12 @@ final class CommitPlantedBugTest {
                         "        out.send(leader, accepted);\n",
                         "        out.sendAhead(leader, accepted);\n"),
                 PlantedBug.of(
-                        "a promise is sent before it is durable",
-                        "AC1 ",
-                        "commit.paxos.Acceptor",
-                        "            out.send(leader, new Promise(",
-                        "            out.sendAhead(leader, new Promise("),
+                                "a promise is sent before it is durable",
+                                "AC1 ",
+                                "commit.paxos.Acceptor",
+                                "            out.send(leader, new Promise(",
+                                "            out.sendAhead(leader, new Promise(")
+                        .inScript("restartAfterPromise"),
                 PlantedBug.of(
                         "a yes vote is sent before it is durable",
                         "T1 ",
@@ -172,11 +174,12 @@ final class CommitPlantedBugTest {
                         "            out.send(id.origin(), new Voted(id, Vote.YES));\n        }\n    }\n\n    void onAbandon",
                         "            out.sendAhead(id.origin(), new Voted(id, Vote.YES));\n        }\n    }\n\n    void onAbandon"),
                 PlantedBug.of(
-                        "an election is not durable",
-                        "AC1 ",
-                        "threephase.Participant",
-                        "            part.lastElected = inquire.election();\n            out.persist(written(part));\n",
-                        ""),
+                                "an election is not durable",
+                                "AC1 ",
+                                "threephase.Participant",
+                                "            part.lastElected = inquire.election();\n            out.persist(written(part));\n",
+                                "")
+                        .inScript("restartAfterElection"),
                 PlantedBug.of(
                         "a participant joins an attempt of an earlier election",
                         "AC1 ",

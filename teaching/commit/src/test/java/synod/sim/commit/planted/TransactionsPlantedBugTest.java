@@ -123,11 +123,12 @@ final class TransactionsPlantedBugTest {
                         "lower(below, inner.oldestOpen(below.origin()));",
                         "below;"),
                 PlantedBug.of(
-                        "the mark is sent before it is durable",
-                        "F1 ",
-                        PRUNING,
-                        "                    out.send(node, new Message.Prune<>(agreed));\n",
-                        "                    out.sendAhead(node, new Message.Prune<>(agreed));\n"),
+                                "the mark is sent before it is durable",
+                                "F1 ",
+                                PRUNING,
+                                "                    out.send(node, new Message.Prune<>(agreed));\n",
+                                "                    out.sendAhead(node, new Message.Prune<>(agreed));\n")
+                        .inScript("restartAfterMark"),
                 PlantedBug.of(
                         "one promise is enough to prune",
                         "F1 ",
