@@ -71,10 +71,11 @@
       <artifactId>code-rules</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Optional, so that JUnit reaches no other module. The benchmarks use only classes that need nothing but the JDK. -->
     <dependency>
       <groupId>synod</groupId>
       <artifactId>testkit</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 

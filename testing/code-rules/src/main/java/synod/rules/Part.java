@@ -79,7 +79,8 @@ public enum Part {
                     "SERVER",
                     "CLIENT",
                     "LOCK_PROTOCOL",
-                    "LOCK_VERIFIER")),
+                    "LOCK_VERIFIER",
+                    "TESTKIT")),
     /** Command line. */
     CLI(
             List.of("synod.cli"),
@@ -110,7 +111,7 @@ public enum Part {
                     "CLI")),
     /** The program that builds a release. */
     DISTRIBUTION(List.of("synod.distribution"), Set.of("CLI")),
-    /** Servers and clients for tests only. */
+    /** Servers, clients and relays for tests and benchmarks. */
     TESTKIT(List.of("synod.testkit"), Set.of()),
     /** Rules of this module, for tests only. */
     RULES(List.of("synod.rules"), Set.of());

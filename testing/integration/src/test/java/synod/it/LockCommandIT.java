@@ -27,8 +27,8 @@ import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockList;
 import synod.testkit.Cluster;
 import synod.testkit.JavaCommand;
-import synod.testkit.Link;
 import synod.testkit.Product;
+import synod.testkit.Relay;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 import synod.testkit.Waiting;
@@ -186,7 +186,7 @@ class LockCommandIT {
     void wholeGroupEndsBeforeNextHolderBegins() throws Exception {
         Process job;
         ProcessHandle worker;
-        try (Link link = new Link(Integer.parseInt(server.addressOf("locks").replaceFirst(".*:", "")))) {
+        try (Relay link = new Relay(Integer.parseInt(server.addressOf("locks").replaceFirst(".*:", "")))) {
             job = lock("--locks 127.0.0.1:" + link.port() + " lost", WORKER);
             worker = worker(job);
         }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.audit.Load;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
+import synod.testkit.LinkQuality;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
@@ -44,8 +45,8 @@ class NetworkFaultsIT {
 
     private static Map<String, BiConsumer<Cluster, Roles>> cuts() {
         Map<String, BiConsumer<Cluster, Roles>> cuts = new LinkedHashMap<>();
-        cuts.put("the leader alone", (cluster, roles) -> cluster.net().isolate(roles.leader));
-        cuts.put("a follower alone", (cluster, roles) -> cluster.net().isolate(roles.one));
+        cuts.put("the leader alone", (cluster, roles) -> cluster.net().hold(roles.leader, true));
+        cuts.put("a follower alone", (cluster, roles) -> cluster.net().hold(roles.one, true));
         cuts.put("leader and one follower cannot talk, the other hears both", (cluster, roles) -> {
             cluster.net().cut(roles.leader, roles.one);
             cluster.net().cut(roles.one, roles.leader);
@@ -93,7 +94,7 @@ class NetworkFaultsIT {
     void aPartitionLastsUntilItIsHealed() {
         try (Cluster cluster = Cluster.startOnPeerNet(THREE, TICK_MILLIS)) {
             for (ServerProcess server : cluster.servers()) {
-                cluster.net().isolate(server.id());
+                cluster.net().hold(server.id(), true);
 
                 await("the end of the service at server " + server.id())
                         .until(() -> server.ask("srvr").orElse("").contains("not currently serving"));
@@ -114,11 +115,11 @@ class NetworkFaultsIT {
         try (Cluster cluster = Cluster.startOnPeerNet(THREE, TICK_MILLIS);
                 Load load = Load.start(cluster, 22)) {
             load.awaitAcknowledged(BEFORE);
-            cluster.net().delay(200);
+            cluster.net().changeAll(LinkQuality.roundTrip(400));
             load.awaitAcknowledged(BEFORE);
             load.assertIdleSessionsLive();
             cluster.net().heal();
-            cluster.net().resets(10);
+            cluster.net().resetAtRandom(10);
             load.awaitAcknowledged(5 * BEFORE);
             load.assertIdleSessionsLive();
             cluster.net().heal();

@@ -42,7 +42,7 @@ public final class Cluster implements AutoCloseable {
     private final List<ServerProcess> servers = new ArrayList<>();
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<Integer> electionPorts = new ArrayList<>();
-    private @Nullable PeerNet net;
+    private @Nullable PeerNetwork net;
     private boolean isSearched;
 
     private Cluster(Shape shape, Path folder) {
@@ -222,8 +222,8 @@ public final class Cluster implements AutoCloseable {
         return electionPorts.get(server.id() - 1);
     }
 
-    /** Returns the network between the servers. */
-    public PeerNet net() {
+    /** Returns the network between the servers. A membership change replaces their addresses, and so bypasses it. */
+    public PeerNetwork net() {
         return Objects.requireNonNull(net, "this cluster has none that can be broken");
     }
 
@@ -364,7 +364,8 @@ public final class Cluster implements AutoCloseable {
             electionPorts.add(Ports.free());
         }
         if (hasNet) {
-            net = new PeerNet(peerPorts);
+            net = new PeerNetwork(1, shape.size());
+            net.open(peerPorts.stream().map(List::of).toList());
         }
         for (ServerProcess server : servers) {
             Path data = Files.createDirectories(server.folder().resolve("data"));

@@ -55,8 +55,8 @@ import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.server.process.ExitCode;
 import synod.testkit.Await;
-import synod.testkit.Link;
 import synod.testkit.Ports;
+import synod.testkit.Relay;
 
 @Timeout(120)
 final class PeerLinksTest {
@@ -728,8 +728,8 @@ final class PeerLinksTest {
     void acceptsMembersBehindProxiesOnceTheyHaveAnswered() throws Exception {
         int first = Ports.free();
         int second = Ports.free();
-        try (Link toFirst = new Link(first);
-                Link toSecond = new Link(second)) {
+        try (Relay toFirst = new Relay(first);
+                Relay toSecond = new Relay(second)) {
             Side one = side(ONE, first, ENSEMBLE, TWO, toSecond.port());
             Side two = side(TWO, second, ENSEMBLE, ONE, toFirst.port());
             assertThat(one.next()).isEqualTo("up n2");

@@ -3,6 +3,7 @@ package synod.bench.conditions;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import synod.testkit.LinkQuality;
 
 /**
  * One row of the comparison.

@@ -6,8 +6,8 @@ import static synod.bench.conditions.Condition.Trait.HARMS_LEADER;
 import static synod.bench.conditions.Condition.Trait.NAMES;
 import static synod.bench.conditions.Condition.Trait.SMALL_HEAP;
 import static synod.bench.conditions.Condition.Trait.TLS;
-import static synod.bench.conditions.LinkQuality.LOCAL;
-import static synod.bench.conditions.LinkQuality.roundTrip;
+import static synod.testkit.LinkQuality.LOCAL;
+import static synod.testkit.LinkQuality.roundTrip;
 
 import java.util.List;
 import java.util.Set;
@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.bench.conditions.Condition.Script;
 import synod.bench.conditions.Condition.Trait;
+import synod.testkit.LinkQuality;
 
 /** The list of the rows. */
 public final class Conditions {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.bench.system.Surroundings;
+import synod.testkit.LinkQuality;
+import synod.testkit.PeerNetwork;
 
 /** Servers whose links and disks have a fixed delay, for a measurement outside of {@code bench conditions}. */
 public final class DataCenter implements Surroundings {
@@ -27,7 +29,7 @@ public final class DataCenter implements Surroundings {
     private DataCenter(int servers, @Nullable LinkQuality links, int fsyncMillis, List<String> settings) {
         this.fsyncMillis = fsyncMillis;
         this.settings = List.copyOf(settings);
-        network = new PeerNetwork(servers);
+        network = new PeerNetwork(0, servers);
         machines = new Machines(new Condition("", "", servers, links, "", Set.of(), stage -> {}), network);
     }
 

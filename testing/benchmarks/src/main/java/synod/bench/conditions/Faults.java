@@ -3,6 +3,7 @@ package synod.bench.conditions;
 import java.io.IOException;
 import synod.bench.conditions.Condition.Script;
 import synod.bench.load.Spread;
+import synod.testkit.LinkQuality;
 
 /** The scripts of the rows about links, disks and processes. */
 final class Faults {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import synod.bench.conditions.Clients.Activity;
 import synod.kernel.Bytes;
+import synod.testkit.LinkQuality;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.RearmedWatches;

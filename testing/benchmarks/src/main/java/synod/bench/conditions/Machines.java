@@ -14,6 +14,7 @@ import synod.bench.conditions.Condition.Trait;
 import synod.bench.system.Surroundings;
 import synod.bench.system.TlsStores;
 import synod.bench.system.Tool;
+import synod.testkit.PeerNetwork;
 
 /** The disks, routes and names that each server sees. The library from {@code preload.c} reads them from one folder for each server. */
 final class Machines implements Surroundings {

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import synod.bench.conditions.Condition.Trait;
 import synod.bench.system.Contender;
 import synod.bench.system.RunningEnsemble;
+import synod.testkit.PeerNetwork;
 import synod.wire.zookeeper.ClientRequest;
 
 /**
@@ -59,7 +60,7 @@ final class Stage implements AutoCloseable {
         if (row.has(Trait.SMALL_HEAP)) {
             javaOptions.addAll(List.of("-Xms128m", "-Xmx256m"));
         }
-        network = new PeerNetwork(row.servers());
+        network = new PeerNetwork(0, row.servers());
         machines = new Machines(row, network);
         try {
             servers = RunningEnsemble.startIn(machines, system, row.servers(), folder, javaOptions);

@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadResult;
+import synod.testkit.LinkQuality;
+import synod.testkit.Relay;
 
 /**
  * Compares a source whose mirror is slow, stopped or gone with a source without a mirror.
@@ -40,7 +42,7 @@ final class MirrorCost {
     }
 
     /** A source, its mirror, and the line between them. */
-    private record Link(BenchSite source, BenchSite mirror, SlowLine line) {}
+    private record Link(BenchSite source, BenchSite mirror, Relay line) {}
 
     /** The results with and without a mirror, and the percentage of the changes that the mirror has applied meanwhile. */
     private record Half(LoadResult with, LoadResult without, double applied) {}
@@ -72,8 +74,8 @@ final class MirrorCost {
                 BenchSite other = site();
                 BenchSite mirrorOfOne = site();
                 BenchSite mirrorOfOther = site();
-                SlowLine toOne = new SlowLine(one.httpPort);
-                SlowLine toOther = new SlowLine(other.httpPort)) {
+                Relay toOne = new Relay(one.httpPort);
+                Relay toOther = new Relay(other.httpPort)) {
             List<Link> links = List.of(new Link(one, mirrorOfOne, toOne), new Link(other, mirrorOfOther, toOther));
             for (Link link : links) {
                 link.mirror.command("mirror_add?name=main&from=127.0.0.1:" + link.line.port());
@@ -137,7 +139,7 @@ final class MirrorCost {
         link.mirror.awaitEqual(link.source);
         long start = zxid(link.source.status("position"));
         switch (state) {
-            case SLOW -> link.line.limit(SLOW_BYTES_PER_SECOND);
+            case SLOW -> link.line.replies().change(LinkQuality.bandwidth(8L * SLOW_BYTES_PER_SECOND));
             case STOPPED -> link.mirror.server.signal(0, "STOP");
             case GONE -> link.mirror.command("mirror_control?name=main&io=false");
         }
@@ -150,7 +152,7 @@ final class MirrorCost {
                     link.source.plan(FILL_MILLIS, millis), alone.plan(FILL_MILLIS, millis), bench.perSecond());
             applied = state == State.STOPPED ? start : zxid(link.mirror.status("applied"));
         } finally {
-            link.line.limit(0);
+            link.line.replies().change(LinkQuality.LOCAL);
             link.mirror.server.signal(0, "CONT");
         }
         long written = zxid(link.source.status("position")) - start;

@@ -46,6 +46,7 @@ import synod.server.http.AdminRole;
 import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
+import synod.testkit.LinkQuality;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 
@@ -124,13 +125,13 @@ final class DiagnosisIT {
             switch (fault) {
                 case KILL -> server.kill();
                 case FREEZE -> server.pause();
-                case PARTITION -> cluster.net().isolate(server.id());
+                case PARTITION -> cluster.net().hold(server.id(), true);
                 case ONE_WAY_PARTITION ->
                     cluster.servers().stream()
                             .filter(other -> other.id() != server.id())
                             .forEach(other -> cluster.net().cut(server.id(), other.id()));
-                case DELAYED_NETWORK -> cluster.net().delay(600_000);
-                case RESET_CONNECTIONS -> cluster.net().resets(1_000);
+                case DELAYED_NETWORK -> cluster.net().changeAll(LinkQuality.roundTrip(1_200_000));
+                case RESET_CONNECTIONS -> cluster.net().resetAtRandom(1_000);
                 case FULL_DISK -> server.inject("full");
                 case HANGING_DISK -> server.inject("slow 600000");
                 case FAILED_FSYNC, FAILED_WRITE -> {

@@ -3,7 +3,7 @@ package synod.it.guarantees;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import synod.testkit.Link;
+import synod.testkit.Relay;
 
 /** Holders of an ephemeral znode that die one after the other. Their relays go silent, so no server sees a connection end. */
 final class DyingHolder {
@@ -22,25 +22,25 @@ final class DyingHolder {
     }
 
     void run() throws Exception {
-        List<Link> links = crowd.ports.stream().map(Link::new).toList();
+        List<Relay> links = crowd.ports.stream().map(Relay::new).toList();
         try {
             while (crowd.pause(0)) {
                 liveAndDie(links);
-                links.forEach(link -> link.holdRequests(false));
-                links.forEach(link -> link.holdReplies(false));
+                links.forEach(link -> link.requests().hold(false));
+                links.forEach(link -> link.replies().hold(false));
             }
         } finally {
-            links.forEach(Link::close);
+            links.forEach(Relay::close);
         }
     }
 
-    private void liveAndDie(List<Link> links) throws Exception {
+    private void liveAndDie(List<Relay> links) throws Exception {
         try (RecordedSession session = new RecordedSession(
-                crowd, home, TIMEOUT_MILLIS, links.stream().map(Link::port).toList())) {
+                crowd, home, TIMEOUT_MILLIS, links.stream().map(Relay::port).toList())) {
             if (!session.hold() || !live()) {
                 return;
             }
-            links.forEach(link -> link.holdReplies(true));
+            links.forEach(link -> link.replies().hold(true));
             if (hasOpenWrite) {
                 session.client.setData(
                         LargeWriter.PATH,
@@ -50,7 +50,7 @@ final class DyingHolder {
                         null);
                 crowd.pause(100);
             }
-            links.forEach(link -> link.holdRequests(true));
+            links.forEach(link -> link.requests().hold(true));
             session.die(hasOpenWrite);
             session.awaitEnd();
         }

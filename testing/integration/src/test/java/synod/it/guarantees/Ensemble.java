@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import synod.bench.conditions.PeerNetwork;
+import synod.bench.conditions.DataCenter;
 import synod.testkit.Cluster;
+import synod.testkit.LinkQuality;
+import synod.testkit.PeerNetwork;
 import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
@@ -47,7 +49,7 @@ final class Ensemble implements AutoCloseable {
         lines.addAll(settings);
         cluster = Cluster.prepare(
                 shape.product() == Product.SYNOD ? new Shape(Product.FAULTY, shape.size()) : shape, lines);
-        network = new PeerNetwork(shape.size());
+        network = new PeerNetwork(1, shape.size());
     }
 
     void start() throws IOException, InterruptedException {
@@ -59,7 +61,7 @@ final class Ensemble implements AutoCloseable {
             // The path is relative to the server's folder, because LD_PRELOAD cannot have a path with blanks.
             server.environment("LD_PRELOAD", "../preload.so");
             server.environment("BENCH_MACHINE", server.folder().toString());
-            Files.writeString(server.folder().resolve("routes"), network.routesOf(server.id() - 1, Set.of()));
+            Files.writeString(server.folder().resolve("routes"), network.routesOf(server.id(), Set.of()));
         }
         if (isSynod()) {
             configureLockPorts();
@@ -69,7 +71,7 @@ final class Ensemble implements AutoCloseable {
     }
 
     private static void compileLibrary(Path source) throws IOException, InterruptedException {
-        try (InputStream text = Objects.requireNonNull(PeerNetwork.class.getResourceAsStream("preload.c"))) {
+        try (InputStream text = Objects.requireNonNull(DataCenter.class.getResourceAsStream("preload.c"))) {
             Files.copy(text, source);
         }
         Path log = source.resolveSibling("cc.log");
@@ -106,11 +108,12 @@ final class Ensemble implements AutoCloseable {
 
     /** Begins or ends a silent cut. The relays hold all bytes, and also the ends of connections. */
     void cut(int one, int other, boolean on) {
-        network.hold(one - 1, other - 1, update(cutLinks, Set.of(one, other), on));
+        network.hold(one, other, update(cutLinks, Set.of(one, other), on));
     }
 
     void thin(int one, int other, boolean on) {
-        network.limit(one - 1, other - 1, update(thinLinks, Set.of(one, other), on) ? THIN_BITS_PER_SECOND : 0);
+        boolean isThin = update(thinLinks, Set.of(one, other), on);
+        network.change(one, other, LinkQuality.bandwidth(isThin ? THIN_BITS_PER_SECOND : 0));
     }
 
     /** Returns true if the link has the fault afterwards. */

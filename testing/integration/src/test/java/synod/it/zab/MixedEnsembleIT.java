@@ -69,10 +69,10 @@ class MixedEnsembleIT {
                 leader.resume();
             }
             case 4 -> {
-                cluster.net().isolate(cluster.awaitLeader().id());
+                cluster.net().hold(cluster.awaitLeader().id(), true);
                 awaitPause();
                 cluster.net().heal();
-                cluster.net().resets(RESETS_PER_THOUSAND);
+                cluster.net().resetAtRandom(RESETS_PER_THOUSAND);
                 awaitPause();
                 cluster.net().heal();
             }

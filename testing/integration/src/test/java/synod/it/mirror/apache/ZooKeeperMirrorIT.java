@@ -40,8 +40,8 @@ import synod.it.Commands;
 import synod.it.cluster.Clients;
 import synod.it.cluster.RawClient;
 import synod.testkit.Cluster;
-import synod.testkit.Link;
 import synod.testkit.Product;
+import synod.testkit.Relay;
 import synod.testkit.ServerProcess;
 
 /**
@@ -145,7 +145,7 @@ class ZooKeeperMirrorIT {
         synod.cluster.awaitServing();
         ZooKeeper writer = open(OldEnsembles.connectAsSuperUser(old.connectString()));
         OldEnsembles.fill(writer, ZNODES);
-        Link oldPort = open(new Link(old.servers().get(0).clientPort()));
+        Relay oldPort = open(new Relay(old.servers().get(0).clientPort()));
         CountDownLatch moved = new CountDownLatch(SESSIONS);
         List<ZooKeeper> owners;
         try (RandomWrites writes = new RandomWrites(writer, RATE)) {
@@ -207,7 +207,7 @@ class ZooKeeperMirrorIT {
         NewEnsemble synod = open(new NewEnsemble(Product.FAULTY, 1, folder));
         Cluster old = open(OldEnsembles.start("3.4", 1));
         ServerProcess server = synod.cluster.awaitLeader();
-        Link oldPort = open(new Link(old.servers().get(0).clientPort()));
+        Relay oldPort = open(new Relay(old.servers().get(0).clientPort()));
         String both = "127.0.0.1:" + oldPort.port() + "," + server.address();
         ZooKeeper java = open(OldEnsembles.connectAsSuperUser(old.connectString()));
         OldEnsembles.fill(java, 10);

@@ -1,12 +1,16 @@
-package synod.bench.conditions;
+package synod.testkit;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,10 +18,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import synod.kernel.Bytes;
 
-/** Carries the connections from one server to one port of another, at the times that two lanes compute. */
-final class PeerRelay implements AutoCloseable {
+/** A TCP relay to a loopback port. Each direction has a {@link Lane}, which can delay, limit or hold its bytes. */
+public final class Relay implements AutoCloseable {
     private static final int CHUNK_BYTES = 16 << 10;
 
     /** The maximum of bytes on their way in one direction, like the send buffer of Linux. */
@@ -26,37 +29,59 @@ final class PeerRelay implements AutoCloseable {
     /** Keeps the kernel from hiding megabytes in front of a thin link. */
     private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
 
-    /** A relay cannot refuse a connection that it has accepted. So it repeats the attempts that ZooKeeper's follower would make. */
-    private static final int ATTEMPTS = 25;
-
     private static final int ATTEMPT_MILLIS = 20;
 
     /** No bytes mean the end of the stream. */
-    private record Chunk(Bytes bytes, long arrivalNanos) {}
+    @SuppressWarnings("ArrayRecordComponent") // Nothing compares chunks.
+    private record Chunk(byte[] bytes, long arrivalNanos) {}
 
     private interface Work {
         void run() throws IOException, InterruptedException;
     }
 
-    private final ServerSocket listener = new ServerSocket();
+    private final ServerSocket listener;
     private final InetSocketAddress target;
+    private final int attempts;
     private final Lane forth;
     private final Lane back;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
 
-    PeerRelay(int targetPort, Lane forth, Lane back) throws IOException {
+    /** Opens a relay with lanes of its own. While the target is down, it closes new connections at once. */
+    public Relay(int targetPort) {
+        this(Ports.free(), targetPort, 1, new Lane(new Random(0)), new Lane(new Random(1)));
+    }
+
+    /** @param attempts the number of attempts to reach the target for each connection */
+    Relay(int port, int targetPort, int attempts, Lane forth, Lane back) {
         this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
+        this.attempts = attempts;
         this.forth = forth;
         this.back = back;
-        listener.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
-        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        try {
+            listener = new ServerSocket();
+            listener.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+            listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        } catch (IOException e) {
+            throw new UncheckedIOException("a relay cannot listen", e);
+        }
         Thread thread = new Thread(this::accept, "relay");
         thread.setDaemon(true);
         thread.start();
     }
 
-    int port() {
+    /** Returns the direction to the target. */
+    public Lane requests() {
+        return forth;
+    }
+
+    /** Returns the direction from the target. */
+    public Lane replies() {
+        return back;
+    }
+
+    /** Returns the port that callers use in place of the target. */
+    public int port() {
         return listener.getLocalPort();
     }
 
@@ -80,9 +105,17 @@ final class PeerRelay implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        listener.close();
+    public void close() {
+        discard(listener);
         reset();
+    }
+
+    private static void discard(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close a socket", e);
+        }
     }
 
     private void accept() {
@@ -140,7 +173,7 @@ final class PeerRelay implements AutoCloseable {
                     socket.connect(target);
                     return socket;
                 } catch (ConnectException e) {
-                    if (attempt == ATTEMPTS) {
+                    if (attempt == attempts) {
                         throw e;
                     }
                     Thread.sleep(ATTEMPT_MILLIS);
@@ -167,7 +200,7 @@ final class PeerRelay implements AutoCloseable {
                     count = read(from, buffer);
                     window.acquire(count);
                     Lane.Passage passage = lane.send(System.nanoTime(), count);
-                    chunks.add(new Chunk(Bytes.copyOf(buffer, 0, count), passage.arrivalNanos()));
+                    chunks.add(new Chunk(Arrays.copyOf(buffer, count), passage.arrivalNanos()));
                     // Reading a little ahead keeps a late wake-up from costing bandwidth.
                     sleepUntil(passage.sentNanos() - TimeUnit.MILLISECONDS.toNanos(5));
                 } while (count > 0);
@@ -178,11 +211,15 @@ final class PeerRelay implements AutoCloseable {
                     chunk = chunks.take();
                     sleepUntil(chunk.arrivalNanos);
                     lane.awaitOpen();
+                    if (lane.drawsReset()) {
+                        close();
+                        return;
+                    }
                     if (!isSilent) {
                         deliver(chunk, to);
                     }
-                    window.release(chunk.bytes.length());
-                } while (chunk.bytes.length() > 0);
+                    window.release(chunk.bytes.length);
+                } while (chunk.bytes.length > 0);
             });
         }
 
@@ -198,15 +235,15 @@ final class PeerRelay implements AutoCloseable {
 
         private void deliver(Chunk chunk, Socket to) {
             try {
-                if (chunk.bytes.length() > 0) {
-                    to.getOutputStream().write(chunk.bytes.array(), chunk.bytes.offset(), chunk.bytes.length());
+                if (chunk.bytes.length > 0) {
+                    to.getOutputStream().write(chunk.bytes);
                 } else {
                     to.shutdownOutput();
                 }
             } catch (IOException e) {
                 // The receiver has closed its socket. The other direction reports that, after its delay.
             }
-            if (chunk.bytes.length() == 0 && openDirections.decrementAndGet() == 0) {
+            if (chunk.bytes.length == 0 && openDirections.decrementAndGet() == 0) {
                 close();
             }
         }
@@ -234,7 +271,7 @@ final class PeerRelay implements AutoCloseable {
             isClosed = true;
             connections.remove(this);
             threads.forEach(Thread::interrupt);
-            sockets.forEach(ProbeSession::discard);
+            sockets.forEach(Relay::discard);
         }
     }
 }

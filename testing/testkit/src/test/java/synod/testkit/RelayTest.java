@@ -1,4 +1,4 @@
-package synod.bench.conditions;
+package synod.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,15 +12,13 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import synod.testkit.Ports;
 
 /** A later exchange on another path shows that bytes have not arrived, so no test waits for a time. */
-final class PeerRelayTest {
+final class RelayTest {
     private static final int PATIENCE_MILLIS = 60_000;
 
-    private final Lane forth = new Lane(new Random(1));
     private final ServerSocket server;
-    private final PeerRelay relay;
+    private final Relay relay;
 
     private record Ends(Socket caller, Socket callee) implements AutoCloseable {
         @Override
@@ -30,10 +28,10 @@ final class PeerRelayTest {
         }
     }
 
-    PeerRelayTest() throws IOException {
+    RelayTest() throws IOException {
         server = Ports.listen();
         server.setSoTimeout(PATIENCE_MILLIS);
-        relay = new PeerRelay(server.getLocalPort(), forth, new Lane(new Random(2)));
+        relay = new Relay(server.getLocalPort());
     }
 
     @AfterEach
@@ -73,11 +71,11 @@ final class PeerRelayTest {
     @Test
     void heldBytesArriveAfterTheHold() throws IOException {
         try (Ends ends = connect()) {
-            forth.hold(true);
+            relay.requests().hold(true);
             ends.caller.getOutputStream().write(7);
             pass(ends.callee, ends.caller);
             assertThat(ends.callee.getInputStream().available()).isZero();
-            forth.hold(false);
+            relay.requests().hold(false);
             assertThat(ends.callee.getInputStream().read()).isEqualTo(7);
         }
     }
@@ -109,8 +107,18 @@ final class PeerRelayTest {
     }
 
     @Test
-    void aServerHasRoutesToTheOthersThatRun() throws IOException {
-        try (PeerNetwork network = new PeerNetwork(3)) {
+    void aRandomResetDropsItsChunkAndEndsBothSides() throws IOException {
+        try (Ends ends = connect()) {
+            relay.requests().resets(1_000);
+            ends.caller.getOutputStream().write(7);
+            assertThat(ends.callee.getInputStream().read()).isEqualTo(-1);
+            assertThat(ends.caller.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aServerHasRoutesToTheOthersThatRun() {
+        try (PeerNetwork network = new PeerNetwork(0, 3)) {
             network.open(List.of(List.of(11, 12), List.of(21, 22), List.of(31, 32)));
             assertThat(network.routesOf(0, Set.of(1))).matches("31 \\d+\n32 \\d+\n");
             assertThat(network.isBypassed()).isTrue();

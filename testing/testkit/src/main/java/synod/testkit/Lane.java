@@ -1,10 +1,10 @@
-package synod.bench.conditions;
+package synod.testkit;
 
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** One direction of the link between two servers. It computes the times of bytes, and all connections share its bandwidth. */
-final class Lane {
+/** One direction of a link. It computes the times of bytes, and all connections share its bandwidth. */
+public final class Lane {
     /** The times at which bytes have left the sender, and reach the receiver. */
     record Passage(long sentNanos, long arrivalNanos) {}
 
@@ -13,12 +13,14 @@ final class Lane {
     private long busyUntilNanos = Long.MIN_VALUE;
     private long lastArrivalNanos = Long.MIN_VALUE;
     private boolean isHeld;
+    private int resetsPerThousand;
 
     Lane(RandomGenerator random) {
         this.random = random;
     }
 
-    synchronized void change(LinkQuality next) {
+    /** Sets the delay and bandwidth for bytes that are sent from now on. */
+    public synchronized void change(LinkQuality next) {
         quality = next;
     }
 
@@ -37,9 +39,18 @@ final class Lane {
     }
 
     /** Stops or continues all deliveries. Held bytes arrive later, as with TCP after a loss of packets. */
-    synchronized void hold(boolean holds) {
+    public synchronized void hold(boolean holds) {
         isHeld = holds;
         notifyAll();
+    }
+
+    synchronized void resets(int perThousand) {
+        resetsPerThousand = perThousand;
+    }
+
+    /** Returns true if the next chunk resets its connection instead of arriving. */
+    synchronized boolean drawsReset() {
+        return resetsPerThousand > 0 && random.nextInt(1_000) < resetsPerThousand;
     }
 
     synchronized void awaitOpen() throws InterruptedException {

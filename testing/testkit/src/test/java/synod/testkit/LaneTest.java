@@ -1,4 +1,4 @@
-package synod.bench.conditions;
+package synod.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
