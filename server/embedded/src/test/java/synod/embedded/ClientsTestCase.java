@@ -1,9 +1,6 @@
 package synod.embedded;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -14,6 +11,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import synod.testkit.Await;
+import synod.testkit.FourLetters;
 
 /** Base of tests with Apache's client. */
 @Timeout(300)
@@ -57,10 +55,6 @@ abstract class ClientsTestCase {
     }
 
     static String fourLetters(String server, String word) throws IOException {
-        try (Socket socket = new Socket(
-                InetAddress.getLoopbackAddress(), Integer.parseInt(server.substring(server.indexOf(':') + 1)))) {
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return FourLetters.ask(Integer.parseInt(server.substring(server.indexOf(':') + 1)), word);
     }
 }

@@ -2,11 +2,7 @@ package synod.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +12,7 @@ import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import synod.testkit.Wire;
 
 /**
  * Measures the time from the start of a server to its first session, and the time to close it, in turns with Curator's
@@ -81,14 +78,8 @@ class WarmStartIT {
 
     /** Returns the id of a new session. A client library would add its own start to the time. */
     private static long openSession(int port) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            ByteBuffer request = ByteBuffer.allocate(49).putInt(45);
-            request.putInt(0).putLong(0).putInt(30_000).putLong(0).putInt(16);
-            socket.getOutputStream().write(request.array());
-            DataInputStream reply = new DataInputStream(socket.getInputStream());
-            // The length, the version and the timeout.
-            reply.skipNBytes(12);
-            return reply.readLong();
+        try (Wire wire = new Wire(port)) {
+            return wire.openSession(30_000);
         }
     }
 

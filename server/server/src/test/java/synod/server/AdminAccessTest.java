@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.RouteDescriptions;
 import synod.server.http.TokenFile;
 import synod.testkit.Await;
+import synod.testkit.Wire;
 
 /** Tests of the rights at the HTTP port, against a running server. */
 @Timeout(120)
@@ -72,7 +72,7 @@ final class AdminAccessTest extends ServersTestCase {
             text.append(header).append("\r\n");
         }
         try (Wire wire = new Wire(port)) {
-            wire.send(text.append("\r\n").toString().getBytes(StandardCharsets.US_ASCII));
+            wire.sendRaw(text.append("\r\n").toString().getBytes(StandardCharsets.US_ASCII));
             return wire.rest();
         }
     }

@@ -12,10 +12,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import synod.kernel.ByteWriter;
-import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
+import synod.testkit.Wire;
 import synod.tree.Paths;
 import synod.wire.zookeeper.RequestEncoder;
 
@@ -67,14 +67,14 @@ abstract class ApiTestCase extends ServersTestCase {
     /** Sends the head of a request, such as {@code GET tree/a}. */
     static Wire open(Server server, String headers, String request) throws IOException {
         Wire wire = new Wire(ports(server).adminPort());
-        wire.send((request.replaceFirst(" ", " /api/v1/") + " HTTP/1.1\r\nHost: here\r\n" + headers + "\r\n\r\n")
+        wire.sendRaw((request.replaceFirst(" ", " /api/v1/") + " HTTP/1.1\r\nHost: here\r\n" + headers + "\r\n\r\n")
                 .getBytes(StandardCharsets.UTF_8));
         return wire;
     }
 
     static Answer ask(Server server, String login, String request, byte[] body) {
         try (Wire wire = open(server, login + "\r\nContent-Length: " + body.length, request)) {
-            wire.send(body);
+            wire.sendRaw(body);
             String text = wire.rest();
             return new Answer(Integer.parseInt(text.substring(9, 12)), text.substring(text.indexOf("\r\n\r\n") + 4));
         } catch (IOException e) {
@@ -108,10 +108,10 @@ abstract class ApiTestCase extends ServersTestCase {
             for (int from = 0; from < paths.size(); from += 500) {
                 List<String> part = paths.subList(from, Math.min(paths.size(), from + 500));
                 for (String path : part) {
-                    wire.frame(create(path, "x"));
+                    wire.sendFrame(create(path, "x"));
                 }
                 for (String path : part) {
-                    assertThat(ByteBuffer.wrap(wire.frame()).getInt(12))
+                    assertThat(ByteBuffer.wrap(wire.receiveFrame()).getInt(12))
                             .as(path)
                             .isZero();
                 }
@@ -130,7 +130,7 @@ abstract class ApiTestCase extends ServersTestCase {
     static byte[] read(Wire wire, String path, boolean watch) throws IOException {
         ByteWriter out = new ByteWriter(64);
         RequestEncoder.writeGetData(out, 1, Paths.of(path), watch);
-        wire.send(out.toBytes().toArray());
-        return wire.frame();
+        wire.sendRaw(out.toBytes().toArray());
+        return wire.receiveFrame();
     }
 }

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.feature.console.LoginLinks;
-import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.TokenFile;
+import synod.testkit.Wire;
 
 /** Tests of the login for browsers and of the files of the console, against a running server. */
 @Timeout(120)
@@ -50,7 +50,7 @@ final class BrowserLoginTest extends ServersTestCase {
 
     private String ask(String line, String... headers) throws IOException {
         try (Wire wire = new Wire(port)) {
-            wire.send(request(line, headers));
+            wire.sendRaw(request(line, headers));
             return wire.rest();
         }
     }
@@ -158,7 +158,7 @@ final class BrowserLoginTest extends ServersTestCase {
         Login login = logIn();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
                 Wire stream = new Wire(socket)) {
-            stream.send(request("GET /api/v1/events?now=true", login.cookie, login.key));
+            stream.sendRaw(request("GET /api/v1/events?now=true", login.cookie, login.key));
             assertThat(socket.getInputStream().readNBytes(12))
                     .asString(StandardCharsets.US_ASCII)
                     .isEqualTo("HTTP/1.1 200");

@@ -16,12 +16,12 @@ import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.PeerState;
-import synod.server.gateway.Wire;
 import synod.server.http.AdminPage;
 import synod.server.process.HostEnvironment;
 import synod.server.state.HealthPages;
 import synod.server.state.PublishedState;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** Tests of the health checks and of the polite stop, against running servers. */
 final class HealthTest extends ServersTestCase {

@@ -14,18 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.Bytes;
-import synod.server.gateway.Wire;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
 import synod.server.http.HiddenPaths;
 import synod.service.flow.LimitNames;
+import synod.testkit.Wire;
 
 /** A caller without a login sees no user and no protected path, and no caller sees the hash of a password. */
 @Tag("full")
 final class HiddenNamesTest extends ApiTestCase {
     private static Wire loggedIn(Server server, String credentials) throws IOException {
         Wire wire = session(server);
-        wire.frame(ByteBuffer.allocate(26 + credentials.length())
+        wire.sendFrame(ByteBuffer.allocate(26 + credentials.length())
                 .putInt(-4)
                 .putInt(100)
                 .putInt(0)
@@ -34,7 +34,7 @@ final class HiddenNamesTest extends ApiTestCase {
                 .putInt(credentials.length())
                 .put(credentials.getBytes(StandardCharsets.US_ASCII))
                 .array());
-        wire.frame();
+        wire.receiveFrame();
         return wire;
     }
 
@@ -128,7 +128,7 @@ final class HiddenNamesTest extends ApiTestCase {
     })
     void sessionWordFollowsTheSettingsThatDemandALogin(String settings, String answer) throws IOException {
         try (Wire wire = new Wire(alone(settings.replace(' ', '\n')).clientPort())) {
-            wire.send(ByteBuffer.allocate(12)
+            wire.sendRaw(ByteBuffer.allocate(12)
                     .put("sess".getBytes(StandardCharsets.US_ASCII))
                     .putLong(7)
                     .array());

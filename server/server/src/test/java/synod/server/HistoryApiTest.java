@@ -25,9 +25,9 @@ import synod.journal.DiskFile;
 import synod.kernel.Bytes;
 import synod.replica.LogReplay;
 import synod.server.disk.FileDisk;
-import synod.server.gateway.Wire;
 import synod.server.process.HostEnvironment;
 import synod.snapshot.SnapshotFile;
+import synod.testkit.Wire;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests of {@code /api/v1/history}, against running servers. */
@@ -61,13 +61,13 @@ final class HistoryApiTest extends ApiTestCase {
         try (Wire wire = session(server)) {
             byte[] create = create("/e", "mine");
             create[create.length - 1] = 1;
-            wire.frame(create);
-            wire.frame();
-            wire.frame(ByteBuffer.allocate(8)
+            wire.sendFrame(create);
+            wire.receiveFrame();
+            wire.sendFrame(ByteBuffer.allocate(8)
                     .putInt(2)
                     .putInt(OpCode.CLOSE_SESSION)
                     .array());
-            wire.frame();
+            wire.receiveFrame();
         }
         Answer history = ok(server, viewer, "GET history/e");
         assertThat(history.all("cause")).containsExactly("session_closed", "request");

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import synod.feature.jmx.JmxFeature;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
-import synod.server.gateway.Wire;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** ZooKeeper's beans of a standalone server without HTTP ports. */
 final class JmxTest extends ServersTestCase {

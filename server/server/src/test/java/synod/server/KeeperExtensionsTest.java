@@ -20,8 +20,8 @@ import synod.client.Event;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.server.gateway.Wire;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 import synod.tree.Stat;
 
 /** The extensions of ClickHouse Keeper in whole servers: the four-letter commands, the zone, and the calls of the Java client. */
@@ -30,7 +30,7 @@ final class KeeperExtensionsTest extends ServersTestCase {
 
     private static String ask(Server server, String word) {
         try (Wire wire = new Wire(server.clientPort())) {
-            wire.send(word.getBytes(StandardCharsets.US_ASCII));
+            wire.sendRaw(word.getBytes(StandardCharsets.US_ASCII));
             return wire.rest();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -21,10 +21,10 @@ import synod.replica.Status;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
-import synod.server.gateway.Wire;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 import synod.wire.zookeeper.OpCode;
 
 /** The disks and the configuration of one server in this process, through all its starts. */
@@ -137,13 +137,13 @@ final class Machine implements AutoCloseable {
         try (Wire wire = session()) {
             for (String path : paths) {
                 byte[] name = path.getBytes(StandardCharsets.US_ASCII);
-                wire.frame(ByteBuffer.allocate(13 + name.length)
+                wire.sendFrame(ByteBuffer.allocate(13 + name.length)
                         .putInt(1)
                         .putInt(OpCode.EXISTS)
                         .putInt(name.length)
                         .put(name)
                         .array());
-                if (ByteBuffer.wrap(wire.frame()).getInt(12) == 0) {
+                if (ByteBuffer.wrap(wire.receiveFrame()).getInt(12) == 0) {
                     found.add(path);
                 }
             }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.server.gateway.Wire;
+import synod.testkit.Wire;
 
 /** Scripts stop a server right after a change of the members, and read its files before the next start. */
 @Tag("full")
@@ -20,8 +20,8 @@ final class MembersAtStopTest extends ServersTestCase {
         Path file = Files.writeString(folder.resolve("zoo.cfg"), "tickTime=2000\n");
         server.writeMembersTo(file, TimeUnit.HOURS.toMillis(1));
         try (Wire wire = session(server)) {
-            wire.frame(removalOfServer3());
-            assertThat(ByteBuffer.wrap(wire.frame()).getInt(12)).isZero();
+            wire.sendFrame(removalOfServer3());
+            assertThat(ByteBuffer.wrap(wire.receiveFrame()).getInt(12)).isZero();
         }
 
         servers.remove(server);

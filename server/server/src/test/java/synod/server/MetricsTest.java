@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.client.tls.StoreType;
-import synod.server.gateway.Wire;
 import synod.server.metrics.Metric;
 import synod.server.security.SelfMade;
+import synod.testkit.Wire;
 
 /** Tests of {@code /metrics} against running servers. */
 final class MetricsTest extends ServersTestCase {
@@ -75,8 +75,8 @@ final class MetricsTest extends ServersTestCase {
         try (Wire wire = session(server)) {
             writeWithQuota(wire, "/app");
             for (int i = 0; i < 100; i++) {
-                wire.frame(create("/n" + i, ""));
-                wire.frame();
+                wire.sendFrame(create("/n" + i, ""));
+                wire.receiveFrame();
             }
         }
     }
@@ -345,8 +345,8 @@ final class MetricsTest extends ServersTestCase {
                 writeWithQuota(wire, "/quota" + top);
             }
             for (int top = 0; top < 1_000; top++) {
-                wire.frame(createThousand("/top" + top));
-                wire.frame();
+                wire.sendFrame(createThousand("/top" + top));
+                wire.receiveFrame();
             }
         }
         for (int round = 0; round < 100; round++) {
@@ -381,10 +381,10 @@ final class MetricsTest extends ServersTestCase {
             // A reset frees the port at once.
             socket.setSoLinger(true, 0);
             wires.add(new Wire(socket));
-            wires.get(i).frame(greeting());
+            wires.get(i).sendFrame(Wire.greeting(Integer.MAX_VALUE));
         }
         for (Wire wire : wires) {
-            wire.frame();
+            wire.receiveFrame();
             wire.close();
         }
     }

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.server.gateway.Wire;
 import synod.server.http.RouteDescriptions;
 import synod.testkit.FourLetters;
+import synod.testkit.Wire;
 
 /** Checks the answers of a server against the rules of tools that read them. */
 final class MonitoringToolsTest extends ServersTestCase {

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
-import synod.server.gateway.Wire;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.clients.SessionlessCaller;
+import synod.testkit.Wire;
 import synod.tree.Paths;
 
 /** Tests of the rights that the ACL of the root gives at the admin port, and of the findings about it. */
@@ -21,7 +21,7 @@ final class OpenRootTest extends ApiTestCase {
 
     private static String raw(Server server, String path, String headers) throws IOException {
         try (Wire wire = new Wire(ports(server).adminPort())) {
-            wire.send(("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+            wire.sendRaw(("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             return wire.rest();
         }
     }

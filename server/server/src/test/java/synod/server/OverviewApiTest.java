@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.client.tls.StoreType;
 import synod.journal.Disk;
-import synod.server.gateway.Wire;
 import synod.server.http.TokenFile;
 import synod.server.process.HostEnvironment;
 import synod.server.security.SelfMade;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */
 @Tag("full")

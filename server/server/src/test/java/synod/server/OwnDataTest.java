@@ -32,9 +32,9 @@ import synod.replica.StoppedServer;
 import synod.server.data.DataPaths;
 import synod.server.data.JournalMove;
 import synod.server.files.Directories;
-import synod.server.gateway.Wire;
 import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** A server serves its own data, whole, or does not start. {@link OperatorMistakesTest} has the random cases. */
 @Tag("full")
@@ -216,7 +216,7 @@ final class OwnDataTest {
         try (Wire wire = ServersTestCase.session(machine.server())) {
             Files.move(machine.paths().root(), folder.resolve("away"));
             if (isWriting) {
-                wire.frame(ServersTestCase.create("/late", ""));
+                wire.sendFrame(ServersTestCase.create("/late", ""));
             }
             Await.until(() -> machine.refusal != null);
             assertThat(machine.refusal).startsWith("DATA_FOLDER").contains("while the server ran");

@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.server.gateway.Wire;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** A proxy in front of a server has a wrong setting, and the server names that cause. */
 final class ProxyMistakesTest extends ServersTestCase {
@@ -35,7 +35,7 @@ final class ProxyMistakesTest extends ServersTestCase {
         for (int port : List.of(server.clientPort(), server.adminPort(), peer, election)) {
             try (LoggedLines log = new LoggedLines();
                     Wire wire = new Wire(port)) {
-                wire.send(version == 1 ? VERSION_1 : VERSION_2);
+                wire.sendRaw(version == 1 ? VERSION_1 : VERSION_2);
 
                 assertThat(wire.isClosedByServer()).isTrue();
                 assertThat(log.text()).contains("PROXY protocol", "send-proxy").doesNotContain("jute.maxbuffer");
@@ -69,7 +69,7 @@ final class ProxyMistakesTest extends ServersTestCase {
 
     private static String ask(Server server, String request, String headers) throws IOException {
         try (Wire wire = new Wire(server.adminPort())) {
-            wire.send(ascii(request + " HTTP/1.1\r\nHost: zk.example\r\n" + headers + "\r\n"));
+            wire.sendRaw(ascii(request + " HTTP/1.1\r\nHost: zk.example\r\n" + headers + "\r\n"));
             return wire.rest();
         }
     }

@@ -3,8 +3,8 @@ package synod.server;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import synod.server.gateway.Wire;
 import synod.testkit.Await;
+import synod.testkit.Wire;
 
 /** Sends ZooKeeper's {@code reconfig}, and repeats it until it succeeds, as scripts do. */
 final class Reconfig {
@@ -27,8 +27,8 @@ final class Reconfig {
             request.putInt(text.isEmpty() ? -1 : text.length()).put(text.getBytes(StandardCharsets.US_ASCII));
         }
         try (Wire wire = ServersTestCase.session(server)) {
-            wire.frame(request.putLong(-1).array());
-            return ByteBuffer.wrap(wire.frame()).getInt(12) == 0;
+            wire.sendFrame(request.putLong(-1).array());
+            return ByteBuffer.wrap(wire.receiveFrame()).getInt(12) == 0;
         } catch (IOException e) {
             return false;
         }

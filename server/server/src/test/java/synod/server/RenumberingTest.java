@@ -26,10 +26,10 @@ import synod.replica.identity.StartStep;
 import synod.replica.identity.Startup;
 import synod.server.data.DataPaths;
 import synod.server.files.Directories;
-import synod.server.gateway.Wire;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** A standalone server has a number that Synod has chosen. With its first server lines, it takes that of {@code myid}. */
 @Tag("full")
@@ -162,8 +162,8 @@ final class RenumberingTest {
         first.serves();
         ByteBuffer granted;
         try (Wire wire = new Wire(first.server().clientPort())) {
-            wire.frame(ServersTestCase.greeting());
-            granted = ByteBuffer.wrap(wire.frame());
+            wire.sendFrame(Wire.greeting(Integer.MAX_VALUE));
+            granted = ByteBuffer.wrap(wire.receiveFrame());
             ServersTestCase.write(wire, "/a", "");
             stop();
         }
@@ -172,10 +172,10 @@ final class RenumberingTest {
 
         try (Wire wire = new Wire(first.server().clientPort())) {
             // The id and the password follow the timeout in both messages.
-            wire.frame(ByteBuffer.wrap(ServersTestCase.greeting())
+            wire.sendFrame(ByteBuffer.wrap(Wire.greeting(Integer.MAX_VALUE))
                     .put(16, granted.array(), 8, 28)
                     .array());
-            assertThat(ByteBuffer.wrap(wire.frame()).getLong(8)).isEqualTo(granted.getLong(8));
+            assertThat(ByteBuffer.wrap(wire.receiveFrame()).getLong(8)).isEqualTo(granted.getLong(8));
         }
     }
 

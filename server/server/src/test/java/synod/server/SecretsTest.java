@@ -17,11 +17,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.client.tls.StoreType;
-import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 import synod.server.security.SelfMade;
+import synod.testkit.Wire;
 
 /** Item 61: the log at its finest level and the audit log contain no password, no token and no data of znodes. */
 final class SecretsTest extends ServersTestCase {
@@ -63,10 +63,10 @@ final class SecretsTest extends ServersTestCase {
         byte[] create = create("/a", SECRET);
         for (byte[] last : List.of(create, Arrays.copyOf(create, create.length - 9), auth("unknown"), auth("digest"))) {
             try (Wire wire = session(server)) {
-                wire.frame(auth("digest"));
-                wire.frame();
-                wire.frame(last);
-                wire.frame();
+                wire.sendFrame(auth("digest"));
+                wire.receiveFrame();
+                wire.sendFrame(last);
+                wire.receiveFrame();
             }
         }
         for (String login : List.of(

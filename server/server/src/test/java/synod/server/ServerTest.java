@@ -24,14 +24,13 @@ import org.slf4j.LoggerFactory;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.server.data.DataFolderException;
-import synod.server.gateway.Wire;
 import synod.server.process.HostEnvironment;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** Tests of whole servers in this process, with clients that use plain sockets. */
 final class ServerTest extends ServersTestCase {
-    private static final int CREATE = 1;
     private static final int GET_DATA = 4;
     private static final int OK = 0;
     private static final int NO_NODE = -101;
@@ -53,8 +52,8 @@ final class ServerTest extends ServersTestCase {
         while (true) {
             Wire wire = new Wire(port);
             try {
-                wire.frame(ByteBuffer.allocate(45).putInt(12, 10_000).array());
-                byte[] answer = wire.frame();
+                wire.sendFrame(Wire.greeting(10_000));
+                byte[] answer = wire.receiveFrame();
                 assertThat(answer).hasSize(37);
                 assertThat(ByteBuffer.wrap(answer).getLong(8)).isNotZero();
                 return wire;
@@ -64,20 +63,6 @@ final class ServerTest extends ServersTestCase {
                 assertThat(System.nanoTime()).isLessThan(until);
             }
         }
-    }
-
-    private static byte[] create(int xid, String path, byte[] data) {
-        byte[] name = path.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(8 + 4 + name.length + 4 + data.length + 4 + 4 + 9 + 10 + 4);
-        out.putInt(xid)
-                .putInt(CREATE)
-                .putInt(name.length)
-                .put(name)
-                .putInt(data.length)
-                .put(data);
-        out.putInt(1).putInt(31).putInt(5).put("world".getBytes(StandardCharsets.US_ASCII));
-        out.putInt(6).put("anyone".getBytes(StandardCharsets.US_ASCII)).putInt(0);
-        return out.array();
     }
 
     private static byte[] get(int xid, String path) {
@@ -103,15 +88,15 @@ final class ServerTest extends ServersTestCase {
     void keepsAcknowledgedWritesAfterRestart() throws IOException {
         Server server = withoutHttp("");
         try (Wire wire = session(server.clientPort())) {
-            wire.frame(create(1, "/a", "kept".getBytes(StandardCharsets.UTF_8)));
-            assertThat(errorOf(wire.frame())).isEqualTo(OK);
-            wire.frame(get(2, "/missing"));
-            assertThat(errorOf(wire.frame())).isEqualTo(NO_NODE);
+            wire.sendFrame(create(1, "/a", "kept".getBytes(StandardCharsets.UTF_8)));
+            assertThat(errorOf(wire.receiveFrame())).isEqualTo(OK);
+            wire.sendFrame(get(2, "/missing"));
+            assertThat(errorOf(wire.receiveFrame())).isEqualTo(NO_NODE);
         }
         close(server);
         try (Wire wire = session(withoutHttp("").clientPort())) {
-            wire.frame(get(1, "/a"));
-            byte[] reply = wire.frame();
+            wire.sendFrame(get(1, "/a"));
+            byte[] reply = wire.receiveFrame();
             assertThat(errorOf(reply)).isEqualTo(OK);
             assertThat(dataOf(reply)).isEqualTo("kept");
         }
@@ -123,20 +108,20 @@ final class ServerTest extends ServersTestCase {
         int count = 300;
         try (Wire wire = session(server.clientPort())) {
             for (int i = 1; i <= count; i++) {
-                wire.frame(create(i, "/n" + i, new byte[100]));
+                wire.sendFrame(create(i, "/n" + i, new byte[100]));
             }
             for (int i = 1; i <= count; i++) {
-                assertThat(errorOf(wire.frame())).isEqualTo(OK);
+                assertThat(errorOf(wire.receiveFrame())).isEqualTo(OK);
             }
         }
         close(server);
         assertThat(folder.resolve("synod/snapshots")).isNotEmptyDirectory();
         try (Wire wire = session(withoutHttp("snapCount=40\n").clientPort())) {
             for (int i = 1; i <= count; i++) {
-                wire.frame(get(i, "/n" + i));
+                wire.sendFrame(get(i, "/n" + i));
             }
             for (int i = 1; i <= count; i++) {
-                assertThat(errorOf(wire.frame())).as("/n%d", i).isEqualTo(OK);
+                assertThat(errorOf(wire.receiveFrame())).as("/n%d", i).isEqualTo(OK);
             }
         }
     }
@@ -178,8 +163,8 @@ final class ServerTest extends ServersTestCase {
     void importsDataOfZooKeeperAtTheFirstStart() throws Exception {
         Server server = withoutHttp("synod.backup.dir=" + folder.resolve("backups") + "\n");
         try (Wire wire = session(server.clientPort())) {
-            wire.frame(create(1, "/a", "moved".getBytes(StandardCharsets.UTF_8)));
-            assertThat(errorOf(wire.frame())).isEqualTo(OK);
+            wire.sendFrame(create(1, "/a", "moved".getBytes(StandardCharsets.UTF_8)));
+            assertThat(errorOf(wire.receiveFrame())).isEqualTo(OK);
         }
         close(server);
         Path old = folder.resolve("synod");
@@ -200,8 +185,8 @@ final class ServerTest extends ServersTestCase {
         Files.createDirectories(old.resolve("snapshots"));
         assertThatThrownBy(() -> withoutHttp("")).hasMessageContaining("synod.import=auto");
         try (Wire wire = session(withoutHttp("synod.import=auto\n").clientPort())) {
-            wire.frame(get(1, "/a"));
-            assertThat(dataOf(wire.frame())).isEqualTo("moved");
+            wire.sendFrame(get(1, "/a"));
+            assertThat(dataOf(wire.receiveFrame())).isEqualTo("moved");
         }
     }
 
@@ -228,14 +213,14 @@ final class ServerTest extends ServersTestCase {
             three.add(member(number, ports, ""));
         }
         try (Wire writer = session(three.get(0).clientPort())) {
-            writer.frame(create(1, "/shared", "seen".getBytes(StandardCharsets.UTF_8)));
-            assertThat(errorOf(writer.frame())).isEqualTo(OK);
+            writer.sendFrame(create(1, "/shared", "seen".getBytes(StandardCharsets.UTF_8)));
+            assertThat(errorOf(writer.receiveFrame())).isEqualTo(OK);
         }
         for (Server server : three) {
             try (Wire reader = session(server.clientPort())) {
                 // The session is newer than the write, so its server has applied the write.
-                reader.frame(get(1, "/shared"));
-                assertThat(dataOf(reader.frame())).isEqualTo("seen");
+                reader.sendFrame(get(1, "/shared"));
+                assertThat(dataOf(reader.receiveFrame())).isEqualTo("seen");
             }
         }
     }
@@ -255,10 +240,10 @@ final class ServerTest extends ServersTestCase {
             for (int place = 0; place < 3; place++) {
                 try (Wire wire = session(three.get(place).clientPort())) {
                     for (int i = 0; i < 20; i++) {
-                        wire.frame(create(2 * i, "/n" + round + "-" + place + "-" + i, new byte[10]));
-                        assertThat(errorOf(wire.frame())).isEqualTo(OK);
-                        wire.frame(get(2 * i + 1, "/n0-" + place + "-" + i));
-                        assertThat(errorOf(wire.frame())).isEqualTo(OK);
+                        wire.sendFrame(create(2 * i, "/n" + round + "-" + place + "-" + i, new byte[10]));
+                        assertThat(errorOf(wire.receiveFrame())).isEqualTo(OK);
+                        wire.sendFrame(get(2 * i + 1, "/n0-" + place + "-" + i));
+                        assertThat(errorOf(wire.receiveFrame())).isEqualTo(OK);
                     }
                 }
             }
@@ -302,8 +287,8 @@ final class ServerTest extends ServersTestCase {
         int count = 400;
         try (Wire writer = session(three.get(0).clientPort())) {
             for (int i = 1; i <= count; i++) {
-                writer.frame(create(i, "/n" + i, new byte[valueBytes]));
-                assertThat(errorOf(writer.frame())).isEqualTo(OK);
+                writer.sendFrame(create(i, "/n" + i, new byte[valueBytes]));
+                assertThat(errorOf(writer.receiveFrame())).isEqualTo(OK);
             }
         }
         // A restart deletes the log entries that the servers keep in memory for lagging peers. The files remain.
@@ -315,8 +300,8 @@ final class ServerTest extends ServersTestCase {
         Server late = member(3, ports, often);
         try (Wire reader = session(late.clientPort())) {
             for (int i = 1; i <= count; i++) {
-                reader.frame(get(i, "/n" + i));
-                assertThat(errorOf(reader.frame())).as("/n%d", i).isEqualTo(OK);
+                reader.sendFrame(get(i, "/n" + i));
+                assertThat(errorOf(reader.receiveFrame())).as("/n%d", i).isEqualTo(OK);
             }
         }
         log.detachAppender(lines);

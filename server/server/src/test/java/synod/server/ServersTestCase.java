@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
-import synod.server.gateway.Wire;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
+import synod.wire.zookeeper.OpCode;
 
 /** Base of tests with servers in this process. */
 @Timeout(300)
@@ -73,7 +74,7 @@ public abstract class ServersTestCase {
 
     static String get(int port, String path, String accept) {
         try (Wire wire = new Wire(port)) {
-            wire.send(("GET " + path + " HTTP/1.1\r\nHost: here\r\nAccept: " + accept + "\r\n\r\n")
+            wire.sendRaw(("GET " + path + " HTTP/1.1\r\nHost: here\r\nAccept: " + accept + "\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII));
             return wire.rest();
         } catch (IOException e) {
@@ -102,10 +103,13 @@ public abstract class ServersTestCase {
     }
 
     static byte[] create(String path, String data) {
-        byte[] name = path.getBytes(StandardCharsets.US_ASCII);
-        byte[] content = data.getBytes(StandardCharsets.US_ASCII);
+        return create(1, path, data.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    static byte[] create(int xid, String path, byte[] content) {
+        byte[] name = path.getBytes(StandardCharsets.UTF_8);
         ByteBuffer out = ByteBuffer.allocate(47 + name.length + content.length);
-        out.putInt(1).putInt(1).putInt(name.length).put(name);
+        out.putInt(xid).putInt(OpCode.CREATE).putInt(name.length).put(name);
         out.putInt(content.length).put(content);
         out.putInt(1).putInt(31).putInt(5).put("world".getBytes(StandardCharsets.US_ASCII));
         out.putInt(6).put("anyone".getBytes(StandardCharsets.US_ASCII)).putInt(0);
@@ -161,23 +165,17 @@ public abstract class ServersTestCase {
         return get(ports(server).adminPort(), path, "*/*\r\nAuthorization: digest super:test");
     }
 
-    /** Returns the request for a new session with the longest timeout. */
-    static byte[] greeting() {
-        return ByteBuffer.allocate(45).putInt(12, Integer.MAX_VALUE).array();
-    }
-
-    /** Opens a session. */
+    /** Opens a session with the longest timeout. */
     static Wire session(Server server) throws IOException {
         Wire wire = new Wire(server.clientPort());
-        wire.frame(greeting());
-        wire.frame();
+        wire.openSession(Integer.MAX_VALUE);
         return wire;
     }
 
     /** Creates a znode, and requires success. */
     static void write(Wire wire, String path, String data) throws IOException {
-        wire.frame(create(path, data));
-        assertThat(ByteBuffer.wrap(wire.frame()).getInt(12)).as(path).isZero();
+        wire.sendFrame(create(path, data));
+        assertThat(ByteBuffer.wrap(wire.receiveFrame()).getInt(12)).as(path).isZero();
     }
 
     /** Creates a top-level znode with a quota. */

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.server.gateway.Wire;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** Tests of {@code /api/v1/tree}, against a running server. */
 @Tag("full")
@@ -176,7 +176,8 @@ final class TreeApiTest extends ApiTestCase {
 
     private static String raw(Server server, String headers) throws IOException {
         try (Wire wire = new Wire(ports(server).adminPort())) {
-            wire.send(("GET /api/v1/tree/ HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
+            wire.sendRaw(
+                    ("GET /api/v1/tree/ HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
             return wire.rest();
         }
     }
@@ -342,7 +343,7 @@ final class TreeApiTest extends ApiTestCase {
                         .status())
                 .isEqualTo(403);
         try (Wire wire = open(server, admin + "\r\nTransfer-Encoding: chunked", "PUT tree/a?version=0")) {
-            wire.send("2\r\nab\r\nzz\r\n".getBytes(StandardCharsets.US_ASCII));
+            wire.sendRaw("2\r\nab\r\nzz\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(wire.rest()).startsWith("HTTP/1.1 400");
         }
         assertThat(ok(server, viewer, "GET tree/a").field("data")).isEqualTo("x");

@@ -14,8 +14,8 @@ import synod.bench.load.LoadResult;
 import synod.bench.load.LoadScenario;
 import synod.bench.load.Spread;
 import synod.bench.system.BlockDevice;
-import synod.bench.system.FourLetters;
 import synod.bench.system.ProcessUsage;
+import synod.testkit.FourLetters;
 
 /** Tests the small classes that parse, store and summarize numbers. */
 class NumbersTest {

@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /** One server in its own process. Only {@link #ask} and {@link #mode} may be called by several threads. */
 public final class ServerProcess {
     private static final Duration STOPPING = Duration.ofSeconds(30);
-    private static final Pattern MODE = Pattern.compile("^Mode: (\\S+)$", Pattern.MULTILINE);
 
     private Product product;
     private final int id;
@@ -277,8 +275,7 @@ public final class ServerProcess {
 
     /** Returns standalone, leader, follower or observer, or an empty text if the server does not serve clients. */
     public String mode() {
-        Matcher mode = MODE.matcher(ask("srvr").orElse(""));
-        return mode.find() ? mode.group(1) : "";
+        return ask("srvr").flatMap(FourLetters::mode).orElse("");
     }
 
     /** Returns the last lines of the standard output and error. */

@@ -6,9 +6,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +38,7 @@ import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** Servers in this process, and the command line of an operator. */
 final class Site implements AutoCloseable {
@@ -59,7 +57,7 @@ final class Site implements AutoCloseable {
     private final Map<Integer, Server> running = new TreeMap<>();
     private final List<Integer> clientPorts = new ArrayList<>();
     private final List<Integer> adminPorts = new ArrayList<>();
-    private final List<Socket> sockets = new ArrayList<>();
+    private final List<Wire> sockets = new ArrayList<>();
 
     /**
      * @param listsClientPorts false to leave the client ports out of the server lines
@@ -145,22 +143,16 @@ final class Site implements AutoCloseable {
         return Client.connect(Servers.parse(address(id)), Transport.PLAIN, Cluster.SESSION_MILLIS, List.of(), deaf);
     }
 
-    /** Opens a session whose client never sends anything again, and returns its id; 0 if the server refuses the connection. */
+    /** Opens a session whose client never sends anything again, and returns its id. */
     long openFrozenSession(int id, int timeoutMillis) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPorts.get(id - 1));
-        sockets.add(socket);
-        socket.getOutputStream()
-                .write(ByteBuffer.allocate(49)
-                        .putInt(45)
-                        .putInt(16, timeoutMillis)
-                        .array());
-        byte[] reply = socket.getInputStream().readNBytes(20);
-        return reply.length < 20 ? 0 : ByteBuffer.wrap(reply).getLong(12);
+        Wire wire = new Wire(clientPorts.get(id - 1));
+        sockets.add(wire);
+        return wire.openSession(timeoutMillis);
     }
 
     /** Closes the connections of all frozen sessions. */
     void closeSockets() throws IOException {
-        for (Socket socket : sockets) {
+        for (Wire socket : sockets) {
             socket.close();
         }
     }

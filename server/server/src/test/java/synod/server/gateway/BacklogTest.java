@@ -18,6 +18,7 @@ import synod.kernel.HostPort;
 import synod.replica.log.CloseReason;
 import synod.server.net.Sockets;
 import synod.testkit.Await;
+import synod.testkit.Wire;
 
 /** A connection whose replies do not fit into its socket. */
 @SuppressWarnings("NullAway.Init") // Each test begins with fill.
@@ -40,12 +41,12 @@ final class BacklogTest {
         socket.connect(new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), gateway.start().plain()));
         wire = new Wire(socket);
-        wire.frame(new byte[45]);
-        wire.frame();
+        wire.sendFrame(new byte[45]);
+        wire.receiveFrame();
         run(() -> gateway.connections().forEach(only -> connection = only));
         node.hasLease = false;
         node.replyBytes = REPLY_BYTES;
-        wire.frame(new byte[8]);
+        wire.sendFrame(new byte[8]);
         await(() -> connection.socket().isFull());
         node.isQuiet = true;
     }
@@ -75,10 +76,10 @@ final class BacklogTest {
     void pingsAreHeardButAFloodOfRequestsWaits(Sockets.Kind kind) throws IOException {
         fill(kind);
         assertThat(get(connection::isWritable)).isFalse();
-        wire.frame(new byte[8]);
+        wire.sendFrame(new byte[8]);
         await(() -> node.received.size() == 3);
 
-        wire.frame(new byte[65 << 10]);
+        wire.sendFrame(new byte[65 << 10]);
         await(() -> (connection.interest() & 1) == 0);
     }
 
@@ -112,7 +113,7 @@ final class BacklogTest {
         fill(kind);
         run(() -> node.order(port -> port.close(connection.number(), reason)));
 
-        assertThatThrownBy(wire::frame).isInstanceOf(SocketException.class);
+        assertThatThrownBy(wire::receiveFrame).isInstanceOf(SocketException.class);
         assertThat(get(() -> gateway.backlog().bytes())).isZero();
     }
 
@@ -122,7 +123,7 @@ final class BacklogTest {
         fill(kind);
         run(() -> node.order(port -> port.close(connection.number(), CloseReason.SESSION_CLOSED)));
 
-        assertThat(wire.frame()).hasSize(REPLY_BYTES);
+        assertThat(wire.receiveFrame()).hasSize(REPLY_BYTES);
         assertThat(wire.rest()).isEmpty();
     }
 }

@@ -23,6 +23,7 @@ import synod.server.gateway.keeper.ClientBlocks;
 import synod.server.net.Sockets;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
+import synod.testkit.Wire;
 
 @Timeout(60)
 final class ClientGatewayTest {
@@ -58,8 +59,8 @@ final class ClientGatewayTest {
 
     private Wire connected() throws IOException {
         Wire wire = new Wire(port);
-        wire.frame(CONNECT);
-        assertThat(wire.frame()).hasSize(37);
+        wire.sendFrame(CONNECT);
+        assertThat(wire.receiveFrame()).hasSize(37);
         return wire;
     }
 
@@ -77,10 +78,10 @@ final class ClientGatewayTest {
         start(kind, settings(100, 1 << 20, 10_000, "srvr"));
         try (Wire wire = connected()) {
             for (int xid = 1; xid <= 500; xid++) {
-                wire.frame(request(xid, 4, xid % 7 == 0 ? 70_000 : xid));
+                wire.sendFrame(request(xid, 4, xid % 7 == 0 ? 70_000 : xid));
             }
             for (int xid = 1; xid <= 500; xid++) {
-                assertThat(xidOf(wire.frame())).isEqualTo(xid);
+                assertThat(xidOf(wire.receiveFrame())).isEqualTo(xid);
             }
         }
     }
@@ -103,21 +104,22 @@ final class ClientGatewayTest {
         start(settings(100, 1 << 20, 10_000, "srvr"));
         try (Wire wire = new Wire(port)) {
             for (byte one : handshake(11, (byte) 0)) {
-                wire.send(new byte[] {one});
+                wire.sendRaw(new byte[] {one});
             }
-            assertThat(xidOf(wire.frame())).as("the version").isEqualTo(11);
+            assertThat(xidOf(wire.receiveFrame())).as("the version").isEqualTo(11);
             assertThat(onLoop(() -> node.received.get(0).toArray())).isEqualTo(Arrays.copyOfRange(handshake(0), 4, 49));
             for (long xid : new long[] {1, 1L << 30, 1L << 32, Long.MAX_VALUE}) {
-                wire.frame(ByteBuffer.allocate(70_000).putLong(xid).putInt(4).array());
-                assertThat(ByteBuffer.wrap(wire.frame()).getLong()).isEqualTo(xid);
+                wire.sendFrame(
+                        ByteBuffer.allocate(70_000).putLong(xid).putInt(4).array());
+                assertThat(ByteBuffer.wrap(wire.receiveFrame()).getLong()).isEqualTo(xid);
             }
         }
     }
 
     private Wire compressed(byte[] handshake) throws IOException {
         Wire wire = new Wire(port);
-        wire.send(handshake);
-        assertThat(xidOf(wire.frame())).as("the version").isEqualTo(handshake[7]);
+        wire.sendRaw(handshake);
+        assertThat(xidOf(wire.receiveFrame())).as("the version").isEqualTo(handshake[7]);
         return wire;
     }
 
@@ -139,7 +141,7 @@ final class ClientGatewayTest {
                 byte[] half = new byte[length / 4];
                 new Random(length).nextBytes(half);
                 message.putInt(length).putInt(xidBytes, length).put(4 + length - half.length, half);
-                wire.send(ClientBlocks.of(message.array()));
+                wire.sendRaw(ClientBlocks.of(message.array()));
 
                 ByteBuffer reply = ClientBlocks.readFrame(wire);
                 assertThat(reply.remaining()).isEqualTo(xidBytes + length);
@@ -158,7 +160,7 @@ final class ClientGatewayTest {
         try (Wire wire = compressed(handshake(10))) {
             byte[] block = ClientBlocks.of(framed(request(1, 4, 100_000)));
             block[0]++;
-            wire.send(block);
+            wire.sendRaw(block);
             assertThat(wire.isClosedByServer()).isTrue();
         }
         assertThat(onLoop(() -> node.received)).as("the handshake").hasSize(1);
@@ -181,7 +183,7 @@ final class ClientGatewayTest {
             sent.writeBytes(ClientBlocks.of(frames.toByteArray()));
         }
         try (Wire wire = compressed(handshake(10))) {
-            wire.send(sent.toByteArray());
+            wire.sendRaw(sent.toByteArray());
             awaitOnLoop(() -> gateway.requests().waitingConnections() == 1);
             assertThat(onLoop(() -> (long) bytes * (node.received.size() - 1))).isBetween(1L, 1L << 20);
             assertThat(onLoop(() -> gateway.requests().bytes())).isLessThan(1 << 20);
@@ -191,7 +193,7 @@ final class ClientGatewayTest {
                 assertThat(ClientBlocks.readFrame(wire).getInt(4)).isEqualTo(xid);
             }
             assertThat(onLoop(() -> gateway.requests().bytes())).isZero();
-            wire.send(ClientBlocks.of(framed(request(7, 4, 0))));
+            wire.sendRaw(ClientBlocks.of(framed(request(7, 4, 0))));
             assertThat(ClientBlocks.readFrame(wire).getInt(4)).isEqualTo(7);
         }
     }
@@ -211,18 +213,18 @@ final class ClientGatewayTest {
         try (Wire lazy = connected();
                 Wire other = connected()) {
             for (int xid = 1; xid <= 40; xid++) {
-                lazy.frame(request(xid, 4, 0));
+                lazy.sendFrame(request(xid, 4, 0));
             }
             // The replies have 16 MB, more than the socket takes. The gateway serves the others meanwhile.
             awaitOnLoop(() -> hasBacklog());
-            other.frame(request(1, 4, 0));
-            assertThat(xidOf(other.frame())).isEqualTo(1);
+            other.sendFrame(request(1, 4, 0));
+            assertThat(xidOf(other.receiveFrame())).isEqualTo(1);
             for (int xid = 1; xid <= 40; xid++) {
-                assertThat(xidOf(lazy.frame())).isEqualTo(xid);
+                assertThat(xidOf(lazy.receiveFrame())).isEqualTo(xid);
             }
             // The client reads again and gets all waiting replies.
-            lazy.frame(request(41, 4, 0));
-            assertThat(xidOf(lazy.frame())).isEqualTo(41);
+            lazy.sendFrame(request(41, 4, 0));
+            assertThat(xidOf(lazy.receiveFrame())).isEqualTo(41);
             assertThat(onLoop(() -> hasBacklog())).isFalse();
         }
         awaitOpen(0);
@@ -241,7 +243,7 @@ final class ClientGatewayTest {
         node.replyBytes = 400_000;
         try (Wire lazy = connected()) {
             for (int xid = 1; xid <= 40; xid++) {
-                lazy.frame(request(xid, 4, 0));
+                lazy.sendFrame(request(xid, 4, 0));
             }
             awaitOnLoop(() -> hasBacklog());
         }
@@ -257,10 +259,10 @@ final class ClientGatewayTest {
             ByteBuffer bytes = ByteBuffer.allocate(4 + 45 + 4 + 8);
             bytes.putInt(45).put(CONNECT).putInt(8).putInt(3).putInt(11);
             for (byte each : bytes.array()) {
-                wire.send(new byte[] {each});
+                wire.sendRaw(new byte[] {each});
             }
-            assertThat(wire.frame()).hasSize(37);
-            assertThat(xidOf(wire.frame())).isEqualTo(3);
+            assertThat(wire.receiveFrame()).hasSize(37);
+            assertThat(xidOf(wire.receiveFrame())).isEqualTo(3);
         }
     }
 
@@ -269,11 +271,11 @@ final class ClientGatewayTest {
     void closesConnectionAfterInvalidLength(int length) throws IOException {
         start(settings(100, 4096, 10_000, "srvr"));
         try (Wire fresh = new Wire(port)) {
-            fresh.send(ByteBuffer.allocate(4).putInt(length).array());
+            fresh.sendRaw(ByteBuffer.allocate(4).putInt(length).array());
             assertThat(fresh.isClosedByServer()).isTrue();
         }
         try (Wire open = connected()) {
-            open.send(ByteBuffer.allocate(4).putInt(length).array());
+            open.sendRaw(ByteBuffer.allocate(4).putInt(length).array());
             assertThat(open.isClosedByServer()).isTrue();
         }
     }
@@ -282,8 +284,8 @@ final class ClientGatewayTest {
     void acceptsFrameOfMaximumLength() throws IOException {
         start(settings(100, 4096, 10_000, "srvr"));
         try (Wire wire = connected()) {
-            wire.frame(request(1, 4, 4096 - 8));
-            assertThat(xidOf(wire.frame())).isEqualTo(1);
+            wire.sendFrame(request(1, 4, 4096 - 8));
+            assertThat(xidOf(wire.receiveFrame())).isEqualTo(1);
         }
     }
 
@@ -294,8 +296,8 @@ final class ClientGatewayTest {
                 Wire second = connected();
                 Wire third = new Wire(port)) {
             assertThat(third.isClosedByServer()).isTrue();
-            first.frame(request(1, 99, 0));
-            assertThat(xidOf(first.frame())).isEqualTo(1);
+            first.sendFrame(request(1, 99, 0));
+            assertThat(xidOf(first.receiveFrame())).isEqualTo(1);
             assertThat(first.isClosedByServer()).isTrue();
             // The gateway frees the place when the event loop has seen the end of the connection.
             awaitOpen(1);
@@ -320,11 +322,11 @@ final class ClientGatewayTest {
         try (Wire silent = new Wire(port);
                 Wire half = new Wire(port);
                 Wire open = connected()) {
-            half.send(new byte[] {0, 0, 0});
+            half.sendRaw(new byte[] {0, 0, 0});
             assertThat(silent.isClosedByServer()).isTrue();
             assertThat(half.isClosedByServer()).isTrue();
-            open.frame(request(5, 11, 0));
-            assertThat(xidOf(open.frame())).isEqualTo(5);
+            open.sendFrame(request(5, 11, 0));
+            assertThat(xidOf(open.receiveFrame())).isEqualTo(5);
         }
     }
 
@@ -334,11 +336,11 @@ final class ClientGatewayTest {
         node.replyBytes = 300_000;
         try (Wire wire = connected()) {
             for (int xid = 1; xid <= 9; xid++) {
-                wire.frame(request(xid, 4, 0));
+                wire.sendFrame(request(xid, 4, 0));
             }
-            wire.frame(request(10, 99, 0));
+            wire.sendFrame(request(10, 99, 0));
             for (int xid = 1; xid <= 10; xid++) {
-                assertThat(wire.frame()).hasSize(300_000);
+                assertThat(wire.receiveFrame()).hasSize(300_000);
             }
             assertThat(wire.isClosedByServer()).isTrue();
         }
@@ -352,11 +354,11 @@ final class ClientGatewayTest {
             int sent = 0;
             List<byte[]> replies = new ArrayList<>();
             while (sent < 200) {
-                greedy.frame(request(++sent, 4, 0));
+                greedy.sendFrame(request(++sent, 4, 0));
             }
             // The replies have 20 MB. The gateway keeps only about 1 MiB of them in memory.
             while (onLoop(() -> gateway.connections().size()) == 1 && replies.size() < sent) {
-                replies.add(greedy.frame());
+                replies.add(greedy.receiveFrame());
             }
             assertThat(replies).hasSize(200);
             assertThat(xidOf(replies.get(199))).isEqualTo(200);
@@ -371,7 +373,7 @@ final class ClientGatewayTest {
             Thread sender = new Thread(() -> {
                 try {
                     for (int xid = 1; xid <= 64; xid++) {
-                        wire.frame(request(xid, 4, 500_000));
+                        wire.sendFrame(request(xid, 4, 500_000));
                     }
                 } catch (IOException e) {
                     // The test closes the connection in the meantime.

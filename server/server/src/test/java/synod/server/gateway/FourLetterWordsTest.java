@@ -15,6 +15,7 @@ import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
 import synod.testkit.FourLetters;
+import synod.testkit.Wire;
 import synod.tree.WatchKind;
 
 @Timeout(60)
@@ -79,8 +80,8 @@ final class FourLetterWordsTest {
     void statListsClients() throws IOException {
         int port = start("*");
         try (Wire client = new Wire(port)) {
-            client.frame(new byte[45]);
-            client.frame();
+            client.sendFrame(new byte[45]);
+            client.receiveFrame();
             String answer = FourLetters.ask(port, "stat");
             assertThat(answer)
                     .contains("Clients:\n /127.0.0.1:" + client.localPort() + "[1](queued=0,recved=1,sent=1)\n")
@@ -93,10 +94,10 @@ final class FourLetterWordsTest {
     void consShowsSession() throws IOException {
         int port = start("*");
         try (Wire client = new Wire(port)) {
-            client.frame(new byte[45]);
-            client.frame();
-            client.frame(ByteBuffer.allocate(8).putInt(17).putInt(4).array());
-            client.frame();
+            client.sendFrame(new byte[45]);
+            client.receiveFrame();
+            client.sendFrame(ByteBuffer.allocate(8).putInt(17).putInt(4).array());
+            client.receiveFrame();
             assertThat(FourLetters.ask(port, "cons"))
                     .containsPattern(" /127\\.0\\.0\\.1:" + client.localPort()
                             + "\\[1\\]\\(queued=0,recved=2,sent=2,sid=0x1234,lop=GETD,est=\\d+,to=4000,lcxid=0x11,"
@@ -147,8 +148,8 @@ final class FourLetterWordsTest {
         assertThat(FourLetters.ask(port, "wchc")).isEqualTo("\n");
         assertThat(FourLetters.ask(port, "wchp")).isEqualTo("\n");
         try (Wire client = new Wire(port)) {
-            client.frame(new byte[45]);
-            client.frame();
+            client.sendFrame(new byte[45]);
+            client.receiveFrame();
             sockets.loop()
                     .submit(() -> gateway.connections().forEach(connection -> {
                         if (connection.stats().session() != 0) {
@@ -178,14 +179,15 @@ final class FourLetterWordsTest {
         assertThat(FourLetters.ask(port, "gtmk")).isEqualTo("306");
         byte[] word = "stmk".getBytes(StandardCharsets.US_ASCII);
         try (Wire wire = new Wire(port)) {
-            wire.send(ByteBuffer.allocate(12).put(word).putLong(-5).array());
+            wire.sendRaw(ByteBuffer.allocate(12).put(word).putLong(-5).array());
             assertThat(wire.rest()).isEqualTo("-5");
         }
         try (Wire wire = new Wire(port)) {
             // The rest of the argument arrives later, and the gateway ignores the bytes after it.
-            wire.send(ByteBuffer.allocate(7).put(word).put(new byte[3]).array());
+            wire.sendRaw(ByteBuffer.allocate(7).put(word).put(new byte[3]).array());
             assertThat(FourLetters.ask(port, "gtmk")).isEqualTo("-5");
-            wire.send(ByteBuffer.allocate(9).putInt(0).put((byte) 9).putInt(77).array());
+            wire.sendRaw(
+                    ByteBuffer.allocate(9).putInt(0).put((byte) 9).putInt(77).array());
             assertThat(wire.rest()).isEqualTo("9");
         }
         node.isServing = false;
@@ -204,7 +206,7 @@ final class FourLetterWordsTest {
         node.isServing = false;
         byte[] word = "sess".getBytes(StandardCharsets.US_ASCII);
         try (Wire wire = new Wire(port)) {
-            wire.send(ByteBuffer.allocate(12).put(word).putLong(0xab12).array());
+            wire.sendRaw(ByteBuffer.allocate(12).put(word).putLong(0xab12).array());
             assertThat(wire.rest()).isEqualTo("0xab12: unknown here\n");
         }
     }
@@ -232,7 +234,7 @@ final class FourLetterWordsTest {
     void closesConnectionAfterTelnetInterrupt() throws IOException {
         int port = start("*");
         try (Wire wire = new Wire(port)) {
-            wire.send(new byte[] {(byte) 0xff, (byte) 0xf4, (byte) 0xff, (byte) 0xfd});
+            wire.sendRaw(new byte[] {(byte) 0xff, (byte) 0xf4, (byte) 0xff, (byte) 0xfd});
             assertThat(wire.isClosedByServer()).isTrue();
         }
         assertThat(FourLetters.ask(port, "ruok")).isEqualTo("imok");
@@ -254,9 +256,9 @@ final class FourLetterWordsTest {
     void ignoresCommandsAfterConnectRequest() throws IOException {
         int port = start("*");
         try (Wire client = new Wire(port)) {
-            client.frame(new byte[45]);
-            client.frame();
-            client.send("ruok".getBytes(StandardCharsets.US_ASCII));
+            client.sendFrame(new byte[45]);
+            client.receiveFrame();
+            client.sendRaw("ruok".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.isClosedByServer()).isTrue();
         }
     }

@@ -15,6 +15,7 @@ import synod.server.net.Sockets;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
 import synod.testkit.Waiting;
+import synod.testkit.Wire;
 
 /** Tests of the limits for clients that together send too many requests. */
 @Timeout(60)
@@ -57,8 +58,8 @@ final class ThrottleTest {
 
     private Wire connected() throws IOException {
         Wire wire = new Wire(port);
-        wire.frame(CONNECT);
-        assertThat(wire.frame()).hasSize(37);
+        wire.sendFrame(CONNECT);
+        assertThat(wire.receiveFrame()).hasSize(37);
         return wire;
     }
 
@@ -90,24 +91,24 @@ final class ThrottleTest {
                 Wire second = connected();
                 Wire third = connected()) {
             node.isQuiet = true;
-            first.frame(request(1, 5, 1_400));
+            first.sendFrame(request(1, 5, 1_400));
             awaitReceived(4);
-            second.frame(request(1, 5, 900));
+            second.sendFrame(request(1, 5, 900));
             awaitReceived(5);
-            third.frame(request(1, 5, 1_400));
+            third.sendFrame(request(1, 5, 1_400));
             assertThat(third.isClosedByServer()).isTrue();
             assertThat(figure("large_requests_rejected")).isEqualTo("1");
             // The requests of the second client are not large. Those of the first client do not count after it has
             // disconnected.
-            second.frame(request(2, 5, 900));
+            second.sendFrame(request(2, 5, 900));
         }
         node.isQuiet = false;
         Await.until(() -> onLoop(() -> gateway.connections().size()) == 0);
         for (int i = 0; i < 3; i++) {
             try (Wire next = connected()) {
                 for (int xid = 1; xid <= 4; xid++) {
-                    next.frame(request(xid, 5, 2_000));
-                    assertThat(xidOf(next.frame())).isEqualTo(xid);
+                    next.sendFrame(request(xid, 5, 2_000));
+                    assertThat(xidOf(next.receiveFrame())).isEqualTo(xid);
                 }
             }
         }
@@ -126,14 +127,14 @@ final class ThrottleTest {
         try (Wire fresh = connected();
                 Wire refused = new Wire(port);
                 Wire renewed = new Wire(port)) {
-            refused.frame(CONNECT);
+            refused.sendFrame(CONNECT);
             assertThat(refused.isClosedByServer()).isTrue();
-            renewed.frame(again);
-            assertThat(renewed.frame()).hasSize(37);
+            renewed.sendFrame(again);
+            assertThat(renewed.receiveFrame()).hasSize(37);
             assertThat(figure("connection_token_deficit")).isEqualTo("5");
             assertThat(figure("connection_drop_probability")).isEqualTo("0.0");
-            fresh.frame(request(1, 4, 0));
-            assertThat(xidOf(fresh.frame())).isEqualTo(1);
+            fresh.sendFrame(request(1, 4, 0));
+            assertThat(xidOf(fresh.receiveFrame())).isEqualTo(1);
         }
     }
 
@@ -144,10 +145,10 @@ final class ThrottleTest {
             try (Wire one = connected()) {
                 node.isQuiet = true;
                 for (int xid = 1; xid <= 3; xid++) {
-                    one.frame(request(xid, 4, 0));
+                    one.sendFrame(request(xid, 4, 0));
                 }
                 awaitReceived(2 + 2);
-                two.frame(request(1, 4, 0));
+                two.sendFrame(request(1, 4, 0));
                 assertThat(awaitWaiting(2)).isEqualTo(2);
                 assertThat(onLoop(() -> node.received.size())).isEqualTo(4);
             }
@@ -164,14 +165,14 @@ final class ThrottleTest {
         try (Wire two = connected()) {
             try (Wire one = connected()) {
                 node.isQuiet = true;
-                one.frame(request(1, 4, 0));
+                one.sendFrame(request(1, 4, 0));
                 awaitReceived(3);
-                two.frame(request(7, 4, 0));
+                two.sendFrame(request(7, 4, 0));
                 awaitWaiting(1);
                 Waiting.until(System.nanoTime() + 2_000_000);
                 node.isQuiet = false;
             }
-            assertThat(xidOf(two.frame())).isEqualTo(7);
+            assertThat(xidOf(two.receiveFrame())).isEqualTo(7);
             assertThat(onLoop(() -> node.late.size())).isEqualTo(1);
             assertThat(figure("throttled_ops")).isEqualTo("1");
             assertThat(figure("request_throttle_wait_count")).isEqualTo("1");

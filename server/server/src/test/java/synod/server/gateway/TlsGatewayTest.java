@@ -32,6 +32,7 @@ import synod.server.security.ClientCertificate;
 import synod.server.security.SelfMade;
 import synod.server.security.Tls;
 import synod.testkit.FourLetters;
+import synod.testkit.Wire;
 import synod.tree.Identity;
 
 /** Tests of clients with and without TLS at the ports of one gateway. */
@@ -119,16 +120,16 @@ final class TlsGatewayTest {
     }
 
     private static void converse(Wire wire) throws IOException {
-        wire.frame(CONNECT);
-        assertThat(wire.frame()).hasSize(37);
+        wire.sendFrame(CONNECT);
+        assertThat(wire.receiveFrame()).hasSize(37);
         for (int xid = 1; xid <= 50; xid++) {
-            wire.frame(java.nio.ByteBuffer.allocate(8 + 100 * xid * xid)
+            wire.sendFrame(java.nio.ByteBuffer.allocate(8 + 100 * xid * xid)
                     .putInt(xid)
                     .putInt(4)
                     .array());
         }
         for (int xid = 1; xid <= 50; xid++) {
-            assertThat(java.nio.ByteBuffer.wrap(wire.frame()).getInt()).isEqualTo(xid);
+            assertThat(java.nio.ByteBuffer.wrap(wire.receiveFrame()).getInt()).isEqualTo(xid);
         }
     }
 
@@ -180,7 +181,7 @@ final class TlsGatewayTest {
         }
         assertThat(FourLetters.ask(ports.plain(), "ruok")).isEqualTo("imok");
         try (Wire word = secure(ports.plain(), MADE)) {
-            word.send("ruok".getBytes(StandardCharsets.US_ASCII));
+            word.sendRaw("ruok".getBytes(StandardCharsets.US_ASCII));
             assertThat(word.rest()).isEqualTo("imok");
         }
     }
@@ -190,7 +191,7 @@ final class TlsGatewayTest {
         start(Sockets.Kind.AUTO, LOCAL, false, ClientCertificate.NEED, 20_000);
         try (LoggedLines log = new LoggedLines();
                 Wire proxy = new Wire(ports.secure())) {
-            proxy.send("PROXY UNKNOWN\r\n".getBytes(StandardCharsets.US_ASCII));
+            proxy.sendRaw("PROXY UNKNOWN\r\n".getBytes(StandardCharsets.US_ASCII));
 
             log.await("send-proxy");
             proxy.rest();
@@ -202,7 +203,7 @@ final class TlsGatewayTest {
     void separatePortsAcceptOneKindOnly() throws Exception {
         start(Sockets.Kind.AUTO, LOCAL, false, ClientCertificate.NEED, 20_000);
         try (Wire plain = new Wire(ports.secure())) {
-            plain.frame(CONNECT);
+            plain.sendFrame(CONNECT);
             // The server may send a TLS alert, but no reply.
             assertThat(plain.rest()).doesNotContain("imok").hasSizeLessThan(37);
         }
@@ -225,7 +226,7 @@ final class TlsGatewayTest {
             for (int i = 0; i < 20; i++) {
                 Wire wire = new Wire(ports.secure());
                 // Send the header of a handshake record without its body.
-                wire.send(new byte[] {0x16, 3, 1, 0, 100, 1});
+                wire.sendRaw(new byte[] {0x16, 3, 1, 0, 100, 1});
                 slow.add(wire);
             }
             try (Wire other = secure(ports.secure(), MADE)) {

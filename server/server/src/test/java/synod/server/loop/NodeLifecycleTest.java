@@ -3,7 +3,6 @@ package synod.server.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +25,7 @@ import synod.server.process.Endings;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
+import synod.testkit.Wire;
 
 @Timeout(120)
 final class NodeLifecycleTest {
@@ -78,7 +78,7 @@ final class NodeLifecycleTest {
                             }));
             host.start(new Objecting(), new JournalGrowth(Long.MAX_VALUE, () -> {}));
             Await.until(() -> host.view().isServing());
-            byte[] connect = ByteBuffer.allocate(45).putInt(12, 10_000).array();
+            byte[] connect = Wire.greeting(10_000);
             sockets.loop().execute(() -> {
                 host.view().clientEvents().onClientConnected(7, Bytes.wrap(new byte[] {127, 0, 0, 1}), List.of());
                 host.view().clientEvents().onClientFrame(7, Bytes.wrap(connect));

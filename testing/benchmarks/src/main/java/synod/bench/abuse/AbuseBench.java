@@ -18,6 +18,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import synod.bench.load.BlockingClient;
 import synod.bench.system.Contender;
 import synod.bench.system.RunningEnsemble;
 import synod.tree.ErrorCode;
@@ -104,7 +105,7 @@ public record AbuseBench(
             try {
                 for (int i = 0; i < SERVERS; i++) {
                     PoliteClient client =
-                            new PoliteClient(BoundConnection.loopback(FIRST_POLITE_HOST + i), ports, i, calls, end);
+                            new PoliteClient(BlockingClient.loopback(FIRST_POLITE_HOST + i), ports, i, calls, end);
                     polite.add(new Thread(client, "polite-" + i));
                     polite.get(i).start();
                 }
@@ -168,8 +169,8 @@ public record AbuseBench(
     }
 
     private static void createZnodes(Crowd.Ports ports) throws IOException {
-        try (BoundConnection operator = new BoundConnection()) {
-            operator.connect(BoundConnection.loopback(1), ports.client().get(0), SETUP_MILLIS);
+        try (BlockingClient operator = BlockingClient.withExactErrors()) {
+            operator.connect(BlockingClient.loopback(1), ports.client().get(0), SETUP_MILLIS);
             operator.openSession(SETUP_MILLIS);
             List<ClientRequest> requests = new ArrayList<>();
             requests.add(new ClientRequest.Auth(Paths.of("digest"), Paths.of("super:test")));

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import synod.bench.load.BlockingClient;
 
 /** The greedy clients of one kind during one phase. {@link #stop} ends all their threads and connections. */
 final class Crowd {
@@ -26,11 +27,11 @@ final class Crowd {
 
     /** One thread with its connections. */
     final class Client {
-        private final List<BoundConnection> connections = new ArrayList<>();
+        private final List<BlockingClient> connections = new ArrayList<>();
 
         /** Opens a connection that sends nothing yet. */
-        BoundConnection connect(InetSocketAddress port) throws IOException {
-            BoundConnection connection = new BoundConnection();
+        BlockingClient connect(InetSocketAddress port) throws IOException {
+            BlockingClient connection = BlockingClient.withExactErrors();
             synchronized (this) {
                 if (isOver()) {
                     throw new IOException("the phase is over");
@@ -42,18 +43,18 @@ final class Crowd {
         }
 
         /** Opens a session at the server that this crowd prefers. */
-        BoundConnection session() throws IOException {
+        BlockingClient session() throws IOException {
             return session(SESSION_MILLIS);
         }
 
-        BoundConnection session(int timeoutMillis) throws IOException {
-            BoundConnection connection = connect(server);
+        BlockingClient session(int timeoutMillis) throws IOException {
+            BlockingClient connection = connect(server);
             connection.openSession(timeoutMillis);
             return connection;
         }
 
         private synchronized void disconnect() {
-            for (BoundConnection connection : connections) {
+            for (BlockingClient connection : connections) {
                 try {
                     connection.close();
                 } catch (IOException e) {

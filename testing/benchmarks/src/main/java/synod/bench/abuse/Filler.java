@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import synod.bench.load.BlockingClient;
 import synod.kernel.Bytes;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
@@ -27,7 +28,7 @@ final class Filler implements AutoCloseable {
      */
     record Outcome(int count, boolean isRefused) {}
 
-    private final BoundConnection connection = new BoundConnection();
+    private final BlockingClient connection = BlockingClient.withExactErrors();
 
     /** Runs after each batch of replies. */
     private final Runnable observer;
@@ -37,13 +38,13 @@ final class Filler implements AutoCloseable {
     }
 
     void connect(InetSocketAddress server) throws IOException {
-        connection.connect(BoundConnection.loopback(1), server, SILENCE_MILLIS);
+        connection.connect(BlockingClient.loopback(1), server, SILENCE_MILLIS);
         connection.openSession(SILENCE_MILLIS);
     }
 
     /** Creates children of one znode, with names of eight bytes. Small ones go in multis, which saves most of the time. */
     Outcome znodes(int valueBytes) throws IOException {
-        require(connection.call(BoundConnection.create(PARENT, 0, CreateMode.PERSISTENT)), ErrorCode.OK);
+        require(connection.call(Requests.create(PARENT, 0, CreateMode.PERSISTENT)), ErrorCode.OK);
         int parts = Math.max(1, MULTI_BYTES / valueBytes);
         Bytes value = Bytes.wrap(new byte[valueBytes]);
         Outcome multis = fill(parts * valueBytes, ErrorCode.OK, i -> {

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import synod.bench.load.BlockingClient;
 
 /** The kinds of greedy clients. */
 public enum Greed {
@@ -43,7 +44,7 @@ public enum Greed {
 
     /** Returns the address that all clients of this kind connect from. */
     InetAddress address() {
-        return BoundConnection.loopback(host);
+        return BlockingClient.loopback(host);
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import synod.bench.load.BlockingClient;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
@@ -36,29 +37,28 @@ final class GreedyClients {
     /** Returns the requests that create the znodes of the greedy clients. Only the super user may send them. */
     static List<ClientRequest> znodes() {
         List<ClientRequest> creates = new ArrayList<>();
-        creates.add(BoundConnection.create(LARGE, MEGABYTE, CreateMode.PERSISTENT));
+        creates.add(Requests.create(LARGE, MEGABYTE, CreateMode.PERSISTENT));
         String principals = "/synod/limits/principal";
         for (String path : List.of(WRITTEN, FILLED, WATCHED, CHANGED, "/synod", "/synod/limits", principals)) {
-            creates.add(BoundConnection.create(path, 0, CreateMode.PERSISTENT));
+            creates.add(Requests.create(path, 0, CreateMode.PERSISTENT));
         }
         String limit = principals + "/ip:" + Greed.LIMITED.address().getHostAddress();
-        creates.add(BoundConnection.create(limit, Paths.of("rate=1"), CreateMode.PERSISTENT));
+        creates.add(Requests.create(limit, Paths.of("rate=1"), CreateMode.PERSISTENT));
         return creates;
     }
 
     /** Starts the clients of one kind. */
     void start(Greed kind, Crowd crowd) {
         switch (kind) {
-            case READS -> crowd.start(150, calls(crowd, 1, random -> BoundConnection.get(LARGE)));
-            case PIPELINED_READS -> crowd.start(4, calls(crowd, 100, random -> BoundConnection.get(LARGE)));
+            case READS -> crowd.start(150, calls(crowd, 1, random -> Requests.get(LARGE)));
+            case PIPELINED_READS -> crowd.start(4, calls(crowd, 100, random -> Requests.get(LARGE)));
             case MULTI_READS -> crowd.start(2, calls(crowd, 1, GreedyClients::multiRead));
-            case WRITES ->
-                crowd.start(8, calls(crowd, 10, random -> BoundConnection.set(WRITTEN, between(random, MEGABYTE))));
-            case LIMITED -> crowd.start(160, calls(crowd, 2, random -> BoundConnection.set(WRITTEN, MEGABYTE / 2)));
+            case WRITES -> crowd.start(8, calls(crowd, 10, random -> Requests.set(WRITTEN, between(random, MEGABYTE))));
+            case LIMITED -> crowd.start(160, calls(crowd, 2, random -> Requests.set(WRITTEN, MEGABYTE / 2)));
             case CREATES -> crowd.start(1, (client, random) -> fillAndEmpty(crowd, client.session()));
             case DEAF_WATCHERS -> {
                 crowd.start(10, (client, random) -> watchWithoutReading(crowd, client.session()));
-                crowd.start(1, calls(crowd, BATCH, random -> BoundConnection.set(CHANGED, 1)));
+                crowd.start(1, calls(crowd, BATCH, random -> Requests.set(CHANGED, 1)));
             }
             case WATCHES -> crowd.start(4, (client, random) -> setWatches(crowd, client.session(), random));
             case SESSIONS -> crowd.start(8, (client, random) -> openSessions(crowd, client));
@@ -80,13 +80,13 @@ final class GreedyClients {
     private static ClientRequest multiRead(Random random) {
         // Small ones are answered, and large ones must be refused.
         int reads = random.nextBoolean() ? 600 : 1 + random.nextInt(30);
-        return new ClientRequest.MultiRead(Collections.nCopies(reads, BoundConnection.get(LARGE)));
+        return new ClientRequest.MultiRead(Collections.nCopies(reads, Requests.get(LARGE)));
     }
 
     /** Returns work that sends a request several times at once, reads the replies, and begins again. */
     private static Crowd.Work calls(Crowd crowd, int atOnce, Function<Random, ClientRequest> requests) {
         return (client, random) -> {
-            BoundConnection connection = client.session();
+            BlockingClient connection = client.session();
             while (!crowd.isOver()) {
                 connection.send(requests.apply(random), atOnce);
                 for (int i = 0; i < atOnce; i++) {
@@ -97,16 +97,16 @@ final class GreedyClients {
         };
     }
 
-    private void fillAndEmpty(Crowd crowd, BoundConnection connection) throws IOException {
+    private void fillAndEmpty(Crowd crowd, BlockingClient connection) throws IOException {
         while (!crowd.isOver()) {
             if (refused < REFUSED_CREATES) {
-                int error = connection.call(
-                        BoundConnection.create(FILLED + "/" + created, MEGABYTE / 10, CreateMode.PERSISTENT));
+                int error =
+                        connection.call(Requests.create(FILLED + "/" + created, MEGABYTE / 10, CreateMode.PERSISTENT));
                 boolean isThere = error == ErrorCode.OK.code() || error == ErrorCode.NODE_EXISTS.code();
                 created += isThere ? 1 : 0;
                 refused += isThere ? 0 : 1;
             } else if (deleted < created) {
-                connection.call(BoundConnection.delete(FILLED + "/" + deleted));
+                connection.call(Requests.delete(FILLED + "/" + deleted));
                 deleted++;
             } else {
                 refused = 0;
@@ -115,7 +115,7 @@ final class GreedyClients {
         }
     }
 
-    private static void watchWithoutReading(Crowd crowd, BoundConnection connection)
+    private static void watchWithoutReading(Crowd crowd, BlockingClient connection)
             throws IOException, InterruptedException {
         connection.call(new ClientRequest.AddWatch(Paths.of(WATCHED), true));
         while (crowd.pause(1_000)) {
@@ -123,7 +123,7 @@ final class GreedyClients {
         }
     }
 
-    private static void setWatches(Crowd crowd, BoundConnection connection, Random random) throws IOException {
+    private static void setWatches(Crowd crowd, BlockingClient connection, Random random) throws IOException {
         String prefix = "/absent-" + "w".repeat(between(random, 200)) + "-";
         while (!crowd.isOver()) {
             for (int i = 0; i < BATCH; i++) {
@@ -143,7 +143,7 @@ final class GreedyClients {
         }
     }
 
-    private static void sendHalfFrame(Crowd crowd, BoundConnection connection, Random random)
+    private static void sendHalfFrame(Crowd crowd, BlockingClient connection, Random random)
             throws IOException, InterruptedException {
         byte[] piece = new byte[MEGABYTE / 100];
         connection.write(ByteBuffer.allocate(Integer.BYTES).putInt(MEGABYTE).array(), Integer.BYTES);

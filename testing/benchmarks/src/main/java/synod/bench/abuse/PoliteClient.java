@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.bench.load.BlockingClient;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
@@ -45,7 +46,7 @@ final class PoliteClient implements Runnable {
     private final PoliteCalls calls;
     private final CountDownLatch end;
     private int server;
-    private @Nullable BoundConnection connection;
+    private @Nullable BlockingClient connection;
     private @Nullable ConnectReply session;
 
     /**
@@ -64,9 +65,9 @@ final class PoliteClient implements Runnable {
     /** Returns the requests that create the znodes of the polite clients. */
     static List<ClientRequest> znodes() {
         List<ClientRequest> creates = new ArrayList<>();
-        creates.add(BoundConnection.create(PARENT, VALUE_BYTES, CreateMode.PERSISTENT));
+        creates.add(Requests.create(PARENT, VALUE_BYTES, CreateMode.PERSISTENT));
         for (int i = 0; i < CHILDREN; i++) {
-            creates.add(BoundConnection.create(PARENT + "/child-" + i, 0, CreateMode.PERSISTENT));
+            creates.add(Requests.create(PARENT + "/child-" + i, 0, CreateMode.PERSISTENT));
         }
         return creates;
     }
@@ -76,12 +77,12 @@ final class PoliteClient implements Runnable {
         String own = PARENT + "/lock-" + home;
         try {
             while (end.getCount() > 0) {
-                call("getData", BoundConnection.get(PARENT), ErrorCode.OK);
-                call("setData", BoundConnection.set(PARENT, VALUE_BYTES), ErrorCode.OK);
+                call("getData", Requests.get(PARENT), ErrorCode.OK);
+                call("setData", Requests.set(PARENT, VALUE_BYTES), ErrorCode.OK);
                 call("getChildren", new ClientRequest.GetChildren(Paths.of(PARENT), false, false), ErrorCode.OK);
                 call("sync", new ClientRequest.Sync(Paths.of(PARENT)), ErrorCode.OK);
-                if (call("create", BoundConnection.create(own, 0, CreateMode.EPHEMERAL), ErrorCode.NODE_EXISTS)) {
-                    call("delete", BoundConnection.delete(own), ErrorCode.NO_NODE);
+                if (call("create", Requests.create(own, 0, CreateMode.EPHEMERAL), ErrorCode.NODE_EXISTS)) {
+                    call("delete", Requests.delete(own), ErrorCode.NO_NODE);
                 }
                 measure("new session", isRepeated -> visit());
                 if (!ports.http().isEmpty()) {
@@ -130,11 +131,11 @@ final class PoliteClient implements Runnable {
         }
     }
 
-    private BoundConnection connected() throws IOException {
+    private BlockingClient connected() throws IOException {
         if (connection != null) {
             return connection;
         }
-        BoundConnection fresh = new BoundConnection();
+        BlockingClient fresh = BlockingClient.withExactErrors();
         connection = fresh;
         fresh.connect(from, ports.client().get(server), SILENCE_MILLIS);
         if (session == null) {
@@ -149,7 +150,7 @@ final class PoliteClient implements Runnable {
 
     /** Closes the connection. Returns false if that fails, or if there is none. */
     private boolean disconnect() {
-        BoundConnection open = connection;
+        BlockingClient open = connection;
         connection = null;
         try (open) {
             return open != null;
@@ -160,7 +161,7 @@ final class PoliteClient implements Runnable {
 
     /** Opens a session and closes it, as a command-line tool does. */
     private int visit() throws IOException {
-        try (BoundConnection visitor = new BoundConnection()) {
+        try (BlockingClient visitor = BlockingClient.withExactErrors()) {
             visitor.connect(from, ports.client().get(home), SILENCE_MILLIS);
             visitor.openSession(SESSION_MILLIS);
             return visitor.call(new ClientRequest.CloseSession());
@@ -171,7 +172,7 @@ final class PoliteClient implements Runnable {
     private int probe() throws IOException {
         InetSocketAddress port = ports.http().get(home);
         byte[] request = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-        try (BoundConnection prober = new BoundConnection()) {
+        try (BlockingClient prober = BlockingClient.withExactErrors()) {
             prober.connect(from, port, SILENCE_MILLIS);
             prober.write(request, request.length);
             return (prober.readLine().contains(" 200") ? ErrorCode.OK : ErrorCode.SYSTEM_ERROR).code();

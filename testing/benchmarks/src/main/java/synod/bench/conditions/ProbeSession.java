@@ -1,21 +1,16 @@
 package synod.bench.conditions;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import synod.bench.load.BlockingClient;
 import synod.bench.load.LoadConnection;
-import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.MalformedBytesException;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
@@ -23,8 +18,6 @@ import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectReply;
 import synod.wire.zookeeper.ConnectRequest;
-import synod.wire.zookeeper.ReplyDecoder;
-import synod.wire.zookeeper.RequestEncoder;
 
 /**
  * A client for one thread, with one request at a time. It has the timeouts of ZooKeeper's Java client, but not its random pause
@@ -32,19 +25,14 @@ import synod.wire.zookeeper.RequestEncoder;
  */
 final class ProbeSession implements AutoCloseable {
     private static final int PAUSE_MILLIS = 20;
-    private static final int KEPT_BYTES = 256;
 
     private final List<InetSocketAddress> servers;
     private final int timeoutMillis;
-    private final ByteWriter out = new ByteWriter(KEPT_BYTES);
-    private final ReplyDecoder reply = new ReplyDecoder();
-    private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
-    private Socket socket = new Socket();
+    private BlockingClient connection = new BlockingClient();
     private boolean isClosed;
     private boolean isConnected;
     private @Nullable ConnectReply session;
     private int server;
-    private int xid;
     private long lastZxid;
     private final AtomicInteger disconnects = new AtomicInteger();
     private final AtomicInteger expired = new AtomicInteger();
@@ -62,14 +50,6 @@ final class ProbeSession implements AutoCloseable {
 
     static Request creation(String path, int bytes, CreateMode mode) {
         return new Request.Create(path(path), Bytes.wrap(new byte[bytes]), Acl.OPEN, mode, false);
-    }
-
-    static void discard(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot close a socket", e);
-        }
     }
 
     long lastZxid() {
@@ -117,7 +97,7 @@ final class ProbeSession implements AutoCloseable {
                     connect();
                 }
                 return exchange(request);
-            } catch (IOException | MalformedBytesException e) {
+            } catch (IOException e) {
                 onLoss();
                 if (attempt % servers.size() == 0) {
                     Thread.sleep(PAUSE_MILLIS);
@@ -136,7 +116,7 @@ final class ProbeSession implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        discard(socket);
+        disconnect();
     }
 
     private synchronized void onLoss() throws InterruptedException {
@@ -146,27 +126,17 @@ final class ProbeSession implements AutoCloseable {
         disconnects.addAndGet(isConnected ? 1 : 0);
         isConnected = false;
         server = (server + 1) % servers.size();
-        discard(socket);
-        socket = new Socket();
+        disconnect();
+        connection = new BlockingClient();
     }
 
-    private void connect() throws IOException, MalformedBytesException {
-        socket.connect(servers.get(server), timeoutMillis / servers.size());
-        if (socket.getLocalPort() == socket.getPort()) {
-            throw new IOException("no server listens, and the kernel connected the socket to itself");
-        }
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(timeoutMillis / servers.size());
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        out.reset();
-        RequestEncoder.connect(
-                out,
+    private void connect() throws IOException {
+        connection.connect(servers.get(server), timeoutMillis / servers.size());
+        ConnectReply answer = connection.greet(
                 session == null
                         ? LoadConnection.newSession(timeoutMillis)
                         : new ConnectRequest(
                                 0, lastZxid, timeoutMillis, session.sessionId(), session.password(), false, true));
-        socket.getOutputStream().write(out.array(), 0, out.length());
-        ConnectReply answer = ConnectReply.decode(readFrame());
         if (!answer.isGranted()) {
             expired.addAndGet(session == null ? 0 : 1);
             session = null;
@@ -174,30 +144,23 @@ final class ProbeSession implements AutoCloseable {
         }
         session = answer;
         isConnected = true;
-        socket.setSoTimeout(timeoutMillis * 2 / 3);
+        connection.limitSilence(timeoutMillis * 2 / 3);
     }
 
-    private int exchange(ClientRequest request) throws IOException, MalformedBytesException {
-        out.reset();
-        RequestEncoder.encode(out, ++xid, request);
-        socket.getOutputStream().write(out.array(), 0, out.length());
-        // Events and replies to pings are no answers.
-        do {
-            reply.wrap(readFrame());
-        } while (reply.xid() != xid);
-        lastZxid = Math.max(lastZxid, reply.zxid());
-        if (reply.error() == ErrorCode.SESSION_EXPIRED.code() || reply.error() == ErrorCode.SESSION_MOVED.code()) {
+    private int exchange(ClientRequest request) throws IOException {
+        int error = connection.call(request);
+        lastZxid = Math.max(lastZxid, connection.lastZxid());
+        if (error == ErrorCode.SESSION_EXPIRED.code() || error == ErrorCode.SESSION_MOVED.code()) {
             throw new IOException("the connection has lost its session");
         }
-        return reply.error();
+        return error;
     }
 
-    /** Returns the start of the next frame, and skips the rest. */
-    private Bytes readFrame() throws IOException {
-        int length = in.readInt();
-        byte[] start = new byte[Math.min(length, KEPT_BYTES)];
-        in.readFully(start);
-        in.skipNBytes(length - start.length);
-        return Bytes.wrap(start);
+    private void disconnect() {
+        try {
+            connection.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close a socket", e);
+        }
     }
 }

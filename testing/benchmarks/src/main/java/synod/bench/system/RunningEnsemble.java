@@ -19,6 +19,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import synod.testkit.FourLetters;
 
 /**
  * Running servers of one system, in a new folder and on free loopback ports. The servers have indexes from 0. {@link #close}

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.Serial;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import synod.bench.load.BlockingClient;
 import synod.kernel.Bytes;
+import synod.wire.zookeeper.ClientRequest;
 
 /**
  * Times from the start of a server to its first answers.
@@ -30,7 +32,7 @@ record FirstAnswers(double readMillis, double writeMillis) {
                 throw new InterruptedException("interrupted while waiting for first answers");
             }
             try (BlockingClient client = BlockingClient.open(server)) {
-                expectFound(client.getData(path));
+                expectFound(client.call(new ClientRequest.GetData(path, false)));
                 long read = System.nanoTime();
                 expectFound(client.setData(path, LargeTree.data(0)));
                 long write = System.nanoTime();

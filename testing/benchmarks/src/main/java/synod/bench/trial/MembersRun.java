@@ -3,6 +3,7 @@ package synod.bench.trial;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +15,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import synod.bench.load.BlockingClient;
 import synod.bench.system.Contender;
-import synod.bench.system.FourLetters;
 import synod.bench.system.RunningEnsemble;
+import synod.kernel.Bytes;
+import synod.testkit.FourLetters;
 import synod.tree.ErrorCode;
+import synod.wire.zookeeper.ClientRequest;
 
 /** Grows, shrinks and replaces an ensemble with {@code reconfig} while clients write. */
 final class MembersRun implements TrialRun {
     private static final int SERVERS = 6;
     private static final int MAX_TRIES = 20;
+    private static final int RECONFIG_MILLIS = 60_000;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CALM_NANOS = 2 * SECOND_NANOS;
 
@@ -196,11 +201,14 @@ final class MembersRun implements TrialRun {
     /** Returns false if the server has closed the connection instead of a reply, as a leaving leader of ZooKeeper may do. */
     private static boolean reconfig(InetSocketAddress server, String lines) throws IOException, InterruptedException {
         try (BlockingClient client = BlockingClient.open(server)) {
-            int error = client.reconfig(lines);
+            ClientRequest reconfig =
+                    new ClientRequest.Reconfig(null, null, Bytes.wrap(lines.getBytes(StandardCharsets.UTF_8)), -1);
+            client.limitSilence(RECONFIG_MILLIS);
+            int error = client.call(reconfig);
             for (int tries = 1; error == ErrorCode.NEW_CONFIG_NO_QUORUM.code() && tries < MAX_TRIES; tries++) {
                 // New servers have not connected yet.
                 TimeUnit.SECONDS.sleep(1);
-                error = client.reconfig(lines);
+                error = client.call(reconfig);
             }
             if (error != 0) {
                 throw new IOException("reconfig was refused with error " + error);

@@ -16,10 +16,10 @@ import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadScenario;
 import synod.bench.system.Contender;
-import synod.bench.system.FourLetters;
 import synod.bench.system.LiveHeap;
 import synod.bench.system.RunningEnsemble;
 import synod.kernel.Bytes;
+import synod.testkit.FourLetters;
 
 /**
  * Measures Synod with trees of several sizes. The sessions and the watches grow with the tree. One server gives the heap, the

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.bench.load.BlockingClient;
 import synod.bench.load.ScriptedServer;
 import synod.kernel.Bytes;
 

@@ -2,13 +2,9 @@ package synod.it.cluster;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
@@ -18,15 +14,10 @@ import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 import synod.kernel.Bytes;
 import synod.testkit.ServerProcess;
+import synod.testkit.Wire;
 
-/**
- * Client that sends single requests. It sends no pings and does not reconnect. It can also send invalid requests.
- */
-public final class RawClient implements AutoCloseable {
-
-    private final Socket socket;
-    private final DataInputStream in;
-    private final DataOutputStream out;
+/** A {@link Wire} that encodes and decodes with Apache ZooKeeper's records, so that Synod's codec is not its own judge. */
+public final class RawClient extends Wire {
 
     /**
      * A reply or an event.
@@ -48,11 +39,7 @@ public final class RawClient implements AutoCloseable {
 
     /** Opens a connection from another loopback address, so that the server sees another client. */
     public RawClient(ServerProcess server, InetAddress from) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort(), from, 0);
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(20_000);
-        in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
+        super(new Socket(InetAddress.getLoopbackAddress(), server.clientPort(), from, 0), 20_000);
     }
 
     /** Requests a new session, or an existing one if {@code sessionId} is not 0. */
@@ -81,21 +68,6 @@ public final class RawClient implements AutoCloseable {
         sendFrame(bytes(records));
     }
 
-    /** Sends bytes as a frame with their length. */
-    public void sendFrame(byte[] body) throws IOException {
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        DataOutputStream frame = new DataOutputStream(whole);
-        frame.writeInt(body.length);
-        frame.write(body);
-        sendRaw(whole.toByteArray());
-    }
-
-    /** Sends bytes without a length. */
-    public void sendRaw(byte[] bytes) throws IOException {
-        out.write(bytes);
-        out.flush();
-    }
-
     /** Waits for the next reply or event. */
     public Frame receive() throws IOException {
         ByteArrayInputStream rest = new ByteArrayInputStream(receiveFrame());
@@ -110,35 +82,9 @@ public final class RawClient implements AutoCloseable {
         return receive();
     }
 
-    /** Returns the next frame without its length. */
-    public byte[] receiveFrame() throws IOException {
-        byte[] frame = new byte[in.readInt()];
-        in.readFully(frame);
-        return frame;
-    }
-
-    /** Waits until the server closes the connection. Returns the number of bytes that arrived before that. */
-    public int bytesUntilClosed() throws IOException {
-        int bytes = 0;
-        try {
-            while (in.read() >= 0) {
-                bytes++;
-            }
-        } catch (EOFException | SocketException e) {
-            // The socket is reset if the server had unread bytes.
-            return bytes;
-        }
-        return bytes;
-    }
-
     /** Closes the connection without a request to close the session. */
     public void disconnect() throws IOException {
-        socket.close();
-    }
-
-    @Override
-    public void close() throws IOException {
-        disconnect();
+        close();
     }
 
     /** Encodes records one after the other. */

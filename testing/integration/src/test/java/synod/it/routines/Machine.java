@@ -2,7 +2,6 @@ package synod.it.routines;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,16 +9,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.testkit.FourLetters;
 
 /** A machine with its own network, host name and hosts file, and at most one server. All machines see their files at the same path. */
 final class Machine {
     static final int CLIENT_PORT = 2181;
 
     private static final int PROBE_MILLIS = 2_000;
-    private static final Pattern MODE = Pattern.compile("^Mode: (\\S+)$", Pattern.MULTILINE);
 
     private final int number;
     private final Path root;
@@ -173,11 +170,8 @@ final class Machine {
 
     /** Returns the reply to a four-letter command, or the reason why there is none. */
     String ask(String word) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, CLIENT_PORT), PROBE_MILLIS);
-            socket.setSoTimeout(PROBE_MILLIS);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            return FourLetters.ask(new InetSocketAddress(address, CLIENT_PORT), word, PROBE_MILLIS);
         } catch (IOException e) {
             return e.toString();
         }
@@ -185,7 +179,6 @@ final class Machine {
 
     /** Returns the mode that {@code srvr} shows, or an empty text. */
     String mode() {
-        Matcher mode = MODE.matcher(ask("srvr"));
-        return mode.find() ? mode.group(1) : "";
+        return FourLetters.mode(ask("srvr")).orElse("");
     }
 }

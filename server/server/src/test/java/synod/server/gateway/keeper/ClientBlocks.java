@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import net.jpountz.lz4.LZ4Factory;
-import synod.server.gateway.Wire;
+import synod.testkit.Wire;
 
 /** Writes and reads compressed blocks as ClickHouse's client does. */
 public final class ClientBlocks {
