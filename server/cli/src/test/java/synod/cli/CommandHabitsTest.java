@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.server.Features;
 import synod.server.Server;
-import synod.server.data.DataFolder;
-import synod.server.process.HostEnvironment;
-import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** Tests the rules that all commands share, with real processes and pipes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -37,35 +32,22 @@ final class CommandHabitsTest {
     private Path folder;
     private Server server;
     private String address;
-    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+    private final LocalServers local = new LocalServers();
 
     private record Outcome(int code, String out, String err) {}
 
     @BeforeAll
     void start(@TempDir Path shared) throws Exception {
         folder = shared;
-        String text = """
-                clientPort=0
-                clientPortAddress=127.0.0.1
-                admin.serverPort=0
-                admin.serverAddress=127.0.0.1
-                DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=
-                dataDir=%s
-                """.formatted(folder.resolve("data"));
-        server = Server.start(
-                Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId),
-                Features.ALL,
-                (code, line, cause) -> fatalErrors.add(line),
-                HostEnvironment.real());
-        Await.until(server::isServing);
+        server = local.start(ZooCfg.of(folder.resolve("data")).with(ZooCfg.SUPER_USER));
+        local.awaitServing();
         address = "127.0.0.1:" + server.clientPort();
         shell("create /app one", "create /app/a two");
     }
 
     @AfterAll
     void stop() {
-        server.close();
-        assertThat(fatalErrors).isEmpty();
+        local.close();
     }
 
     private ProcessBuilder command(String servers, String... words) {

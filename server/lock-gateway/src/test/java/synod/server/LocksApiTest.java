@@ -26,6 +26,7 @@ import synod.server.http.TokenFile;
 import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Http;
+import synod.testkit.ZooCfg;
 
 /** Tests of {@code /api/v1/locks} and of the metrics. They are in this module because they need the lock port. */
 @Timeout(120)
@@ -57,14 +58,13 @@ final class LocksApiTest {
 
     private Server start(String lines) throws IOException {
         new TokenFile(folder.resolve(TokenFile.NAME)).write(token.all());
-        String text = "dataDir=" + folder
-                + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n"
-                + "synod.locks.port=0\nsynod.locks.address=127.0.0.1\nDigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+        ZooCfg file =
+                ZooCfg.of(folder).with("synod.locks.port=0", "synod.locks.address=127.0.0.1", ZooCfg.SUPER_USER, lines);
         FatalExit exit = (code, line, cause) -> {
             throw new AssertionError(line, cause);
         };
         return Server.start(
-                Features.ALL.parser().parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
+                Features.ALL.parser().parse(file.text(), "test", new TreeMap<>(), DataFolder::readMyId),
                 Features.ALL,
                 exit,
                 HostEnvironment.real());

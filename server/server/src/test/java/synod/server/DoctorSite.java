@@ -3,7 +3,6 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +23,7 @@ import synod.replica.members.list.ServerList;
 import synod.server.data.DataFolder;
 import synod.server.files.Directories;
 import synod.server.state.NearLimit;
+import synod.testkit.ZooCfg;
 
 /** Three servers on fake machines, and an operator who follows the proposals of {@code doctor}. */
 final class DoctorSite {
@@ -43,8 +43,7 @@ final class DoctorSite {
 
         SiteServer(int number, Path data) throws IOException {
             this.machine = new FakeMachine(number);
-            this.data = Files.createDirectories(data);
-            Files.writeString(data.resolve("myid"), number + "\n");
+            this.data = ZooCfg.writeId(data, number);
             lines.put("dataDir", data.toString());
             lines.put("clientPort", "2181");
             lines.put("synod.zone", "zone" + number);
@@ -71,8 +70,7 @@ final class DoctorSite {
         }
         first = servers.get(0);
         // A server finds its number in the folder that it is given.
-        Path other = Files.createDirectories(folder.resolve("other"));
-        Files.writeString(other.resolve("myid"), "1\n");
+        Path other = ZooCfg.writeId(folder.resolve("other"), 1);
         placeholders.put("/LOCAL-DISK/synod", other.toString());
     }
 

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -17,10 +16,9 @@ import org.junit.jupiter.api.Test;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
 import synod.replica.Node;
-import synod.server.config.ServerConfiguration;
-import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
 import synod.service.flow.load.LoadSignal;
+import synod.testkit.ZooCfg;
 
 /** Tests of the list of features, and of the borders between them. */
 final class FeaturesTest extends ServersTestCase {
@@ -67,10 +65,7 @@ final class FeaturesTest extends ServersTestCase {
             opened.complete(context);
             return OpenFeature.OFF;
         });
-        String text = "dataDir=" + folder + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n";
-        ServerConfiguration configuration =
-                features.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
-        servers.add(Server.start(configuration, features, endings, HostEnvironment.real()));
+        start(parse(ZooCfg.of(folder).withoutHttp().text()), features, HostEnvironment.real());
         FeatureContext context = opened.get();
         // The load is the heap in use after the last collection.
         System.gc();

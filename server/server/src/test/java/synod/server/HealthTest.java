@@ -3,8 +3,6 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -22,6 +20,7 @@ import synod.server.state.HealthPages;
 import synod.server.state.PublishedState;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** Tests of the health checks and of the polite stop, against running servers. */
 final class HealthTest extends ServersTestCase {
@@ -54,7 +53,7 @@ final class HealthTest extends ServersTestCase {
                 },
                 System::currentTimeMillis);
         FutureTask<Server> start =
-                new FutureTask<>(() -> start("dataDir=" + folder + "\nadmin.serverPort=" + port, slow));
+                new FutureTask<>(() -> start(ZooCfg.of(folder).with("admin.serverPort=" + port), slow));
         new Thread(start, "start").start();
         try {
             blocked.get();
@@ -72,7 +71,7 @@ final class HealthTest extends ServersTestCase {
 
     @Test
     void serverThatHasAnsweredAClientIsReady() throws Exception {
-        Server server = start("dataDir=" + folder + "\n" + SUPER);
+        Server server = start(ZooCfg.of(folder).with(SUPER));
         await(server::isServing);
         // A command waits for the event loop.
         assertThat(getAsSuper(server, "/commands/stats")).startsWith(OK);
@@ -98,7 +97,7 @@ final class HealthTest extends ServersTestCase {
     @Test
     void healthAndMetricsAnswerWhileTheEventLoopIsBlocked() throws Exception {
         AtomicBoolean blocks = new AtomicBoolean();
-        Server server = start("dataDir=" + folder + "\n" + SUPER, new HostEnvironment(disk -> disk, () -> {
+        Server server = start(ZooCfg.of(folder).with(SUPER), new HostEnvironment(disk -> disk, () -> {
             if (blocks.get() && Thread.currentThread().getName().equals("synod-loop")) {
                 block();
             }
@@ -146,10 +145,8 @@ final class HealthTest extends ServersTestCase {
     @Tag("full")
     void serverThatKeepsItsClientsAwayDoesNotCountAsServing() throws IOException {
         String lenient = "synod.members.policy=zookeeper\n";
-        Path home = Files.createDirectories(folder.resolve("3"));
-        Files.writeString(home.resolve("myid"), "3");
         Server alone =
-                start("standaloneEnabled=false\ndataDir=" + home + "\nserver.3=127.0.0.1:" + Ports.free() + ":3\n");
+                start(ZooCfg.member(folder.resolve("3"), 3).with("standaloneEnabled=false", ZooCfg.serverLine(3)));
         Server first = member(1, lenient);
         member(2, lenient);
         for (Server server : List.of(alone, first)) {

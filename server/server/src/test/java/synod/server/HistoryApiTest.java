@@ -28,6 +28,7 @@ import synod.server.disk.FileDisk;
 import synod.server.process.HostEnvironment;
 import synod.snapshot.SnapshotFile;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests of {@code /api/v1/history}, against running servers. */
@@ -261,7 +262,7 @@ final class HistoryApiTest extends ApiTestCase {
     void keptHoursAreAnUpperBound() throws IOException {
         AtomicLong aheadMillis = new AtomicLong();
         Server server = start(
-                "dataDir=" + folder + "\nsynod.history.keepHours=2\n",
+                ZooCfg.of(folder).with("synod.history.keepHours=2\n"),
                 new HostEnvironment(disk -> disk, () -> System.currentTimeMillis() + aheadMillis.get()));
         await(server::isServing);
         ok(server, operator, "POST tree/s", "gold");
@@ -371,7 +372,7 @@ final class HistoryApiTest extends ApiTestCase {
         Server source = alone(SUPER);
         Path home = folder.resolve("mirror");
         Files.writeString(Files.createDirectories(home.resolve("mirror-logins")).resolve("main"), "digest:super:test");
-        Server mirror = start("dataDir=" + home + "\n" + SUPER + sharedTokens());
+        Server mirror = start(ZooCfg.of(home).with(SUPER + sharedTokens()));
         await(mirror::isServing);
         ok(source, operator, "POST tree/a", "one");
         getAsSuper(
@@ -396,7 +397,7 @@ final class HistoryApiTest extends ApiTestCase {
         Server source = alone(SUPER);
         Path home = folder.resolve("mirror");
         Files.writeString(Files.createDirectories(home.resolve("mirror-logins")).resolve("main"), "digest:super:test");
-        Server mirror = start("dataDir=" + home + "\n" + SUPER + sharedTokens());
+        Server mirror = start(ZooCfg.of(home).with(SUPER + sharedTokens()));
         await(mirror::isServing);
         ok(source, operator, "POST tree/a", "one");
         getAsSuper(
@@ -419,7 +420,7 @@ final class HistoryApiTest extends ApiTestCase {
         Path open = folder.resolve("open");
         assertThat(SeedCommand.seed(backup, open, open, true))
                 .isEqualTo(SeedCommand.seed(backup, folder.resolve("twin"), folder.resolve("twin"), true));
-        Server seeded = start("dataDir=" + open + "\n" + sharedTokens());
+        Server seeded = start(ZooCfg.of(open).with(sharedTokens()));
         await(seeded::isServing);
         ok(seeded, operator, "PUT tree/a?version=0", "two");
     }

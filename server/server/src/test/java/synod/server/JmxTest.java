@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Set;
-import java.util.TreeMap;
 import javax.management.Attribute;
 import javax.management.AttributeNotFoundException;
 import javax.management.JMException;
@@ -14,12 +13,11 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import synod.feature.jmx.JmxFeature;
-import synod.server.config.ServerConfiguration;
-import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** ZooKeeper's beans of a standalone server without HTTP ports. */
 final class JmxTest extends ServersTestCase {
@@ -28,14 +26,8 @@ final class JmxTest extends ServersTestCase {
     private final String name = "org.apache.ZooKeeperService:name0=StandaloneServer_port" + port;
 
     private Server startWithBeans() throws IOException {
-        String text = "dataDir=" + folder + "\nclientPort=" + port
-                + "\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n";
-        ServerConfiguration configuration =
-                Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
-        Server server =
-                Server.start(configuration, Features.ALL.with(new JmxFeature()), endings, HostEnvironment.real());
-        servers.add(server);
-        return server;
+        ZooCfg file = ZooCfg.of(folder).withoutHttp().with("clientPort=" + port);
+        return start(parse(file.text()), Features.ALL.with(new JmxFeature()), HostEnvironment.real());
     }
 
     private Set<ObjectName> names() throws JMException {

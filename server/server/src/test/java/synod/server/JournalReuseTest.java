@@ -12,6 +12,7 @@ import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.journal.JournalSettings;
 import synod.server.process.HostEnvironment;
+import synod.testkit.ZooCfg;
 
 /** A new segment is written twice, first with zeros. So the history must not keep the journal from using its old ones again. */
 @Tag("full")
@@ -25,7 +26,7 @@ final class JournalReuseTest extends ApiTestCase {
     void journalReusesItsFirstFullSegmentWhileTheHistoryHasAllChanges() throws IOException {
         List<String> reused = new CopyOnWriteArrayList<>();
         Server server = start(
-                "dataDir=" + folder + "\nsnapCount=20\n",
+                ZooCfg.of(folder).with("snapCount=20\n"),
                 new HostEnvironment(disk -> new WatchedDisk(disk, reused), System::currentTimeMillis));
         await(server::isServing);
         ok(server, operator, "POST tree/a", "gold");

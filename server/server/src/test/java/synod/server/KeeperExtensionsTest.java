@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +18,6 @@ import synod.client.Event;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.testkit.Ports;
 import synod.testkit.Wire;
 import synod.tree.Stat;
 
@@ -113,16 +110,7 @@ final class KeeperExtensionsTest extends ServersTestCase {
     @Test
     @Tag("full")
     void zabAnnouncesOnlyTheReads() throws IOException, InterruptedException {
-        StringBuilder lines = new StringBuilder(ALL_WORDS + "synod.protocol=zab\n");
-        for (int id = 1; id <= 2; id++) {
-            lines.append("server." + id + "=127.0.0.1:" + Ports.free() + ":" + Ports.free() + "\n");
-        }
-        for (int id = 1; id <= 2; id++) {
-            Path home = Files.createDirectories(folder.resolve("zab" + id));
-            Files.writeString(home.resolve("myid"), Integer.toString(id));
-            start("dataDir=" + home + "\n" + lines);
-        }
-        await(() -> servers.stream().allMatch(Server::isServing));
+        zabEnsemble(2, ALL_WORDS);
         assertThat(ask(servers.get(0), "ftfl").lines()).contains("multi_read\t1", "remove_recursive\t0");
         try (Client client = connect(servers.get(0), "")) {
             assertThat(client.supports(create("/a"))).isFalse();

@@ -19,12 +19,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import synod.replica.Status;
 import synod.server.config.ServerConfiguration;
-import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 import synod.wire.zookeeper.OpCode;
 
 /** The disks and the configuration of one server in this process, through all its starts. */
@@ -41,21 +41,12 @@ final class Machine implements AutoCloseable {
 
     Machine(Path home, int number, boolean hasJournalDisk) throws IOException {
         this.home = home;
-        keys.putAll(Map.of(
-                "clientPort",
-                0,
-                "clientPortAddress",
-                "127.0.0.1",
-                "admin.enableServer",
-                false,
-                "snapCount",
-                20,
-                "dataDir",
-                home.resolve("data")));
+        keys.putAll(Map.of("clientPort", 0, "clientPortAddress", "127.0.0.1", "admin.enableServer", false));
+        keys.put("snapCount", 20);
+        keys.put("dataDir", ZooCfg.writeId(home.resolve("data"), number));
         if (hasJournalDisk) {
             keys.put("dataLogDir", Files.createDirectories(home.resolve("log")));
         }
-        Files.writeString(Files.createDirectories(home.resolve("data")).resolve("myid"), Integer.toString(number));
     }
 
     /** Returns a standalone server, or the members of an ensemble. */
@@ -89,7 +80,7 @@ final class Machine implements AutoCloseable {
     }
 
     ServerConfiguration configuration() {
-        return Features.ALL.parser().parse(text(), "test", new TreeMap<>(), DataFolder::readMyId);
+        return ServersTestCase.parse(text());
     }
 
     Machine start() throws IOException {

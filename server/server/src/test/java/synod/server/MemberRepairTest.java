@@ -29,6 +29,7 @@ import synod.server.files.Directories;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** A member with incomplete or old data sets it aside only if the other voters can replace it. */
 @Tag("full")
@@ -312,8 +313,7 @@ final class MemberRepairTest {
         }
 
         putBack(own, machine.home);
-        machine.keys.put("dataDir", Files.createDirectories(machine.home.resolve("staging")));
-        Files.writeString(machine.home.resolve("staging/myid"), "3");
+        machine.keys.put("dataDir", ZooCfg.writeId(machine.home.resolve("staging"), 3));
         assertRefuses(machine, "had another myid, dataDir or dataLogDir");
     }
 

@@ -15,6 +15,7 @@ import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** All servers get new addresses while they are stopped, and a script changes the members as soon as they serve. */
 @Tag("full")
@@ -46,22 +47,21 @@ final class MovedMembersTest extends ServersTestCase {
 
     private void configure(String lines) throws IOException {
         for (int number = 1; number <= 3; number++) {
-            Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
-            Files.writeString(home.resolve("myid"), Integer.toString(number));
-            Files.writeString(
-                    file(number),
-                    "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\nreconfigEnabled=true\nskipACL=yes\n"
-                            + "dataDir=" + home + "\n" + lines);
+            Path home = folder.resolve(Integer.toString(number));
+            ZooCfg.member(home, number)
+                    .withoutHttp()
+                    .with("reconfigEnabled=true", "skipACL=yes", lines)
+                    .writeTo(home);
         }
     }
 
     private void startAll() throws IOException {
         for (int number : List.of(1, 2, 3)) {
-            Server server = startExactly(Files.readString(file(number)), HostEnvironment.real());
+            Server server = start(parse(Files.readString(file(number))), Features.ALL, HostEnvironment.real());
             server.readServerLinesFrom(() -> linesOf(number));
             server.writeMembersTo(file(number), 10);
         }
-        await(() -> servers.stream().allMatch(Server::isServing));
+        awaitServing();
     }
 
     private void stopAll() {

@@ -3,16 +3,14 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** An observer joins during a migration, and is removed before the way back. */
 @Tag("full")
@@ -24,13 +22,10 @@ final class ObserverSwitchTest extends ServersTestCase {
             lines.add("server.%d=127.0.0.1:%d:%d%s;127.0.0.1:%d\n"
                     .formatted(id, Ports.free(), Ports.free(), id == 4 ? ":observer" : "", Ports.free()));
         }
-        Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
-        Files.writeString(home.resolve("myid"), Integer.toString(number));
-        return startExactly(
-                SUPER + "admin.serverPort=0\nadmin.serverAddress=127.0.0.1\n"
-                        + "synod.protocol=zab\nreconfigEnabled=true\nmaxSessionTimeout=10000\nskipACL=yes\ndataDir="
-                        + home + "\n" + String.join("", lines.subList(0, listed)),
-                HostEnvironment.real());
+        return start(ZooCfg.member(folder.resolve(Integer.toString(number)), number)
+                .without("clientPort", "clientPortAddress")
+                .with(SUPER, "synod.protocol=zab", "reconfigEnabled=true", "maxSessionTimeout=10000", "skipACL=yes")
+                .with(lines.subList(0, listed)));
     }
 
     private static String status(Server server) {

@@ -3,15 +3,15 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** The role that a server reports if it has no other servers. Probes of Kubernetes depend on it. */
 final class OnlyVoterTest extends ServersTestCase {
     @Test
     void onlyVoterOfAnEnsembleIsItsLeader() throws IOException {
-        Files.writeString(folder.resolve("myid"), "1");
+        ZooCfg.writeId(folder, 1);
         Server server = alone("standaloneEnabled=false\nserver.1=127.0.0.1:" + Ports.free() + ":1\n");
         assertThat(get(server, "/commands/monitor"))
                 .containsPattern("\"server_state\" ?: ?\"leader\"")

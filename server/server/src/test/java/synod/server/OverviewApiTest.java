@@ -22,6 +22,7 @@ import synod.server.process.HostEnvironment;
 import synod.server.security.SelfMade;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */
 @Tag("full")
@@ -86,7 +87,7 @@ final class OverviewApiTest extends ApiTestCase {
             return disk;
         };
         start(
-                "dataDir=" + folder + "\nadmin.serverPort=" + port + "\n",
+                ZooCfg.of(folder).with("admin.serverPort=" + port + "\n"),
                 new HostEnvironment(asking, System::currentTimeMillis));
         assertThat(answers.get(0)).startsWith("HTTP/1.1 503").contains("\"unavailable\"");
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** A proxy in front of a server has a wrong setting, and the server names that cause. */
 final class ProxyMistakesTest extends ServersTestCase {
@@ -28,7 +28,7 @@ final class ProxyMistakesTest extends ServersTestCase {
     void eachPortNamesTheProxyProtocol(int version) throws IOException {
         int peer = Ports.free();
         int election = Ports.free();
-        Files.writeString(folder.resolve("myid"), "1");
+        ZooCfg.writeId(folder, 1);
         Server server =
                 alone("synod.protocol=zab\nstandaloneEnabled=false\nserver.1=127.0.0.1:" + peer + ":" + election);
 

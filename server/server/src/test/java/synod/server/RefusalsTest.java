@@ -15,7 +15,7 @@ import synod.feature.Need;
 import synod.replica.Capability;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.http.AdminAnswer;
-import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** Compares the needs of the features with the documentation, and with a server that uses ZAB. */
 final class RefusalsTest extends ServersTestCase {
@@ -49,25 +49,25 @@ final class RefusalsTest extends ServersTestCase {
         assertThat(documented("the endpoints refuse")).isEqualTo(missingWithZab(Need.OfRoutes.class));
     }
 
+    private ZooCfg onlyVoter(String serverLine) throws IOException {
+        return ZooCfg.member(folder, 1).with("standaloneEnabled=false", serverLine);
+    }
+
     @Test
     void zabNamesItsKeyIfMultiPaxosHasWrittenTheData() throws IOException {
-        Files.writeString(folder.resolve("myid"), "1");
-        String lines = "standaloneEnabled=false\ndataDir=" + folder + "\nserver.1=127.0.0.1:" + Ports.free() + ":"
-                + Ports.free() + "\n";
-        Server server = start(lines);
+        String member = ZooCfg.serverLine(1);
+        Server server = start(onlyVoter(member));
         awaitReady(server);
         close(server);
 
-        assertThatThrownBy(() -> start("synod.protocol=zab\n" + lines))
+        assertThatThrownBy(() -> start(onlyVoter(member).with("synod.protocol=zab")))
                 .hasMessageContaining("If Multi-Paxos has written the data, remove synod.protocol=zab");
-        awaitReady(start(lines));
+        awaitReady(start(onlyVoter(member)));
     }
 
     @Test
     void serverWithZabGivesTheRefusalOfEachNeed() throws IOException {
-        Files.writeString(folder.resolve("myid"), "1");
-        Server server = start(SUPER + "synod.protocol=zab\nstandaloneEnabled=false\ndataDir=" + folder
-                + "\nserver.1=127.0.0.1:" + Ports.free() + ":" + Ports.free() + "\n");
+        Server server = start(onlyVoter(ZooCfg.serverLine(1)).with(SUPER, "synod.protocol=zab"));
         awaitReady(server);
 
         for (Need need : NEEDS) {

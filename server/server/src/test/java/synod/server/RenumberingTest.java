@@ -30,6 +30,7 @@ import synod.testkit.Await;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** A standalone server has a number that Synod has chosen. With its first server lines, it takes that of {@code myid}. */
 @Tag("full")
@@ -222,7 +223,7 @@ final class RenumberingTest {
         site.get(0).write("/a", 1, 1);
         stop();
         Machine first = site.get(0);
-        Files.writeString(first.paths().dataDirectory().resolve("myid"), "3");
+        ZooCfg.writeId(first.paths().dataDirectory(), 3);
         assertThatThrownBy(first::start).hasMessageContaining("was written by server 1");
 
         // A server that has grown on a full disk could not record its lines.

@@ -24,26 +24,20 @@ import org.slf4j.LoggerFactory;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.server.data.DataFolderException;
-import synod.server.process.HostEnvironment;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** Tests of whole servers in this process, with clients that use plain sockets. */
 final class ServerTest extends ServersTestCase {
     private static final int GET_DATA = 4;
     private static final int OK = 0;
     private static final int NO_NODE = -101;
-
-    private List<Integer> numbers = List.of(1, 2, 3);
-
-    private Server startExactly(String text) throws IOException {
-        return startExactly(text, HostEnvironment.real());
-    }
+    private static final String NO_HTTP = "admin.enableServer=false\n";
 
     private Server withoutHttp(String more) throws IOException {
-        return startExactly(
-                "dataDir=" + folder + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n" + more);
+        return start(ZooCfg.of(folder).withoutHttp().with(more));
     }
 
     /** Opens a session as soon as the server serves clients. */
@@ -142,9 +136,7 @@ final class ServerTest extends ServersTestCase {
     @Test
     void releasesFolderIfPortIsInUse() throws IOException {
         try (ServerSocket taken = Ports.listen()) {
-            String text = "admin.enableServer=false\ndataDir=" + folder + "\nclientPortAddress=127.0.0.1\nclientPort="
-                    + taken.getLocalPort() + "\n";
-            assertThatThrownBy(() -> startExactly(text))
+            assertThatThrownBy(() -> withoutHttp("clientPort=" + taken.getLocalPort()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot listen for clients at 127.0.0.1:" + taken.getLocalPort());
         }
@@ -173,9 +165,8 @@ final class ServerTest extends ServersTestCase {
         Files.move(old, folder.resolve("old"));
         new SavedState(stopped.content().zookeeper(), "test").writeZooKeeper(folder, null);
         assertThatThrownBy(() -> withoutHttp("")).hasMessageContaining("synod.import=auto");
-        Files.writeString(folder.resolve("myid"), "1");
-        String members = "server.1=127.0.0.1:" + Ports.free() + ":" + Ports.free() + "\nserver.2=127.0.0.1:"
-                + Ports.free() + ":" + Ports.free() + "\n";
+        ZooCfg.writeId(folder, 1);
+        String members = String.join("\n", ZooCfg.serverLines(2));
         assertThatThrownBy(() -> withoutHttp("synod.import=auto\n" + members))
                 .as("item 86: a member of an ensemble")
                 .isInstanceOf(DataFolderException.class)
@@ -190,27 +181,11 @@ final class ServerTest extends ServersTestCase {
         }
     }
 
-    /** Starts the member with an index in {@link #numbers}. */
-    private Server member(int place, List<Integer> ports, String more) throws IOException {
-        int number = numbers.get(place - 1);
-        Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
-        Files.writeString(home.resolve("myid"), Integer.toString(number));
-        StringBuilder text = new StringBuilder("clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n");
-        // Use a long timeout, because the machine can be busy.
-        text.append("synod.heartbeatMillis=300\nsynod.electionTimeoutMillis=3000\n");
-        text.append("dataDir=").append(home).append('\n').append(more);
-        for (int i = 0; i < ports.size(); i++) {
-            text.append("server." + numbers.get(i) + "=127.0.0.1:" + ports.get(i) + ":1\n");
-        }
-        return startExactly(text.toString());
-    }
-
     @Test
     void threeServersReplicateWrites() throws IOException {
-        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Server> three = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
-            three.add(member(number, ports, ""));
+            three.add(member(number, NO_HTTP));
         }
         try (Wire writer = session(three.get(0).clientPort())) {
             writer.sendFrame(create(1, "/shared", "seen".getBytes(StandardCharsets.UTF_8)));
@@ -229,13 +204,14 @@ final class ServerTest extends ServersTestCase {
     @Test
     @Tag("full")
     void ensembleWorksWithAnyServerNumbers() throws IOException {
-        numbers = List.of(0, 255, 1003);
-        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Integer> numbers = List.of(0, 255, 1003);
+        List<String> members = numbers.stream().map(ZooCfg::serverLine).toList();
         String often = "snapCount=10\n";
         for (int round = 0; round < 2; round++) {
             List<Server> three = new ArrayList<>();
-            for (int place = 1; place <= 3; place++) {
-                three.add(member(place, ports, often));
+            for (int number : numbers) {
+                ZooCfg file = ZooCfg.member(folder.resolve(Integer.toString(number)), number);
+                three.add(start(file.withoutHttp().with(members).with(ZooCfg.SLOW_ELECTIONS, often)));
             }
             for (int place = 0; place < 3; place++) {
                 try (Wire wire = session(three.get(place).clientPort())) {
@@ -277,10 +253,9 @@ final class ServerTest extends ServersTestCase {
         log.setLevel(Level.INFO);
         log.setAdditive(false);
         log.addAppender(lines);
-        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Server> three = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
-            three.add(member(number, ports, often));
+            three.add(member(number, NO_HTTP + often));
         }
         session(three.get(2).clientPort()).close();
         close(three.get(2));
@@ -294,10 +269,10 @@ final class ServerTest extends ServersTestCase {
         // A restart deletes the log entries that the servers keep in memory for lagging peers. The files remain.
         close(three.get(0));
         close(three.get(1));
-        Server first = member(1, ports, often);
-        member(2, ports, often);
+        Server first = member(1, NO_HTTP + often);
+        member(2, NO_HTTP + often);
         session(first.clientPort()).close();
-        Server late = member(3, ports, often);
+        Server late = member(3, NO_HTTP + often);
         try (Wire reader = session(late.clientPort())) {
             for (int i = 1; i <= count; i++) {
                 reader.sendFrame(get(i, "/n" + i));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,19 +18,19 @@ import synod.server.data.DataFolder;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
-import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 import synod.wire.zookeeper.OpCode;
 
 /** Base of tests with servers in this process. */
 @Timeout(300)
 public abstract class ServersTestCase {
-    public static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+    public static final String SUPER = ZooCfg.SUPER_USER + "\n";
 
     @TempDir
     public Path folder;
 
-    final Endings endings = new Endings();
+    private final Endings endings = new Endings();
     public final List<Server> servers = new ArrayList<>();
     private final List<String> serverLines = new ArrayList<>();
 
@@ -43,27 +42,27 @@ public abstract class ServersTestCase {
         assertThat(endings.isEmpty()).isTrue();
     }
 
-    Server start(String text) throws IOException {
-        return start(text, HostEnvironment.real());
+    static ServerConfiguration parse(String text) {
+        return Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
     }
 
-    Server start(String text, HostEnvironment environment) throws IOException {
-        return startExactly(
-                "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n" + text,
-                environment);
+    Server start(ZooCfg file) throws IOException {
+        return start(file, HostEnvironment.real());
     }
 
-    /** Starts a server with no other settings than these. */
-    Server startExactly(String text, HostEnvironment environment) throws IOException {
-        ServerConfiguration configuration =
-                Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
-        Server server = Server.start(configuration, Features.ALL, endings, environment);
+    Server start(ZooCfg file, HostEnvironment environment) throws IOException {
+        return start(parse(file.text()), Features.ALL, environment);
+    }
+
+    /** Starts a server that stops after the test. A fatal error fails the test. */
+    Server start(ServerConfiguration configuration, Features features, HostEnvironment environment) throws IOException {
+        Server server = Server.start(configuration, features, endings, environment);
         servers.add(server);
         return server;
     }
 
     public Server alone(String more) throws IOException {
-        Server server = start("dataDir=" + folder + "\n" + more);
+        Server server = start(ZooCfg.of(folder).with(more));
         await(server::isServing);
         return server;
     }
@@ -132,13 +131,26 @@ public abstract class ServersTestCase {
      * @param more further settings, in which HOME stands for the server's folder
      */
     public Server member(int number, String more) throws IOException {
-        for (int id = serverLines.size() + 1; id <= 4; id++) {
-            serverLines.add("server." + id + "=127.0.0.1:" + Ports.free() + ":" + id + "\n");
+        if (serverLines.isEmpty()) {
+            serverLines.addAll(ZooCfg.serverLines(4));
         }
-        Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
-        Files.writeString(home.resolve("myid"), Integer.toString(number));
-        return start("synod.heartbeatMillis=300\nsynod.electionTimeoutMillis=3000\ndataDir=" + home + "\n"
-                + String.join("", serverLines.subList(0, Math.max(3, number))) + more.replace("HOME", home.toString()));
+        Path home = folder.resolve(Integer.toString(number));
+        return start(ZooCfg.member(home, number)
+                .with(ZooCfg.SLOW_ELECTIONS)
+                .with(serverLines.subList(0, Math.max(3, number)))
+                .with(more.replace("HOME", home.toString())));
+    }
+
+    /** Starts servers with ZAB, and waits until they serve clients. */
+    void zabEnsemble(int size, String more) throws IOException {
+        for (ZooCfg file : ZooCfg.ensemble(folder, size)) {
+            start(file.with("synod.protocol=zab", more));
+        }
+        awaitServing();
+    }
+
+    void awaitServing() {
+        await(() -> servers.stream().allMatch(Server::isServing));
     }
 
     public void close(Server server) {

@@ -30,6 +30,7 @@ import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 import synod.testkit.Await;
 import synod.testkit.Http;
+import synod.testkit.ZooCfg;
 import synod.tree.Stat;
 
 /** Base of tests with sources, mirrors and readers of changes in this process. */
@@ -49,7 +50,7 @@ abstract class ShippingTestCase extends ServersTestCase {
 
     /** Starts a server that is an ensemble of its own. */
     Server single(String name, String more) throws IOException {
-        Server server = start("dataDir=" + folder.resolve(name) + "\n" + SUPER + more);
+        Server server = start(ZooCfg.of(folder.resolve(name)).with(SUPER + more));
         await(server::isServing);
         return server;
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.server.process.HostEnvironment;
+import synod.testkit.ZooCfg;
 
 /** Item 94: the reports to systemd, received by a socket of the test. */
 final class SystemdReportsTest extends ServersTestCase {
@@ -90,7 +91,7 @@ final class SystemdReportsTest extends ServersTestCase {
     @Test
     void signsOfLifeContinueBetweenTwoServersOfOneProcess() throws IOException {
         SystemdReports reports = listen(false);
-        Server first = start("dataDir=" + folder);
+        Server first = start(ZooCfg.of(folder));
         reports.follow(first::status);
         await(() -> received().contains("READY=1"));
 
@@ -108,7 +109,7 @@ final class SystemdReportsTest extends ServersTestCase {
         AtomicBoolean hangs = new AtomicBoolean();
         Semaphore hanging = new Semaphore(0);
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        Server server = start("dataDir=" + folder, new HostEnvironment(disk -> disk, () -> {
+        Server server = start(ZooCfg.of(folder), new HostEnvironment(disk -> disk, () -> {
             if (hangs.get() && Thread.currentThread().getName().equals("synod-loop")) {
                 hanging.release();
                 released.join();

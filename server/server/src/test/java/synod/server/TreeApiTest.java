@@ -10,15 +10,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.testkit.Ports;
 import synod.testkit.Wire;
 
 /** Tests of {@code /api/v1/tree}, against a running server. */
@@ -351,17 +348,7 @@ final class TreeApiTest extends ApiTestCase {
 
     @Test
     void everythingExceptTheHistoryWorksWithZab() throws IOException {
-        Set<Integer> free = new HashSet<>();
-        while (free.size() < 4) {
-            free.add(Ports.free());
-        }
-        String lines = "server.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n".formatted(free.toArray());
-        for (String id : List.of("1", "2")) {
-            Path home = Files.createDirectories(folder.resolve(id));
-            Files.writeString(home.resolve("myid"), id);
-            start("synod.protocol=zab\ndataDir=" + home + "\n" + lines + sharedTokens());
-        }
-        await(() -> servers.stream().allMatch(Server::isServing));
+        zabEnsemble(2, sharedTokens());
         for (Server server : servers) {
             ok(server, owner, "POST tree/a?" + PRIVATE, "one");
             assertRefused(ask(server, operator, "PUT tree/a?version=0"), 403, "no_auth");

@@ -5,13 +5,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteWriter;
@@ -21,6 +17,7 @@ import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.NotificationCodec;
 import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 import synod.zab.ElectionVote;
 import synod.zab.Message;
 import synod.zab.ServerState;
@@ -37,21 +34,15 @@ final class ZabPortsTest extends ServersTestCase {
 
     @Test
     void ensembleSurvivesDamagedBytes() throws Exception {
-        Set<Integer> free = new LinkedHashSet<>();
-        while (free.size() < 6) {
-            free.add(Ports.free());
-        }
-        List<Integer> ports = new ArrayList<>(free);
+        List<Integer> ports = Stream.generate(Ports::free).limit(6).toList();
         StringBuilder lines = new StringBuilder();
         for (int id = 1; id <= 3; id++) {
             lines.append("server.%d=127.0.0.1:%d:%d\n".formatted(id, ports.get(id - 1), ports.get(id + 2)));
         }
         for (int id = 1; id <= 3; id++) {
-            Path home = Files.createDirectories(folder.resolve(Integer.toString(id)));
-            Files.writeString(home.resolve("myid"), Integer.toString(id));
-            start("synod.protocol=zab\ndataDir=" + home + "\n" + lines);
+            start(ZooCfg.member(folder.resolve("zab" + id), id).with("synod.protocol=zab", lines.toString()));
         }
-        await(() -> servers.stream().allMatch(Server::isServing));
+        awaitServing();
 
         for (int round = 0; round < ROUNDS; round++) {
             send(ports.get(round % 3), followerInfo());

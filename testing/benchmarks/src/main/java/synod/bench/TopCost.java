@@ -19,6 +19,7 @@ import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadResult;
 import synod.bench.load.Spread;
 import synod.bench.system.RunningEnsemble;
+import synod.testkit.ZooCfg;
 
 /**
  * Measures the processor time per request of a server that {@code synod top} watches, and of one that takes no samples.
@@ -125,7 +126,7 @@ final class TopCost {
                 "admin.enableServer=true",
                 "admin.serverAddress=127.0.0.1",
                 "admin.serverPort=" + port,
-                "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
+                ZooCfg.SUPER_USER);
     }
 
     private RunningEnsemble start(List<String> lines) throws IOException, InterruptedException {

@@ -3,8 +3,6 @@ package synod.it;
 import static synod.testkit.Await.await;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.curator.framework.imps.TestReconfiguration;
@@ -48,11 +46,8 @@ class CuratorReconfigurationIT {
         List<InstanceSpec> specs = new ArrayList<>();
         for (ServerProcess server : cluster.servers()) {
             // Curator expects the client ports in the server lines.
-            Path file = server.folder().resolve("zoo.cfg");
-            List<String> lines = new ArrayList<>(Files.readAllLines(file));
-            lines.removeIf(line -> line.startsWith("server."));
-            cluster.servers().forEach(member -> lines.addAll(cluster.serverLines(member.id())));
-            Files.write(file, lines);
+            server.list(cluster.serverLines(
+                    cluster.servers().stream().map(ServerProcess::id).toArray(Integer[]::new)));
             server.addJavaOptions(List.of(SUPER_USER));
             specs.add(new InstanceSpec(server.folder().toFile(), server.clientPort(), -1, -1, false, server.id()));
         }

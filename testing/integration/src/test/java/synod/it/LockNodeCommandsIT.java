@@ -21,6 +21,7 @@ import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Product;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Lists, reads, writes and deletes nodes with {@code synod locks}. */
 @Tag("full")
@@ -44,8 +45,7 @@ class LockNodeCommandsIT {
 
     @Test
     void verbsChangeTheNodesThatClientsSee() throws Exception {
-        List<String> settings = List.of(
-                "synod.locks.port=0", "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
+        List<String> settings = List.of("synod.locks.port=0", ZooCfg.SUPER_USER);
         try (Cluster cluster = Cluster.start(new Shape(Product.SYNOD, 1), 1_000, settings)) {
             port = cluster.servers().get(0).addressOf("locks");
             try (LockClient client =

@@ -30,6 +30,7 @@ import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Changes the members of real servers under load, with {@code bin/synod member} and with edited configuration files. */
 @Tag("full")
@@ -53,14 +54,7 @@ class MemberIT {
         for (ServerProcess server : cluster.servers()) {
             int port = Ports.free();
             adminPorts.add(port);
-            Path file = server.folder().resolve("zoo.cfg");
-            Files.writeString(
-                    file,
-                    Files.readString(file)
-                            .replace(
-                                    "admin.enableServer=false",
-                                    "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + port + "\n"
-                                            + Backup.SUPER_DIGEST));
+            server.openAdminPort(port, Backup.SUPER_DIGEST);
         }
         return cluster;
     }
@@ -196,7 +190,7 @@ class MemberIT {
             ServerProcess original = servers.get(2);
             ServerProcess copy = servers.get(3);
             listFourthAsThird(cluster, copy);
-            Files.writeString(copy.folder().resolve("data/myid"), "3");
+            ZooCfg.writeId(copy.folder().resolve("data"), 3);
 
             copy.start();
             awaitLine(copy, "is connected to another server with the number 3");
@@ -221,8 +215,7 @@ class MemberIT {
 
     private static void listFourthAsThird(Cluster cluster, ServerProcess server) throws IOException {
         cluster.list(server, 1, 2, 4);
-        Path file = server.folder().resolve("zoo.cfg");
-        Files.writeString(file, Files.readString(file).replace("server.4=", "server.3="));
+        server.editConfiguration(text -> text.replace("server.4=", "server.3="));
     }
 
     @Test

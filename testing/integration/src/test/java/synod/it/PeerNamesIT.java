@@ -96,8 +96,7 @@ final class PeerNamesIT {
     private static Cluster withNames(Product product) throws IOException {
         Cluster cluster = Cluster.prepareMixed(List.of(product, product, product), List.of(), List.of(), false);
         for (ServerProcess server : cluster.servers()) {
-            Path file = server.folder().resolve("zoo.cfg");
-            Files.writeString(file, Files.readString(file).replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1"));
+            server.editConfiguration(text -> text.replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1"));
             server.javaOptions(
                     "-Xmx256m", "-Djdk.net.hosts.file=" + server.folder().resolve("hosts"));
         }

@@ -3,7 +3,6 @@ package synod.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.testkit.Await.await;
 
-import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -28,6 +26,7 @@ import synod.feature.migration.SeedCommand;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
 import synod.testkit.Cluster;
+import synod.testkit.FileTrees;
 import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 import synod.testkit.Product;
@@ -159,7 +158,7 @@ class SeedIT {
             // The new ensemble works like any other: a server that loses its disk recovers from the others.
             ServerProcess lost = fresh.servers().get(2);
             lost.kill();
-            delete(lost.folder().resolve("data").resolve("synod"));
+            FileTrees.delete(lost.folder().resolve("data").resolve("synod"));
             lost.start();
             fresh.awaitServing();
             try (ZooKeeper zk = Clients.connect(lost.address())) {
@@ -174,14 +173,6 @@ class SeedIT {
                 .mapToLong(text -> Long.parseLong(text.split(",", 2)[0].strip()))
                 .max()
                 .orElseThrow();
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 
     @Test
@@ -202,7 +193,7 @@ class SeedIT {
             }
             // The operator replaces the wrong server.
             odd.kill();
-            delete(odd.folder().resolve("data").resolve("synod"));
+            FileTrees.delete(odd.folder().resolve("data").resolve("synod"));
             seed(one, odd);
             odd.start();
             mixed.awaitServing();
@@ -225,7 +216,7 @@ class SeedIT {
                         .until(() -> seeded.logTail(100).contains("cannot form the ensemble"));
             }
             founder.kill();
-            delete(founder.folder().resolve("data").resolve("synod"));
+            FileTrees.delete(founder.folder().resolve("data").resolve("synod"));
             seed(file, founder);
             founder.start();
             mixed.awaitServing();
@@ -242,7 +233,7 @@ class SeedIT {
             for (int id = 3; id >= 2; id--) {
                 ServerProcess lost = three.servers().get(id - 1);
                 lost.kill();
-                delete(lost.folder().resolve("data").resolve("synod"));
+                FileTrees.delete(lost.folder().resolve("data").resolve("synod"));
                 seed(file, lost);
                 lost.start();
                 three.awaitServing();

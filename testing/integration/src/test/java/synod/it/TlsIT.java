@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -437,11 +436,7 @@ class TlsIT {
         Cluster three = start(3, stores("ssl.quorum.", authority.issue("CN=server"), "portUnification=true"));
         for (ServerProcess server : three.servers()) {
             server.stop();
-            Files.writeString(
-                    server.folder().resolve("zoo.cfg"),
-                    "sslQuorum=true\n",
-                    StandardCharsets.UTF_8,
-                    StandardOpenOption.APPEND);
+            server.configure("sslQuorum=true");
             server.start();
             three.awaitServing();
             ZooKeeper client = plain(server.address());

@@ -51,12 +51,7 @@ class UpgradeIT {
     /** Opens the HTTP port of a server that has not started yet. */
     private static int openAdminPort(ServerProcess server) throws IOException {
         int port = Ports.free();
-        Path file = server.folder().resolve("zoo.cfg");
-        String text = Files.readString(file)
-                .replace(
-                        "admin.enableServer=false",
-                        "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + port + "\n" + Backup.SUPER_DIGEST);
-        Files.writeString(file, text);
+        server.openAdminPort(port, Backup.SUPER_DIGEST);
         return port;
     }
 

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -144,19 +143,10 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void makeObserver(int id) {
-        try {
-            for (ServerProcess server : servers) {
-                Path file = server.folder().resolve("zoo.cfg");
-                List<String> lines = new ArrayList<>(Files.readAllLines(file));
-                lines.replaceAll(line -> line.startsWith("server." + id + "=") ? line + ":observer" : line);
-                if (server.id() == id) {
-                    lines.add("peerType=observer");
-                }
-                Files.write(file, lines);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (ServerProcess server : servers) {
+            server.editConfiguration(text -> text.replaceAll("(?m)^server\\." + id + "=.*", "$0:observer"));
         }
+        servers.get(id - 1).configure("peerType=observer");
     }
 
     private static Cluster start(
@@ -171,7 +161,7 @@ public final class Cluster implements AutoCloseable {
         Cluster cluster = new Cluster(shape, folder);
         ClusterLogs.opened(cluster);
         try {
-            delete(folder);
+            FileTrees.deleteIfExists(folder);
             cluster.createFolders(tickMillis, settings, hasNet);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -312,7 +302,7 @@ public final class Cluster implements AutoCloseable {
     void discard() {
         close();
         try {
-            delete(folder);
+            FileTrees.deleteIfExists(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -369,40 +359,26 @@ public final class Cluster implements AutoCloseable {
         }
         for (ServerProcess server : servers) {
             Path data = Files.createDirectories(server.folder().resolve("data"));
-            List<String> lines = new ArrayList<>(List.of(
-                    "tickTime=" + tickMillis,
-                    "initLimit=40",
-                    "syncLimit=20",
-                    "dataDir=" + data,
-                    "clientPortAddress=127.0.0.1",
-                    "clientPort=" + server.clientPort(),
-                    "maxClientCnxns=0",
-                    "admin.enableServer=false",
+            ZooCfg configuration = ZooCfg.of(data)
+                    .withoutHttp()
+                    .with("tickTime=" + tickMillis, "initLimit=40", "syncLimit=20")
+                    .with("clientPort=" + server.clientPort())
+                    .with("maxClientCnxns=0", "4lw.commands.whitelist=*")
                     // Tests stop a majority on purpose.
-                    "synod.stop.patienceMillis=0",
-                    "4lw.commands.whitelist=*"));
-            lines.addAll(settings);
+                    .with("synod.stop.patienceMillis=0")
+                    .with(settings);
             if (shape.size() > 1) {
-                Files.writeString(data.resolve("myid"), server.id() + "\n");
-                lines.addAll(members(server.id()));
+                ZooCfg.writeId(data, server.id());
+                configuration.with(members(server.id()));
             }
-            Files.write(server.folder().resolve("zoo.cfg"), lines);
+            configuration.writeTo(server.folder());
         }
     }
 
     /** Writes only the lines of these servers to the configuration of a server. It reads them at its next start. */
     public void list(ServerProcess server, Integer... ids) {
-        List<Integer> listed = List.of(ids);
         List<String> members = members(server.id());
-        try {
-            Path file = server.folder().resolve("zoo.cfg");
-            List<String> lines = new ArrayList<>(Files.readAllLines(file));
-            lines.removeIf(line -> line.startsWith("server."));
-            listed.forEach(id -> lines.add(members.get(id - 1)));
-            Files.write(file, lines);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        server.list(Stream.of(ids).map(id -> members.get(id - 1)).toList());
     }
 
     /** Returns the lines of these servers with their client addresses, as {@code reconfig} needs them. */
@@ -421,15 +397,5 @@ public final class Cluster implements AutoCloseable {
             members.add("server." + id + "=127.0.0.1:" + port + ":" + electionPorts.get(id - 1));
         }
         return members;
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
     }
 }

@@ -18,7 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,29 @@ public final class ServerProcess {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Changes the text of {@code zoo.cfg}. */
+    public void editConfiguration(UnaryOperator<String> edit) {
+        Path file = folder.resolve("zoo.cfg");
+        try {
+            Files.writeString(file, edit.apply(Files.readString(file)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Replaces the {@code server.N} entries in {@code zoo.cfg}. */
+    public void list(List<String> members) {
+        editConfiguration(text -> Stream.concat(
+                        text.lines().filter(line -> !line.startsWith("server.")), members.stream())
+                .collect(Collectors.joining("\n", "", "\n")));
+    }
+
+    /** Switches the admin port on, with further settings, from the next start on. */
+    public void openAdminPort(int port, String... settings) {
+        String lines = "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + port + "\n" + String.join("\n", settings);
+        editConfiguration(text -> text.replace("admin.enableServer=false", lines));
     }
 
     /** Returns the number of this server in the ensemble. */
@@ -320,42 +345,12 @@ public final class ServerProcess {
 
     /** Copies the server's data, and replaces an earlier copy. The process must not be running. */
     public void saveData() {
-        Path data = folder.resolve("data");
-        Path copy = folder.resolve("copy");
-        try {
-            if (Files.exists(copy)) {
-                delete(copy);
-            }
-            copy(data, copy);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileTrees.copy(folder.resolve("data"), folder.resolve("copy"));
     }
 
     /** Replaces the server's data by the copy. The process must not be running. */
     public void restoreData() {
-        try {
-            delete(folder.resolve("data"));
-            copy(folder.resolve("copy"), folder.resolve("data"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()));
-            }
-        }
-    }
-
-    private static void delete(Path tree) throws IOException {
-        try (Stream<Path> files = Files.walk(tree)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTrees.copy(folder.resolve("copy"), folder.resolve("data"));
     }
 
     private Path log() {

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+import synod.cli.LocalServers;
 import synod.cli.Main;
 import synod.cli.Verb;
 import synod.cli.Verbs;
@@ -30,8 +30,8 @@ import synod.server.Features;
 import synod.server.Server;
 import synod.server.config.ServerConfiguration;
 import synod.server.process.HostEnvironment;
-import synod.testkit.Await;
 import synod.testkit.Http;
+import synod.testkit.ZooCfg;
 
 /** A new service needs one line in each of three lists. The test gives the longer lists to a real server and command line. */
 @Timeout(120)
@@ -59,26 +59,17 @@ final class CounterFeatureTest {
     @TempDir
     Path folder;
 
-    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
-
     private static List<Verb> withVerb(Verb added) {
         return Stream.concat(Verbs.ALL.stream(), Stream.of(added)).toList();
     }
 
     private ServerConfiguration read(String more) {
-        String text = """
-                clientPort=0
-                clientPortAddress=127.0.0.1
-                admin.serverPort=0
-                admin.serverAddress=127.0.0.1
-                DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=
-                """;
-        return FEATURES.parser().parse(text + "dataDir=" + folder + "\n" + more, "test", new TreeMap<>(), data -> null);
+        return FEATURES.parser().parse(ZooCfg.of(folder).with(more).text(), "test", new TreeMap<>(), data -> null);
     }
 
-    private Server start(String more) throws IOException {
-        Server server = Server.start(read(more), FEATURES, (code, line, cause) -> fatalErrors.add(line), SERVICES);
-        Await.until(() -> server.isServing() || !fatalErrors.isEmpty());
+    private Server start(LocalServers servers, String more) throws IOException {
+        Server server = servers.start(ZooCfg.of(folder).with(ZooCfg.SUPER_USER, more), FEATURES, SERVICES);
+        servers.awaitServing();
         return server;
     }
 
@@ -98,7 +89,8 @@ final class CounterFeatureTest {
 
     @Test
     void serviceGetsKeyRouteMetricAndVerb() throws Exception {
-        try (Server server = start("synod.counter.step=5")) {
+        try (LocalServers servers = new LocalServers()) {
+            Server server = start(servers, "synod.counter.step=5");
             assertThat(plus(server)).isEqualTo("5");
             assertThat(plus(server)).isEqualTo("10");
 
@@ -109,10 +101,10 @@ final class CounterFeatureTest {
                     .containsPattern("/commands/counter_add\"[^}]*Adds one step[^}]*\"x-role\" : \"operator\"");
             assertThat(get(server, "/commands/initial_configuration").body()).contains("synod.counter.step=5");
         }
-        try (Server server = start("")) {
+        try (LocalServers servers = new LocalServers()) {
+            Server server = start(servers, "");
             assertThat(plus(server)).as("the log has kept the sum").isEqualTo("11");
         }
-        assertThat(fatalErrors).isEmpty();
     }
 
     @Test

@@ -1,44 +1,21 @@
 package synod.cli.incidents;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import picocli.CommandLine;
-import synod.cli.Main;
-import synod.cli.Verbs;
-import synod.cli.client.ConnectionOptions;
-import synod.cli.client.SingleCommand;
-import synod.cli.client.VerbContext;
-import synod.cli.shell.ClientCommands;
+import synod.cli.CommandRun;
+import synod.cli.LocalServers;
 import synod.client.Client;
-import synod.client.Event;
-import synod.client.Servers;
-import synod.client.Transport;
-import synod.server.Features;
 import synod.server.Server;
-import synod.server.data.DataFolder;
-import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
-import synod.testkit.Cluster;
 import synod.testkit.FourLetters;
-import synod.testkit.Ports;
 import synod.testkit.Wire;
+import synod.testkit.ZooCfg;
 
 /** Servers in this process, and the command line of an operator. */
 final class Site implements AutoCloseable {
@@ -53,10 +30,8 @@ final class Site implements AutoCloseable {
         }
     }
 
-    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+    private final LocalServers servers = new LocalServers();
     private final Map<Integer, Server> running = new TreeMap<>();
-    private final List<Integer> clientPorts = new ArrayList<>();
-    private final List<Integer> adminPorts = new ArrayList<>();
     private final List<Wire> sockets = new ArrayList<>();
 
     /**
@@ -64,49 +39,22 @@ final class Site implements AutoCloseable {
      * @param settings returns further lines for a server
      */
     Site(Path folder, int size, boolean listsClientPorts, IntFunction<String> settings) throws IOException {
-        StringBuilder common = new StringBuilder("""
-            clientPortAddress=127.0.0.1
-            admin.serverAddress=127.0.0.1
-            DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=
-            minSessionTimeout=1000
-            maxSessionTimeout=60000
-            synod.heartbeatMillis=300
-            synod.electionTimeoutMillis=3000
-            """);
+        List<ZooCfg> files = servers.prepare(folder, size, listsClientPorts);
         for (int id = 1; id <= size; id++) {
-            clientPorts.add(Ports.free());
-            adminPorts.add(Ports.free());
-            String client = listsClientPorts ? ";" + address(id) : "";
-            common.append(
-                    size == 1
-                            ? ""
-                            : "server." + id + "=127.0.0.1:" + Ports.free() + ":" + Ports.free() + client + "\n");
+            ZooCfg file = files.get(id - 1)
+                    .with(ZooCfg.SUPER_USER, ZooCfg.SLOW_ELECTIONS)
+                    .with("minSessionTimeout=1000", "maxSessionTimeout=60000", settings.apply(id));
+            running.put(id, servers.start(file));
         }
-        common.append(IntStream.rangeClosed(1, size)
-                .mapToObj(id -> id + ":" + adminPorts.get(id - 1))
-                .collect(Collectors.joining(",", "synod.admin.serverPorts=", "\n")));
-        for (int id = 1; id <= size; id++) {
-            Path home = Files.createDirectories(folder.resolve(Integer.toString(id)));
-            Files.writeString(home.resolve("myid"), Integer.toString(id));
-            String text = common + "dataDir=" + home + "\nclientPort=" + clientPorts.get(id - 1) + "\nadmin.serverPort="
-                    + adminPorts.get(id - 1) + "\n" + settings.apply(id);
-            running.put(
-                    id,
-                    Server.start(
-                            Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId),
-                            Features.ALL,
-                            (code, line, cause) -> fatalErrors.add(line),
-                            HostEnvironment.real()));
-        }
-        Await.until(() -> running.values().stream().allMatch(Server::isServing));
+        servers.awaitServing();
     }
 
     String address(int id) {
-        return "127.0.0.1:" + clientPorts.get(id - 1);
+        return servers.address(id);
     }
 
     int adminPort(int id) {
-        return adminPorts.get(id - 1);
+        return servers.adminPort(id);
     }
 
     String adminAddress(int id) {
@@ -121,7 +69,7 @@ final class Site implements AutoCloseable {
     private List<Integer> presentFollowers() throws IOException {
         List<Integer> ids = new ArrayList<>();
         for (int id : running.keySet()) {
-            if (FourLetters.ask(clientPorts.get(id - 1), "srvr").contains("Mode: follower")) {
+            if (FourLetters.ask(servers.clientPort(id), "srvr").contains("Mode: follower")) {
                 ids.add(id);
             }
         }
@@ -129,23 +77,16 @@ final class Site implements AutoCloseable {
     }
 
     void stop(int id) {
-        Objects.requireNonNull(running.remove(id)).close();
+        servers.stop(Objects.requireNonNull(running.remove(id)));
     }
 
     Client connect(int id) throws InterruptedException {
-        Client.Listener deaf = new Client.Listener() {
-            @Override
-            public void onEvent(Event event) {}
-
-            @Override
-            public void onState(Client.State state, String detail) {}
-        };
-        return Client.connect(Servers.parse(address(id)), Transport.PLAIN, Cluster.SESSION_MILLIS, List.of(), deaf);
+        return LocalServers.connect(address(id));
     }
 
     /** Opens a session whose client never sends anything again, and returns its id. */
     long openFrozenSession(int id, int timeoutMillis) throws IOException {
-        Wire wire = new Wire(clientPorts.get(id - 1));
+        Wire wire = new Wire(servers.clientPort(id));
         sockets.add(wire);
         return wire.openSession(timeoutMillis);
     }
@@ -159,27 +100,8 @@ final class Site implements AutoCloseable {
 
     /** Runs a command line. */
     static Result run(String line) {
-        List<String> words = List.of(line.split(" ", -1));
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        Map<String, Function<VerbContext, Object>> inSession = Verbs.ofShell(Verbs.ALL);
-        Function<VerbContext, Object> verb = inSession.get(words.get(0));
-        int code;
-        try (ClientCommands commands = new ClientCommands(inSession);
-                PrintWriter writer = new PrintWriter(printed, true, StandardCharsets.UTF_8)) {
-            ConnectionOptions options = new ConnectionOptions();
-            CommandLine command = verb == null
-                    ? Main.line(Verbs.ALL.stream()
-                            .filter(each -> each.name().equals(words.get(0)))
-                            .toList())
-                    : commands.single(
-                            verb,
-                            options,
-                            new SingleCommand(options, InputStream.nullInputStream(), printed, printed, false));
-            code = command.setOut(writer)
-                    .setErr(writer)
-                    .execute(words.stream().skip(verb == null ? 0 : 1).toArray(String[]::new));
-        }
-        return new Result(code, printed.toString(StandardCharsets.UTF_8).replaceAll(" +", " "));
+        CommandRun run = CommandRun.of(List.of(line.split(" ", -1)));
+        return new Result(run.code(), run.text().replaceAll(" +", " "));
     }
 
     /** Repeats a command until it prints a text, and returns its output as one line. */
@@ -190,7 +112,6 @@ final class Site implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closeSockets();
-        running.values().parallelStream().forEach(Server::close);
-        assertThat(fatalErrors).isEmpty();
+        servers.close();
     }
 }

@@ -39,6 +39,7 @@ import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.service.zookeeper.history.ZnodeChange;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
 
@@ -204,7 +205,7 @@ final class HttpApiPageTest {
 
     /** Returns the state of a voter without a quorum, which has a problem and needs attention. */
     private static Map<String, @Nullable Object> stateWithAProblem(Path folder) throws IOException {
-        Files.writeString(folder.resolve("myid"), "1");
+        ZooCfg.writeId(folder, 1);
         try (ServerSocket silent = Ports.listen();
                 PageServer voter = new PageServer(
                         folder,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.lock.LockServiceException;
 import synod.service.locks.state.AclNames;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** Compares the tables of {@code docs/reference/locks.md} with the commands, the DNS port and the constants. */
 @Timeout(120)
@@ -92,7 +92,7 @@ final class LocksPageTest {
         Properties settings = new Properties();
         settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         settings.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + port);
-        Files.writeString(folder.resolve("myid"), "1");
+        ZooCfg.writeId(folder, 1);
         try (PageServer server =
                 PageServer.serving(folder, "synod.locks.cell=cell\nsynod.locks.dnsPort=" + port + "\n")) {
             DirContext resolver = new InitialDirContext(settings);

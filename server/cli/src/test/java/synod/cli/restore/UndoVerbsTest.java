@@ -19,9 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -33,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import synod.cli.LocalServers;
 import synod.cli.backup.SeedVerb;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.SingleCommand;
@@ -45,16 +44,13 @@ import synod.client.CreateOptions;
 import synod.client.ServerErrorException;
 import synod.kernel.Json;
 import synod.kernel.JsonPart;
-import synod.server.Features;
 import synod.server.Server;
-import synod.server.data.DataFolder;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
-import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Http;
-import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** Runs {@code history}, {@code undo}, {@code restore}, {@code import} and {@code seed} against servers in this process. */
 @Tag("full")
@@ -66,38 +62,18 @@ final class UndoVerbsTest {
     @TempDir
     Path folder;
 
-    private final List<Server> servers = new ArrayList<>();
+    private final LocalServers servers = new LocalServers();
     private final List<SingleCommand> contexts = new ArrayList<>();
-    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
     @AfterEach
     void stop() {
         contexts.forEach(SingleCommand::close);
-        servers.forEach(Server::close);
-        assertThat(fatalErrors).isEmpty();
-    }
-
-    private Server start(String home, int adminPort, String more) throws IOException {
-        String text = """
-                clientPort=0
-                clientPortAddress=127.0.0.1
-                admin.serverAddress=127.0.0.1
-                DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=
-                admin.serverPort=%d
-                dataDir=%s
-                """.formatted(adminPort, folder.resolve(home)) + more;
-        Server server = Server.start(
-                Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId),
-                Features.ALL,
-                (code, line, cause) -> fatalErrors.add(line),
-                HostEnvironment.real());
-        servers.add(server);
-        return server;
+        servers.close();
     }
 
     private Server alone(String home, String more) throws Exception {
-        Server server = start(home, 0, more);
+        Server server = servers.start(ZooCfg.of(folder.resolve(home)).with(ZooCfg.SUPER_USER, more));
         Await.until(server::isServing);
         return server;
     }
@@ -163,18 +139,13 @@ final class UndoVerbsTest {
 
     /** Starts three members, of which the first keeps no old files. Returns that one. */
     private Server ensemble() throws Exception {
-        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
-        StringBuilder common = new StringBuilder("snapCount=20\nsynod.electionTimeoutMillis=3000\n");
-        common.append("synod.admin.serverPorts=1:%d,2:%d,3:%d\n".formatted(ports.toArray()));
-        for (int id = 1; id <= 3; id++) {
-            common.append("server.%d=127.0.0.1:%d:%d\n".formatted(id, Ports.free(), id));
+        List<ZooCfg> files = servers.prepare(folder, 3, false);
+        files.get(0).with("synod.history.keepHours=0");
+        for (ZooCfg file : files) {
+            servers.start(file.with(ZooCfg.SUPER_USER, "snapCount=20", "synod.electionTimeoutMillis=3000"));
         }
-        for (int id = 1; id <= 3; id++) {
-            Files.writeString(Files.createDirectory(folder.resolve("m" + id)).resolve("myid"), Integer.toString(id));
-            start("m" + id, ports.get(id - 1), common + (id == 1 ? "synod.history.keepHours=0\n" : ""));
-        }
-        Await.until(() -> servers.stream().allMatch(Server::isServing));
-        return servers.get(0);
+        servers.awaitServing();
+        return servers.running().get(0);
     }
 
     @Test
@@ -182,8 +153,8 @@ final class UndoVerbsTest {
         Server first = ensemble();
         Client client = context(first, SUPER).client();
         List<Client> others = List.of(
-                context(servers.get(1), SUPER).client(),
-                context(servers.get(2), SUPER).client());
+                context(servers.running().get(1), SUPER).client(),
+                context(servers.running().get(2), SUPER).client());
         create(client, "/other", "");
         create(client, "/app", "gold");
         String at =
@@ -294,15 +265,16 @@ final class UndoVerbsTest {
     @Test
     void undoTakesBackOneActionFromAnyAddress() throws Exception {
         Server first = ensemble();
-        Client other = context(servers.get(1), SUPER).client();
-        Client script = context(servers.get(1), "digest:script:secret").client();
+        Client other = context(servers.running().get(1), SUPER).client();
+        Client script =
+                context(servers.running().get(1), "digest:script:secret").client();
         for (String path : List.of("/p", "/p/a", "/p/a/x", "/p/b", "/p/b/x", "/p/c")) {
             create(other, path, "old");
         }
         send(script, Call.delete("/p/a/x", -1));
         send(script, Call.delete("/p/b/x", -1));
         create(other, "/p/c/1", "valuable");
-        for (Server server : servers) {
+        for (Server server : servers.running()) {
             read(context(server, SUPER).client(), "/p/c/1");
         }
         String zxid = found(run(first, SUPER, HistoryVerb::new, "/p"), "(0x\\w+) +delete 2 znodes");

@@ -12,18 +12,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.cli.LocalServers;
 import synod.cli.Main;
 import synod.cli.Verbs;
 import synod.cli.output.JsonText;
@@ -37,15 +34,12 @@ import synod.client.Transport;
 import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
-import synod.server.Features;
-import synod.server.Server;
-import synod.server.data.DataFolder;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
-import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /** Two incidents, each cured from one address: a lock is stuck, and a restart has left a server without clients. */
 @Tag("full")
@@ -58,20 +52,14 @@ final class StuckClientsTest {
     @TempDir
     Path folder;
 
-    private final List<Integer> clientPorts =
-            IntStream.range(0, 3).mapToObj(i -> Ports.free()).toList();
-    private final List<Integer> adminPorts =
-            IntStream.range(0, 3).mapToObj(i -> Ports.free()).toList();
-    private final Map<Integer, Server> servers = new TreeMap<>();
+    private final LocalServers servers = new LocalServers();
     private final List<Client> clients = new ArrayList<>();
-    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
-    private String common = "";
+    private List<ZooCfg> files = List.of();
 
     @AfterEach
     void stop() {
         clients.forEach(Client::close);
-        servers.values().parallelStream().forEach(Server::close);
-        assertThat(fatalErrors).isEmpty();
+        servers.close();
     }
 
     private void startAll(int size, String settings) throws IOException {
@@ -82,46 +70,13 @@ final class StuckClientsTest {
             tokens = created.all();
         }
         new TokenFile(folder.resolve("tokens")).write(tokens);
-        StringBuilder text = new StringBuilder(settings);
-        for (int id = 1; size > 1 && id <= size; id++) {
-            text.append("server.%d=127.0.0.1:%d:%d\n".formatted(id, Ports.free(), Ports.free()));
-        }
-        common =
-                text + """
-                clientPortAddress=127.0.0.1
-                admin.serverAddress=127.0.0.1
-                minSessionTimeout=2000
-                audit.enable=true
-                synod.admin.tokens=%s
-                synod.admin.serverPorts=1:%d,2:%d,3:%d
-                """.formatted(folder.resolve("tokens"), adminPorts.get(0), adminPorts.get(1), adminPorts.get(2));
+        files = servers.prepare(folder, size, false);
         for (int id = 1; id <= size; id++) {
-            start(id);
+            servers.start(files.get(id - 1)
+                    .with(settings, "minSessionTimeout=2000", "synod.admin.tokens=" + folder.resolve("tokens"))
+                    .with("audit.enable=true", "synod.audit.file=" + folder.resolve("audit" + id)));
         }
-        awaitServing();
-    }
-
-    private void start(int id) throws IOException {
-        Path data = Files.createDirectories(folder.resolve("data" + id));
-        Files.writeString(data.resolve("myid"), Integer.toString(id));
-        String text = common
-                + "dataDir=%s\nclientPort=%d\nadmin.serverPort=%d\nsynod.audit.file=%s\n"
-                        .formatted(data, clientPorts.get(id - 1), adminPorts.get(id - 1), folder.resolve("audit" + id));
-        servers.put(
-                id,
-                Server.start(
-                        Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId),
-                        Features.ALL,
-                        (code, line, cause) -> fatalErrors.add(line),
-                        HostEnvironment.real()));
-    }
-
-    private void awaitServing() {
-        await("the servers").until(() -> servers.values().stream().allMatch(Server::isServing));
-    }
-
-    private String address(int id) {
-        return "127.0.0.1:" + clientPorts.get(id - 1);
+        servers.awaitServing();
     }
 
     private Client connect(String addresses, int timeoutMillis, List<Client.State> states) throws InterruptedException {
@@ -147,7 +102,7 @@ final class StuckClientsTest {
 
     /** Runs a command that knows only the last server. */
     private Outcome run(String line) {
-        String[] words = line.replaceFirst("( |$)", " --server " + address(servers.size()) + "$1")
+        String[] words = line.replaceFirst("( |$)", " --server " + servers.address(files.size()) + "$1")
                 .split(" ", -1);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -180,8 +135,8 @@ final class StuckClientsTest {
     void lockOfKazooIsFoundAndFreed() throws Exception {
         startAll(3, "");
         List<Client.State> states = new CopyOnWriteArrayList<>();
-        Client holder = connect(address(1), 4_000, states);
-        Client waiter = connect(address(2), LONG_MILLIS, new ArrayList<>());
+        Client holder = connect(servers.address(1), 4_000, states);
+        Client waiter = connect(servers.address(2), LONG_MILLIS, new ArrayList<>());
         String held = contend(holder, "/report", "worker-1", AccessRule.OPEN);
         contend(holder, "/secret", "worker-1", List.of(AccessRule.parse("world:anyone:c")));
         join(waiter, "/report", "worker-2\033[2J");
@@ -241,8 +196,10 @@ final class StuckClientsTest {
         List<Client.State> leaders = new CopyOnWriteArrayList<>();
         List<Client.State> waiters = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 24; i++) {
-            Client client =
-                    connect(address(1 + i % 2) + "," + address(2 - i % 2), LONG_MILLIS, i < 12 ? leaders : waiters);
+            Client client = connect(
+                    servers.address(1 + i % 2) + "," + servers.address(2 - i % 2),
+                    LONG_MILLIS,
+                    i < 12 ? leaders : waiters);
             if (i < 12) {
                 client.call(Call.createWithoutStat("/e" + i, null, AccessRule.OPEN));
             }
@@ -267,16 +224,16 @@ final class StuckClientsTest {
     @Test
     void idleClientsMoveToARestartedServer() throws Exception {
         startAll(3, "");
-        Objects.requireNonNull(servers.get(3)).close();
+        servers.stop(servers.running().get(2));
         List<Client.State> moved = new CopyOnWriteArrayList<>();
         List<Client.State> spared = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 16; i++) {
-            connect(address(1 + i % 2) + "," + address(3), LONG_MILLIS, moved);
+            connect(servers.address(1 + i % 2) + "," + servers.address(3), LONG_MILLIS, moved);
         }
-        connect(address(1), LONG_MILLIS, spared).call(Call.data("/keeper/api_version", false));
-        Client busy = connect(address(1), LONG_MILLIS, spared);
-        start(3);
-        awaitServing();
+        connect(servers.address(1), LONG_MILLIS, spared).call(Call.data("/keeper/api_version", false));
+        Client busy = connect(servers.address(1), LONG_MILLIS, spared);
+        servers.start(files.get(2));
+        servers.awaitServing();
         CompletableFuture<Outcome> balanced = CompletableFuture.supplyAsync(() -> {
             assertThat(run(AdminRole.VIEWER, "balance --dry-run").out).containsPattern("1 +10 +9 +3\n");
             assertThat(run(AdminRole.OPERATOR, "balance --yes").err).contains("needs the role admin");

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import synod.bench.load.BlockingClient;
 import synod.bench.system.Contender;
 import synod.bench.system.RunningEnsemble;
+import synod.testkit.ZooCfg;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
 import synod.wire.zookeeper.ClientRequest;
@@ -45,8 +46,6 @@ public record AbuseBench(
     private static final int FIRST_POLITE_HOST = 2;
     private static final int FILL_BYTES = 1_000;
     private static final int SETUP_MILLIS = 30_000;
-    private static final String SUPER_USER =
-            "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
 
     /** The outcome of one system. */
     record Result(Contender system, long seconds, long endedServers, PoliteCalls.Totals polite) {
@@ -92,7 +91,7 @@ public record AbuseBench(
 
     private Result run(Contender system, PrintStream out) throws IOException, InterruptedException {
         try (RunningEnsemble servers =
-                RunningEnsemble.startWithAllPorts(system, SERVERS, folder, javaOptions, List.of(SUPER_USER))) {
+                RunningEnsemble.startWithAllPorts(system, SERVERS, folder, javaOptions, List.of(ZooCfg.SUPER_USER))) {
             Crowd.Ports ports = new Crowd.Ports(servers.servers(), servers.httpPorts(), servers.lockPorts());
             createZnodes(ports);
             if (isFull) {

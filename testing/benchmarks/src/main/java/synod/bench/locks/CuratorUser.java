@@ -9,11 +9,12 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockFence;
+import synod.testkit.ZooCfg;
 
 /** Curator's {@code InterProcessMutex}. A checked write requires the holder's own znode. */
 final class CuratorUser implements LockUser {
     /** The line of {@code zoo.cfg} that makes this client the super user, who can add guards. */
-    static final String SUPER_USER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
+    static final String SUPER_USER = ZooCfg.SUPER_USER;
 
     private final CuratorFramework curator;
 

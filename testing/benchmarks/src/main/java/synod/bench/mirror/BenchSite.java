@@ -21,11 +21,10 @@ import synod.client.Client;
 import synod.client.Event;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.testkit.ZooCfg;
 
 /** One server with an HTTP port, as a source or a mirror. */
 final class BenchSite implements AutoCloseable {
-    private static final String SUPER_DIGEST =
-            "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
     private static final long MAX_WAIT_NANOS = 120_000_000_000L;
 
     final int httpPort = RunningEnsemble.freePorts(1).get(0);
@@ -43,7 +42,7 @@ final class BenchSite implements AutoCloseable {
                         "admin.enableServer=true",
                         "admin.serverAddress=127.0.0.1",
                         "admin.serverPort=" + httpPort,
-                        SUPER_DIGEST));
+                        ZooCfg.SUPER_USER));
         Files.writeString(
                 Files.createDirectories(server.data(0).resolve("mirror-logins")).resolve("main"), "digest:super:test");
     }

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,9 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import synod.testkit.FileTrees;
 import synod.testkit.FourLetters;
+import synod.testkit.ZooCfg;
 
 /**
  * Running servers of one system, in a new folder and on free loopback ports. The servers have indexes from 0. {@link #close}
@@ -278,7 +279,7 @@ public final class RunningEnsemble implements AutoCloseable {
      */
     public void launchEmpty(int index, List<Integer> present, List<String> javaOptions) throws IOException {
         Member member = members.get(index);
-        delete(member.folder);
+        FileTrees.delete(member.folder);
         createFolder(
                 member,
                 Stream.concat(present.stream().map(members::get), Stream.of(member))
@@ -339,7 +340,7 @@ public final class RunningEnsemble implements AutoCloseable {
             // The benchmark is exiting, so the hook deletes the folder.
             return;
         }
-        delete(folder);
+        FileTrees.delete(folder);
     }
 
     /** Kills the servers and deletes the folder. Runs when the benchmark exits. */
@@ -351,17 +352,9 @@ public final class RunningEnsemble implements AutoCloseable {
         }
         try {
             surroundings.release();
-            delete(folder);
+            FileTrees.delete(folder);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot clean up after the servers in " + folder, e);
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
         }
     }
 
@@ -390,48 +383,32 @@ public final class RunningEnsemble implements AutoCloseable {
         }
     }
 
-    private void createFolder(Member member, List<Member> listed) throws IOException {
-        Files.createDirectories(member.data());
-        Files.writeString(member.data().resolve("myid"), member.id + "\n");
-        Files.writeString(member.folder.resolve("zoo.cfg"), configuration(member, listed));
-    }
-
     /**
-     * Returns the text of {@code zoo.cfg}. It contains the required keys, and allows any number of connections from one address.
+     * Writes a server's files. They have the required settings, and allow any number of connections from one address.
      * Each system uses its defaults for all other settings, also for fsync.
      */
-    private String configuration(Member member, List<Member> listed) {
-        StringBuilder text = new StringBuilder("tickTime=2000\ninitLimit=10\nsyncLimit=5\n");
-        text.append("dataDir=").append(member.data()).append('\n');
-        text.append("clientPortAddress=127.0.0.1\n");
+    private void createFolder(Member member, List<Member> listed) throws IOException {
+        ZooCfg file = ZooCfg.member(member.data(), member.id).with("tickTime=2000", "initLimit=10", "syncLimit=5");
         if (hasAllPorts) {
-            text.append("admin.serverAddress=127.0.0.1\nadmin.serverPort=")
-                    .append(member.httpPort)
-                    .append('\n');
-            text.append("synod.locks.address=127.0.0.1\nsynod.locks.port=")
-                    .append(member.lockPort)
-                    .append('\n');
+            file.with("admin.serverPort=" + member.httpPort);
+            file.with("synod.locks.address=127.0.0.1", "synod.locks.port=" + member.lockPort);
         } else {
-            text.append("admin.enableServer=false\n");
+            file.withoutHttp();
         }
         // The servers stop together, so none has to wait for the others.
-        text.append("synod.stop.patienceMillis=0\n");
-        text.append("clientPort=").append(member.client.getPort()).append('\n');
-        text.append("maxClientCnxns=0\n");
-        text.append("4lw.commands.whitelist=srvr,mntr\n");
-        settings.forEach(line -> text.append(line).append('\n'));
-        surroundings.settings().forEach(line -> text.append(line).append('\n'));
+        file.with("synod.stop.patienceMillis=0");
+        file.with("clientPort=" + member.client.getPort(), "maxClientCnxns=0", "4lw.commands.whitelist=srvr,mntr");
+        file.with(settings).with(surroundings.settings());
         if (members.size() > 1) {
             if (contender.ofServer(member.id).kind() == Contender.Kind.ZAB) {
-                text.append("synod.protocol=zab\n");
+                file.with("synod.protocol=zab");
             }
             for (Member each : listed) {
-                text.append("server.").append(each.id).append('=');
-                text.append(surroundings.host(each.id - 1)).append(':');
-                text.append(each.peerPort).append(':').append(each.electionPort).append('\n');
+                String host = surroundings.host(each.id - 1);
+                file.with("server." + each.id + "=" + host + ":" + each.peerPort + ":" + each.electionPort);
             }
         }
-        return text.toString();
+        file.writeTo(member.folder);
     }
 
     private synchronized void launch(Member member, List<String> javaOptions) throws IOException {

@@ -50,15 +50,11 @@ public final class ConsoleServers implements AutoCloseable {
                 .mapToObj(i -> (i + 1) + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
         for (ServerProcess server : cluster.servers()) {
-            Path file = server.folder().resolve("zoo.cfg");
-            String lines = String.join(
-                    "\n",
-                    "admin.serverAddress=127.0.0.1",
-                    "admin.serverPort=" + port(server),
+            server.openAdminPort(
+                    port(server),
                     "synod.admin.tokens=" + tokens.path(),
                     "synod.admin.serverPorts=" + all,
                     "maxSessionTimeout=600000");
-            Files.writeString(file, Files.readString(file).replace("admin.enableServer=false", lines));
         }
         cluster.startAndWait();
     }

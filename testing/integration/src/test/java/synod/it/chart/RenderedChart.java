@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import synod.testkit.FileTrees;
 
 /** Output of {@code helm template} for the release {@code synod} in the namespace {@code synod}. */
 record RenderedChart(String text, List<JsonNode> objects) {
@@ -43,11 +43,7 @@ record RenderedChart(String text, List<JsonNode> objects) {
             }
             return new RenderedChart(text, objects);
         } finally {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            FileTrees.delete(folder);
         }
     }
 

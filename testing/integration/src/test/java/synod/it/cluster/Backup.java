@@ -9,14 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import synod.testkit.Http;
+import synod.testkit.ZooCfg;
 
 /** Downloads backups over HTTP, as an operator does. */
 public final class Backup {
     private Backup() {}
 
     /** The configuration line for the super user with the password {@code test}. */
-    public static final String SUPER_DIGEST =
-            "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
+    public static final String SUPER_DIGEST = ZooCfg.SUPER_USER;
 
     /** The header {@code Authorization} of the super user. */
     public static final String SUPER_USER = "digest super:test";

@@ -35,6 +35,7 @@ import synod.it.conformance.MultiBody.Part;
 import synod.testkit.Cluster;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Tests of ACLs and identities, without SASL and TLS: items 163 to 182. */
 @ParameterizedClass
@@ -176,10 +177,7 @@ class AclIT extends RawSessionTestCase {
 
     @Test
     void item171SuperUserMayDoEverything() throws IOException {
-        Cluster guarded = Cluster.start(
-                shape(),
-                TICK_MILLIS,
-                List.of("DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU="));
+        Cluster guarded = Cluster.start(shape(), TICK_MILLIS, List.of(ZooCfg.SUPER_USER));
         ServerProcess server = guarded.servers().get(0);
         zk = open(server, RawSession.TIMEOUT_MILLIS);
         other = open(server, RawSession.TIMEOUT_MILLIS);

@@ -8,9 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,8 +83,7 @@ class MonitoringIT {
         for (ServerProcess server : cluster.servers()) {
             int port = Ports.free();
             adminPorts.put(server, port);
-            Path file = server.folder().resolve("zoo.cfg");
-            Files.writeString(file, "admin.serverPort=" + port + "\n", StandardOpenOption.APPEND);
+            server.configure("admin.serverPort=" + port);
             server.javaOptions("-Xmx256m", "-Dreadonlymode.enabled=" + mayOnlyRead);
         }
         cluster.startAll();

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.testkit.Cluster;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Tests of membership changes: items 218, 219 and 229. */
 @Tag("full")
@@ -27,14 +28,13 @@ import synod.testkit.Shape;
 class ReconfigIT extends ConformanceTestCase {
     private static final String CONFIG = "/zookeeper/config";
 
-    private static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
-
     ReconfigIT(Shape shape) {
         super(shape);
     }
 
     private Cluster enabled(int size) {
-        return Cluster.start(new Shape(shape().product(), size), TICK_MILLIS, List.of("reconfigEnabled=true", SUPER));
+        return Cluster.start(
+                new Shape(shape().product(), size), TICK_MILLIS, List.of("reconfigEnabled=true", ZooCfg.SUPER_USER));
     }
 
     private static RawSession.Reply reconfig(
@@ -98,7 +98,7 @@ class ReconfigIT extends ConformanceTestCase {
 
     @Test
     void reconfigAddsServersThatDoNotRunWhileAQuorumDoes() throws IOException {
-        List<String> settings = List.of("reconfigEnabled=true", "maxSessionTimeout=60000", SUPER);
+        List<String> settings = List.of("reconfigEnabled=true", "maxSessionTimeout=60000", ZooCfg.SUPER_USER);
         try (Cluster cluster = Cluster.prepare(new Shape(shape().product(), 5), settings)) {
             for (ServerProcess server : cluster.servers().subList(0, 3)) {
                 cluster.list(server, 1, 2, 3);

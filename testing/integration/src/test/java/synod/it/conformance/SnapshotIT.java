@@ -25,6 +25,7 @@ import synod.testkit.Http;
 import synod.testkit.Ports;
 import synod.testkit.Shape;
 import synod.testkit.SharesServers;
+import synod.testkit.ZooCfg;
 
 /** Test of the HTTP commands {@code snapshot} and {@code restore}: item 212. It also compares the error texts. */
 @Tag("full")
@@ -61,7 +62,7 @@ class SnapshotIT extends ConformanceTestCase {
                 "admin.serverAddress=127.0.0.1",
                 "admin.serverPort=" + port,
                 "admin.restore.enabled=false",
-                "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU="));
+                ZooCfg.SUPER_USER));
         lines.addAll(List.of(settings));
         Cluster servers = Cluster.start(shape(), TICK_MILLIS, lines);
         await("the HTTP port is open")

@@ -36,6 +36,7 @@ import synod.testkit.ClusterLogs;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Floods and the limits for single clients, on a server with a small heap. */
 @Tag("full")
@@ -57,11 +58,7 @@ class FlowLimitsIT {
         cluster = Cluster.start(
                 new Shape(Product.SYNOD, 1),
                 2_000,
-                List.of(
-                        "synod.locks.port=0",
-                        "synod.locks.address=127.0.0.1",
-                        "maxClientCnxns=0",
-                        "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU="),
+                List.of("synod.locks.port=0", "synod.locks.address=127.0.0.1", "maxClientCnxns=0", ZooCfg.SUPER_USER),
                 List.of("-Xmx256m"));
         cluster.awaitServing();
         server = cluster.servers().get(0);

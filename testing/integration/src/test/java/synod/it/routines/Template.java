@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.testkit.ZooCfg;
 
 /** The template from which a tool writes {@code zoo.cfg}. It has the timeouts of ZooKeeper's sample file. */
 final class Template {
@@ -57,7 +58,7 @@ final class Template {
             text.add("peerType=observer");
         }
         Files.write(machine.file("zoo.cfg"), text);
-        Files.writeString(machine.file("data/myid"), machine.number() + "\n");
+        ZooCfg.writeId(machine.file("data"), machine.number());
     }
 
     /**

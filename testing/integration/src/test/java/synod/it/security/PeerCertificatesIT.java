@@ -30,8 +30,7 @@ class PeerCertificatesIT {
     private Path folder;
 
     private static void nameHosts(ServerProcess server) throws IOException {
-        Path file = server.folder().resolve("zoo.cfg");
-        Files.writeString(file, Files.readString(file).replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1.test"));
+        server.editConfiguration(text -> text.replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1.test"));
     }
 
     private static void restartAs(String host, ServerProcess server, CertificateAuthority authority) {

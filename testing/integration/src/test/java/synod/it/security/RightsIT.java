@@ -72,6 +72,7 @@ import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /**
  * Calls every port and every route of a server as every kind of caller, and compares the results with the tables in {@code
@@ -197,7 +198,7 @@ class RightsIT {
         }
         Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 1), settings);
         server = cluster.servers().get(0);
-        Files.writeString(server.folder().resolve("data/myid"), "1\n");
+        ZooCfg.writeId(server.folder().resolve("data"), 1);
         for (String key : RightsTables.ports()) {
             ports.put(key, key.equals("clientPort") ? server.clientPort() : Ports.free());
             if (key.equals("server.N")) {

@@ -35,6 +35,7 @@ import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Compares the default of every security key of a running server with that of Apache ZooKeeper. */
 @Tag("full")
@@ -137,7 +138,7 @@ class SecurityDefaultsIT {
         Path file = cluster.servers().get(0).folder().resolve("zoo.cfg");
         String given = Files.readString(file).replaceAll("(?m)^(4lw|admin)\\..*\n", "") + switchEverythingOn(admin);
         Files.writeString(file, given);
-        Files.writeString(file.resolveSibling("data").resolve("myid"), "1");
+        ZooCfg.writeId(file.resolveSibling("data"), 1);
         cluster.startAndWait();
         String body = Http.at(admin)
                 .as("digest super:test")

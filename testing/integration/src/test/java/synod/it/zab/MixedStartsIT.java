@@ -36,6 +36,7 @@ import synod.server.Server;
 import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Ports;
+import synod.testkit.ZooCfg;
 
 /**
  * Starts new ensembles of three servers, in each mixture of Synod (S) and Apache ZooKeeper (A). All servers run in this process.
@@ -128,21 +129,13 @@ class MixedStartsIT {
     }
 
     private Running synod(Path home, long id, Map<Long, QuorumServer> members) throws IOException {
-        Files.writeString(home.resolve("myid"), Long.toString(id));
-        StringBuilder text = new StringBuilder("""
-                synod.protocol=zab
-                clientPortAddress=127.0.0.1
-                clientPort=0
-                admin.enableServer=false
-                synod.stop.patienceMillis=0
-                tickTime=%d
-                initLimit=%d
-                syncLimit=%d
-                dataDir=%s
-                """.formatted(TICK_MILLIS, INIT_TICKS, SYNC_TICKS, home));
-        members.forEach((number, member) -> text.append("server." + number + "=" + member + "\n"));
+        ZooCfg file = ZooCfg.member(home, (int) id)
+                .withoutHttp()
+                .with("synod.protocol=zab", "synod.stop.patienceMillis=0")
+                .with("tickTime=" + TICK_MILLIS, "initLimit=" + INIT_TICKS, "syncLimit=" + SYNC_TICKS);
+        members.forEach((number, member) -> file.with("server." + number + "=" + member));
         Server server = Server.start(
-                Features.ALL.parser().parse(text.toString(), "test", new TreeMap<>(), DataFolder::readMyId),
+                Features.ALL.parser().parse(file.text(), "test", new TreeMap<>(), DataFolder::readMyId),
                 Features.ALL,
                 (code, line, cause) -> fatalErrors.add(line),
                 HostEnvironment.real());

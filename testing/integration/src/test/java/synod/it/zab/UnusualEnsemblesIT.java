@@ -24,6 +24,7 @@ import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
+import synod.testkit.ZooCfg;
 
 /** Tests the move of an ensemble with one server, and the refusal of ZooKeeper 3.4. */
 @Tag("full")
@@ -42,7 +43,7 @@ class UnusualEnsemblesIT {
                         "server.1=127.0.0.1:" + Ports.free() + ":" + Ports.free()));
         MigrationSteps steps = new MigrationSteps(cluster);
         ServerProcess server = cluster.servers().get(0);
-        Files.writeString(server.folder().resolve("data/myid"), "1\n");
+        ZooCfg.writeId(server.folder().resolve("data"), 1);
         cluster.useApacheRelease("3.8").startAndWait();
         Commands commands = new Commands(server.folder(), server.address());
         assertThat(check(commands, server).out()).contains("Plan: replace server 1.");
