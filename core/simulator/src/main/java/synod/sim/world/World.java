@@ -267,6 +267,11 @@ public final class World {
         tally.fingerprint = (tally.fingerprint ^ one ^ (now() << 1)) * 0x9E3779B97F4A7C15L + other;
     }
 
+    /** Returns false if {@link #trace} drops its text, so that a frequent caller need not build it. */
+    boolean isTraced() {
+        return trace != null;
+    }
+
     public void trace(@Nullable NodeId node, String what) {
         if (trace != null) {
             trace.accept(String.format(

@@ -272,7 +272,9 @@ final class WorldOwner implements ServerOwner {
             }
             return;
         }
-        trace(node.id, note.toString());
+        if (world.isTraced()) {
+            trace(node.id, note.toString());
+        }
         if (note instanceof ReplicaNote.Restored restored) {
             checker(node).onRestored(node, restored.journalSlot());
         }

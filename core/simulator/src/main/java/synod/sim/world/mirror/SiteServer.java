@@ -36,6 +36,7 @@ final class SiteServer implements MirrorPort {
     /** The time since which answers wait for a mirror. */
     long semiSyncSince = Long.MAX_VALUE;
 
+    private final String address;
     private final SplittableRandom random;
     private final SimDisk[] folders = new SimDisk[2];
     private final long[] busyUntil = new long[2];
@@ -43,6 +44,7 @@ final class SiteServer implements MirrorPort {
     SiteServer(Site site, SimServer node, SplittableRandom random) {
         this.site = site;
         this.node = node;
+        this.address = site.name + ":" + node.id.value();
         this.random = random;
         for (int i = 0; i < folders.length; i++) {
             folders[i] = new SimDisk(Chance.of(random.split()));
@@ -152,6 +154,6 @@ final class SiteServer implements MirrorPort {
 
     @Override
     public String toString() {
-        return site.name + ":" + node.id.value();
+        return address;
     }
 }
