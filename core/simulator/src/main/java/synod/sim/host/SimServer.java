@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
+import synod.journal.DiskFullException;
 import synod.journal.UnusableFormatException;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
@@ -264,11 +265,23 @@ public final class SimServer {
             // During a switch the disk has two journals, so a misdirected write can mix them.
             abandonStart();
             owner.trace(id, "cannot start: " + e.getMessage());
-            owner.onCannotStart(this, e);
+            if (e instanceof DiskFullException && isBlank()) {
+                // The process exits with a disk error, and is started again. With a journal, it must start on a full
+                // disk too.
+                owner.count("first start on a full disk");
+                owner.onCrashed(this);
+            } else {
+                owner.onCannotStart(this, e);
+            }
             return;
         }
         peers.onStarted(this);
         started.begin();
+    }
+
+    /** Returns true if the disk has no complete file. */
+    private boolean isBlank() {
+        return disk().list().stream().allMatch(name -> name.endsWith(".new"));
     }
 
     /** Restores another node from the disk, for the same event loop. */

@@ -95,6 +95,10 @@ final class RolledBackOwner implements ServerOwner {
         count("quarantine");
         SimDisk quarantined = node.exchange(node.newDisk());
         world.workloads.forEach(workload -> workload.onQuarantined(node, quarantined));
+        if (world.plan().fullDisks()) {
+            // The quarantined copy keeps its space.
+            world.fillDisk(node);
+        }
         world.planRestart(node);
     }
 

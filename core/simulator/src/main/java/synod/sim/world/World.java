@@ -470,7 +470,7 @@ public final class World {
             plan(5 * SECOND, this::damageDisk);
         }
         if (plan.fullDisks()) {
-            plan(15 * SECOND, this::fillDisk);
+            plan(15 * SECOND, () -> fillDisk(any()));
         }
     }
 
@@ -609,8 +609,8 @@ public final class World {
                 .findFirst();
     }
 
-    private void fillDisk() {
-        SimServer node = any();
+    /** Leaves a node no free space for some seconds. */
+    void fillDisk(SimServer node) {
         count("disk full");
         trace(node.id, "has a full disk");
         node.disk().capacity(0);

@@ -30,7 +30,7 @@ final class RollbackSimTest {
                 .as("runs in which no history has a quorum")
                 .isLessThanOrEqualTo(1 + WORLDS / TooManyFaultsException.RUNS_FOR_ONE);
         assertThat(seen)
-                .contains("quarantine")
+                .contains("quarantine", "first start on a full disk")
                 .containsAll(Stream.of(
                                 "Multi-Paxos",
                                 "ZAB",
