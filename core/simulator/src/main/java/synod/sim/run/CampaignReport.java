@@ -48,7 +48,8 @@ final class CampaignReport {
             "seed made writable",
             "slot repaired",
             "snapshot fetched",
-            "switch to ZAB");
+            "switch to ZAB",
+            "tolerance of several failures tested");
 
     private final PrintStream out;
 

@@ -49,7 +49,8 @@ public final class LastingFaults implements Workload {
             return;
         }
         repair(world);
-        List<Fault> choices = List.of(Fault.values());
+        // With any other fault, five voters cannot claim to tolerate two failures.
+        List<Fault> choices = random.nextInt(5) == 0 ? List.of(Fault.LACKS_ONE_LINK) : List.of(Fault.values());
         Map<NodeId, Fault> faults = new TreeMap<>();
         for (SimServer node : world.nodes()) {
             if (!core.contains(node)) {
