@@ -84,6 +84,7 @@ public final class ClientConnection implements SimConnection {
     private @Nullable SimServer server;
     private long connection;
     private boolean isAccepted;
+    private boolean isReadOnly;
 
     /** Null unless the client runs the timers of a library. */
     private @Nullable ClientProfile profile;
@@ -132,6 +133,11 @@ public final class ClientConnection implements SimConnection {
     /** Returns true if a server has accepted the session on this connection. */
     public boolean isConnected() {
         return server != null && isAccepted;
+    }
+
+    /** Returns true if the server of this connection has said that it is in read-only mode. */
+    public boolean isReadOnly() {
+        return isConnected() && isReadOnly;
     }
 
     public long session() {
@@ -384,7 +390,8 @@ public final class ClientConnection implements SimConnection {
                 throw new ViolationException(user + " cannot decode a reply: " + e.getMessage());
             }
         }
-        if (grant.isGranted()) {
+        // The client of a read-only server knows that its session can expire elsewhere.
+        if (grant.isGranted() && !grant.readOnly()) {
             world.onAnswered(from, grant.sessionId(), grant.timeoutMillis());
         }
     }
@@ -415,7 +422,11 @@ public final class ClientConnection implements SimConnection {
             disconnect("the session has ended");
             return;
         }
+        if (reply.readOnly() && !user.acceptsReadOnly()) {
+            throw new ViolationException(user + " does not accept a read-only server, but " + server + " serves it");
+        }
         isAccepted = true;
+        isReadOnly = reply.readOnly();
         answers++;
         if (session == reply.sessionId() && !password.equals(reply.password())) {
             world.count("password exchanged");

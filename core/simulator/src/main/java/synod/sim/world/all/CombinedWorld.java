@@ -41,6 +41,7 @@ import synod.sim.world.zookeeper.ListingWorkload;
 import synod.sim.world.zookeeper.MultiWorkload;
 import synod.sim.world.zookeeper.OneShotWorkload;
 import synod.sim.world.zookeeper.RateLimitWorkload;
+import synod.sim.world.zookeeper.ReadOnlyWorkload;
 import synod.sim.world.zookeeper.RestoreWorkload;
 import synod.sim.world.zookeeper.SessionWorkload;
 import synod.sim.world.zookeeper.SubtreeWorkload;
@@ -109,7 +110,12 @@ public final class CombinedWorld {
 
     private static boolean hasManySessions(Set<WorkloadKind> kinds) {
         return !Collections.disjoint(
-                kinds, Set.of(WorkloadKind.LOCKS, WorkloadKind.LOCK_LISTINGS, WorkloadKind.GUARANTEES));
+                kinds,
+                Set.of(
+                        WorkloadKind.LOCKS,
+                        WorkloadKind.LOCK_LISTINGS,
+                        WorkloadKind.GUARANTEES,
+                        WorkloadKind.READ_ONLY));
     }
 
     /** Several constants of a server are 64 KiB. Only its default limits have room for longer values, and some workloads lower them. */
@@ -156,6 +162,7 @@ public final class CombinedWorld {
             case EARLY_VOTES -> new EarlyVoteWorkload(seed);
             case EPISODES -> new Episodes(seed, SECOND / 3);
             case GUARANTEES -> new GuaranteeWorkload(seed);
+            case READ_ONLY -> new ReadOnlyWorkload(seed);
             case LASTING_FAULTS -> new LastingFaults(seed);
         };
     }

@@ -73,6 +73,8 @@ public enum WorkloadKind {
     EPISODES(3),
     /** Idle holders of ephemeral znodes and their rivals, with the timers of ZooKeeper's library. */
     GUARANTEES(4),
+    /** Servers without a leader serve the clients that accept a read-only server. */
+    READ_ONLY(4),
     /** Faults of a minority that never heal. It comes last, because it needs the first members. */
     LASTING_FAULTS(3);
 

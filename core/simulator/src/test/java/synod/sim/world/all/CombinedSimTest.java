@@ -65,6 +65,7 @@ final class CombinedSimTest {
             case EPISODES -> "episode";
             case GUARANTEES -> Guarantee.FRESH_SYNC.text();
             case EARLY_VOTES -> "reply before the disks";
+            case READ_ONLY -> Check.READ_ONLY.rule();
             case LASTING_FAULTS -> Check.PROGRESS_BESIDE_FAULTS.rule();
         };
     }
