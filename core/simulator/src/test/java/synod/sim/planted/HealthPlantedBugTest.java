@@ -31,6 +31,14 @@ final class HealthPlantedBugTest {
                                 "return !isStalled && (blockedSince == Long.MAX_VALUE ||",
                                 "return (blockedSince >= 0 ||"))),
                 new BugList(
+                        "fourOfFive",
+                        List.of(PlantedBug.of(
+                                "one spare voter counts as the full tolerance",
+                                "tolerated a failure",
+                                "multipaxos.Peers",
+                                "return failures;",
+                                "return failures == 0 ? 0 : majority - 1;"))),
+                new BugList(
                         "separatedFollowers",
                         List.of(PlantedBug.of(
                                 "only the links of the leader count",

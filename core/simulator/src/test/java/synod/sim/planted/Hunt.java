@@ -101,6 +101,11 @@ public final class Hunt {
         return LastingFaultScripts.fullFollower(seed);
     }
 
+    /** Runs the script of five voters, of which one is cut off. */
+    public static @Nullable String fourOfFive(long seed) {
+        return LastingFaultScripts.fourOfFive(seed);
+    }
+
     /** Runs the script of followers without a link to each other. */
     public static @Nullable String separatedFollowers(long seed) {
         return LastingFaultScripts.separatedFollowers(seed);
@@ -253,6 +258,11 @@ public final class Hunt {
 
     public static @Nullable String multi(long seed) {
         return foundBy("MultiWorkload", seed, WorkloadKind.MULTI);
+    }
+
+    public static @Nullable String readOnly(long seed) {
+        return CombinedWorld.run(WorldShape.usual(seed, 3, Set.of(WorkloadKind.READ_ONLY)), null)
+                .failure();
     }
 
     public static @Nullable String reconfig(long seed) {

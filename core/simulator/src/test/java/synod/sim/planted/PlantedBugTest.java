@@ -42,6 +42,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList(
                         "mirrorScripts", MirrorPlantedBugTest.bugsOfScripts().toList()),
                 new BugList("siteLocks", MirrorPlantedBugTest.bugsOfLocks().toList()),
+                new BugList("readOnly", ReadOnlyPlantedBugTest.bugs()),
                 new BugList("xa", XaPlantedBugTest.bugs().toList()),
                 new BugList("registry", XaPlantedBugTest.bugsOfServers().toList()));
         return Stream.of(

@@ -57,6 +57,14 @@ public final class LastingFaultScripts {
         });
     }
 
+    /** One of five voters is cut off, so exactly one more may fail. */
+    public static @Nullable String fourOfFive(long seed) {
+        return run(5, seed, (world, servers) -> {
+            world.network().isolate(servers.get(1).id);
+            ToleranceClaim.check(world, new SplittableRandom(seed), "an isolated voter");
+        });
+    }
+
     /** Five healthy voters. */
     static @Nullable String healthy(long seed) {
         return run(
