@@ -99,7 +99,7 @@ public final class Main {
     private static String takeSteps(
             List<String> arguments, HostEnvironment environment, SystemdReports systemd, Logger log)
             throws IOException {
-        Startup startup = new Startup(line -> LoopScheduler.write(log, line), new SecureRandom()::nextLong);
+        Startup startup = newStartup(log);
         ServerConfiguration configuration = readForStart(arguments, log);
         StartStep step = StartStep.FIRST;
         while (true) {
@@ -124,6 +124,10 @@ public final class Main {
                 configuration = readForStart(arguments, log);
             }
         }
+    }
+
+    static Startup newStartup(Logger log) {
+        return new Startup(line -> LoopScheduler.write(log, line), new SecureRandom()::nextLong);
     }
 
     private static ServerConfiguration readForStart(List<String> arguments, Logger log) throws IOException {

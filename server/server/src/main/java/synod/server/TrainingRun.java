@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.replica.identity.StartStep;
+import synod.replica.identity.Startup;
 import synod.server.config.ServerConfiguration;
+import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
-import synod.server.process.NoRestarts;
 
 /**
  * Program that runs servers in a temporary folder and sends them requests, so that the launcher can save the loaded
@@ -103,13 +106,21 @@ public final class TrainingRun {
     private static Server start(Path file) throws IOException {
         List<String> arguments = List.of(file.toString());
         ServerConfiguration configuration = Main.read(arguments);
-        Main.logStart(LoggerFactory.getLogger("synod"), configuration);
-        return Main.start(
+        Logger log = LoggerFactory.getLogger("synod");
+        Main.logStart(log, configuration);
+        Startup startup = Main.newStartup(log);
+        StartStep step = startup.take(StartStep.FIRST, new ServerDirectory(configuration));
+        if (!(step instanceof StartStep.Run)) {
+            throw new IllegalStateException("the server of " + file + " does not start: " + step.reason());
+        }
+        Server server = Main.start(
                 arguments,
                 configuration,
                 HostEnvironment.real(),
                 new SystemdReports(Map.of()),
-                new NoRestarts(new ProcessEnd()));
+                startup.supervise(next -> new ProcessEnd().stop(ExitCode.DATA_FOLDER, next.reason(), null)));
+        new ZooKeeperStartLines(log, configuration, server).onListening();
+        return server;
     }
 
     private static String serverLines() throws IOException {

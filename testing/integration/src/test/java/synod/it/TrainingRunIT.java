@@ -17,7 +17,9 @@ final class TrainingRunIT {
     @Test
     void itCatchesUpAndLeavesTheDefaultPortToTheServer(@TempDir Path folder) throws Exception {
         Path log = folder.resolve("log");
-        Process run = new ProcessBuilder(JavaCommand.of("-Xmx128m", "synod.server.TrainingRun"))
+        Process run = new ProcessBuilder(
+                        JavaCommand.of("-Xmx128m", "-Xlog:class+load:file=classes", "synod.server.TrainingRun"))
+                .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -33,5 +35,9 @@ final class TrainingRunIT {
         assertThat(output)
                 .contains("admin.serverAddress=127.0.0.1", "answering over HTTP", "sending it the journal")
                 .doesNotContain("on port 8080:");
+        assertThat(folder.resolve("classes"))
+                .as("the archive has the classes that inspect the data at each start")
+                .content()
+                .contains("synod.replica.identity.Startup ", "synod.server.ServerDirectory ");
     }
 }
