@@ -82,9 +82,9 @@ record MemberStatus(
             return isVoter() ? "follows" : "learns";
         }
 
-        /** Returns true if this server counts for a quorum, now or after its promotion. */
+        /** Returns true if this server counts for a quorum, now or after its promotion. A new one catches up during the change. */
         boolean isAvailable() {
-            return isConnected && trouble == null && (isVoting || !isVoter());
+            return isConnected && (trouble == null || role.equals("none")) && (isVoting || !isVoter());
         }
     }
 
@@ -183,7 +183,8 @@ record MemberStatus(
         String silent = next.stream()
                 .map(this::find)
                 .filter(server -> server != null && !server.isAvailable())
-                .map(server -> server.id + " is " + server.state(leader != null))
+                .map(server -> (server.isConnected ? "%s is unavailable (%s)" : "%s is %s")
+                        .formatted(server.id, server.state(leader != null)))
                 .collect(Collectors.joining(", "));
         return silent.isEmpty() || left > 0
                 ? text

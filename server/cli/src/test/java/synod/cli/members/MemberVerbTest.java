@@ -24,16 +24,19 @@ class MemberVerbTest {
     private final StringWriter err = new StringWriter();
     private final List<String> requests = new ArrayList<>();
     private String leader = "1";
+    private String stateOfSecond = "replicating";
     private String outcome = "\"done\"";
 
     @SuppressWarnings("NullAway.Init")
     private HttpServer server;
 
-    private static String member(int id, String role, boolean isConnected) {
+    private String member(int id, String role, boolean isConnected) {
         String line = role.equals("none") ? "null" : "\"h" + id + ":2888:3888:participant\"";
+        String state = id == 1 ? "replicating" : id == 2 ? stateOfSecond : "silent";
         return "{ \"id\" : " + id + ", \"role\" : \"" + role + "\", \"line\" : " + line + ", \"is_connected\" : "
                 + isConnected + ", \"is_leader\" : " + (id == 1) + ", \"behind\" : 5000, \"release\" : \"0.1\","
                 + " \"is_voting\" : true, \"file\" : [ \"server.9=h9:1:2\" ],"
+                + " \"state\" : \"" + state + "\", \"is_in_sync\" : " + state.equals("replicating") + ","
                 + " \"silent_seconds\" : 12, \"has_new_file\" : " + (id == 2) + " }";
     }
 
@@ -108,6 +111,16 @@ class MemberVerbTest {
         assertThat(run("add", "4=h4:2888:3888", "--dry-run")).isZero();
         assertThat(out.toString()).contains("after this change NO further server may fail.");
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void previewCountsAWaitingServerButNoVoterThatCannotWrite() {
+        stateOfSecond = "unable_to_write";
+
+        assertThat(run("replace", "3", "--with", "4=h4:2888:3888", "--dry-run")).isZero();
+
+        assertThat(out.toString())
+                .contains("  2 is unavailable (cannot write): after this change NO further server may fail.");
     }
 
     @Test

@@ -1,6 +1,8 @@
 // The preview and the rules of a change of the members. They are those of bin/synod member, and a test compares the two.
 const isVoter = server => server.role === 'voter';
-const isAvailable = server => server.is_connected && server.is_in_sync !== false && (server.is_voting || !isVoter(server));
+// A new server catches up during the change.
+const keepsUp = server => server.is_in_sync !== false || server.role === 'none';
+const isAvailable = server => server.is_connected && keepsUp(server) && (server.is_voting || !isVoter(server));
 const quorum = voters => Math.floor(voters.length / 2) + 1;
 const find = (servers, id) => servers.find(server => server.id === id);
 const peerAddress = line => line.replace(/:\d+(:(participant|observer))?(;.*)?$/, '');
@@ -48,7 +50,7 @@ export function preview(servers, joining, leaving) {
         .sort((a, b) => a - b);
     const after = describe(servers, next);
     const silent = next.map(id => find(servers, id)).filter(server => server && !isAvailable(server))
-        .map(server => `${server.id} is ${stateOf(server)}`).join(', ');
+        .map(server => `${server.id} is ${server.is_connected ? `unavailable (${stateOf(server)})` : stateOf(server)}`).join(', ');
     const effect = after.mayFail < 0 ? 'there would be NO quorum after this change.' : 'after this change NO further server may fail.';
     return {
         before: describe(servers, now),
