@@ -20,12 +20,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import synod.it.releases.Release;
 import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 
 /**
  * Installs the libraries into an empty Maven repository, and builds and runs a copy of {@code examples} with them. The artifacts of
- * other projects come from the repository of this build, which has them because it has built the examples too.
+ * other projects come from the repository of this build, which has them because it has built the examples too. The examples of
+ * the last release, compiled against its libraries, run with the same jars.
  */
 @Tag("full")
 @ExtendWith(Machines.Removal.class)
@@ -64,6 +66,11 @@ final class InstalledLibrariesIT {
             </project>
             """;
 
+    private static final String RELEASED = "released";
+
+    /** The working directories, each with a built folder {@code examples}. */
+    private static final List<String> BUILDS = List.of(".", RELEASED);
+
     @TempDir
     private static Path folder;
 
@@ -86,11 +93,29 @@ final class InstalledLibrariesIT {
                 .matcher(Files.readString(Machines.ROOT.resolve("docs/develop/java.md")));
         assertThat(hello.find()).isTrue();
         Files.writeString(Files.createDirectory(folder.resolve("examples")).resolve("Hello.java"), hello.group(1));
-        run("""
+        run(".", """
                 (cd "$ROOT/examples" && tar -c --exclude=target .) | tar -x -C examples
                 mvn -B -q -gs settings.xml -s settings.xml -f installer.xml validate
                 mvn -B -q -gs settings.xml -s settings.xml -f examples/pom.xml package
                 """, Map.of("ROOT", Machines.ROOT.toString()));
+        buildReleasedExamples();
+    }
+
+    private static void buildReleasedExamples() throws Exception {
+        Path target = Files.createDirectories(folder.resolve(RELEASED).resolve("examples/target"));
+        try (Stream<Path> jars = Files.list(folder.resolve("examples/target/lib"))) {
+            Release.LEVEL_FOUR.compileExamples(target, jars.map(Path::toString).toList());
+        }
+        assertThat(target.resolve("classes/synod"))
+                .as("classes of the released libraries")
+                .doesNotExist();
+        run(RELEASED, """
+                cp ../examples/pom.xml examples
+                cp -R ../examples/target/lib examples/target
+                cp -R examples/target/classes examples/target/test-classes
+                cp ../examples/target/classes/Hello*.class examples/target/classes
+                mvn -B -q -gs ../settings.xml -s ../settings.xml -f examples/pom.xml surefire:test
+                """, Map.of());
     }
 
     private static String install(String module, String file, String attached) {
@@ -111,13 +136,13 @@ final class InstalledLibrariesIT {
         return artifact(module) + "-" + VERSION;
     }
 
-    private static String run(String script, Map<String, String> variables) throws Exception {
+    private static String run(String build, String script, Map<String, String> variables) throws Exception {
         String prelude = """
                 export PATH='%s'"%s$PATH" CLASSPATH='examples/target/classes:examples/target/lib/*'
                 export JDK_JAVA_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
                 synod() { %s "$@"; }
                 """.formatted(Path.of(Program.JAVA).getParent(), File.pathSeparator, Machines.synodCommand());
-        Path output = Files.createTempFile(folder, "output", ".txt");
+        Path output = Files.createTempFile(folder.resolve(build), "output", ".txt");
         return new Program(output, variables, List.of("sh", "-ec", prelude + script)).finish();
     }
 
@@ -157,31 +182,34 @@ final class InstalledLibrariesIT {
         }
     }
 
-    @Test
-    void exampleTestsPassWithEmbeddedServers() {
-        assertThat(folder.resolve("examples/target/surefire-reports/LeaderElectionTest.txt"))
+    @ParameterizedTest
+    @FieldSource("BUILDS")
+    void exampleTestsPassWithEmbeddedServers(String build) {
+        assertThat(folder.resolve(build).resolve("examples/target/surefire-reports/LeaderElectionTest.txt"))
                 .content()
                 .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
     }
 
-    @Test
-    void clientAndLockExamplesRun() throws Exception {
+    @ParameterizedTest
+    @FieldSource("BUILDS")
+    void clientAndLockExamplesRun(String build) throws Exception {
         String port = Integer.toString(Ports.free());
         String locks = Integer.toString(Ports.free());
         Path configuration = Files.write(
-                folder.resolve("zoo.cfg"),
+                folder.resolve(build).resolve("zoo.cfg"),
                 List.of(
-                        "dataDir=" + folder.resolve("data"),
+                        "dataDir=" + folder.resolve(build).resolve("data"),
                         "clientPortAddress=127.0.0.1",
                         "clientPort=" + port,
                         "admin.enableServer=false",
                         "synod.locks.port=" + locks));
         List<String> command = JavaCommand.ofSynod();
         command.addAll(List.of("server", configuration.toString()));
-        try (Program server = new Program(folder.resolve("server.log"), Map.of(), command)) {
+        try (Program server = new Program(folder.resolve(build).resolve("server.log"), Map.of(), command)) {
             server.awaitOutput("ready: serving clients");
             // The JVM starts only if the names of the modules are right, and no two of them share a package.
             String output = run(
+                    build,
                     """
                     synod create /app
                     java -p "$(ls examples/target/lib/*-$VERSION.jar | paste -s -d : -)" --add-modules \\
@@ -203,10 +231,12 @@ final class InstalledLibrariesIT {
         }
     }
 
-    @Test
-    void transactionExamplesRun() throws Exception {
+    @ParameterizedTest
+    @FieldSource("BUILDS")
+    void transactionExamplesRun(String build) throws Exception {
         Machines machines = Machines.get();
         String output = run(
+                build,
                 """
                 java DerbyTransfer init
                 java DerbyTransfer check
@@ -215,5 +245,15 @@ final class InstalledLibrariesIT {
                 """,
                 Map.of("SYNOD_SERVER", machines.servers, "POSTGRES", machines.postgres, "MARIADB", machines.mariadb));
         assertThat(output).contains("total 0", "orders 1, stock 9, attempts 2", "committed 10 rows in each database");
+    }
+
+    /** It starts its own servers, so it needs their jars too. */
+    @Test
+    void releasedCircuitBreakerRuns() throws Exception {
+        String output = run(
+                RELEASED,
+                "mkdir servers && java -cp \"examples/target/classes:$JARS\" CircuitBreaker servers $PORT",
+                Map.of("JARS", System.getProperty("java.class.path"), "PORT", String.valueOf(Ports.rows(0))));
+        assertThat(output).contains("breaker: CLOSED -> OPEN", "breaker: HALF_OPEN -> CLOSED");
     }
 }

@@ -11,6 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
@@ -42,7 +44,13 @@ public enum Release {
             "client",
             "resilience",
             "lock-verifier",
-            "lock-gateway");
+            "lock-gateway",
+            "lock-client",
+            "jta",
+            "embedded");
+
+    /** The example for Spring Boot is left out, because it names no class of Synod. */
+    private static final Pattern EXAMPLE = Pattern.compile("examples/[a-z]+/\\w+\\.java");
 
     private final String commit;
 
@@ -57,7 +65,7 @@ public enum Release {
         if (!Files.isDirectory(home)) {
             // Another process of the tests may build it at the same time.
             Path draft = Files.createTempDirectory(Files.createDirectories(home.resolveSibling("drafts")), commit);
-            build(draft, libraries);
+            compile(draft, libraries, export(draft, Release::isServerRoot));
             if (!Files.isDirectory(home)) {
                 Files.move(draft, home, StandardCopyOption.ATOMIC_MOVE);
             }
@@ -69,13 +77,29 @@ public enum Release {
                 libraries);
     }
 
-    private void build(Path home, String libraries) throws IOException, InterruptedException {
-        Path archive = home.resolve("sources.zip");
-        run(
-                home,
-                "git cannot export the released commit " + commit + ". This test needs a clone with the whole history:"
-                        + " in a shallow clone, run git fetch --unshallow",
-                List.of("git", "archive", "--format=zip", "-0", "--output=" + archive, commit));
+    /**
+     * Compiles the examples of this release against its libraries. The folder {@code classes} in {@code home} gets only their classes.
+     *
+     * @param dependencies the jars that the examples need. Those of Synod are left out
+     */
+    public void compileExamples(Path home, List<String> dependencies) throws IOException, InterruptedException {
+        List<String> classpath = new ArrayList<>(List.of(libraries()));
+        for (String jar : dependencies) {
+            if (isOfAnotherProject(jar)) {
+                classpath.add(jar);
+            }
+        }
+        List<String> arguments = new ArrayList<>(List.of("-implicit:none"));
+        arguments.addAll(export(home, name -> EXAMPLE.matcher(name).matches()));
+        compile(home, String.join(File.pathSeparator, classpath), arguments);
+    }
+
+    /** The compiler adds the sources that these use. */
+    private static boolean isServerRoot(String name) {
+        return name.equals("java/synod/server/Main.java") || name.startsWith("java/synod/lockgateway/");
+    }
+
+    private void compile(Path home, String libraries, List<String> arguments) throws IOException, InterruptedException {
         List<String> javac = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
                 "-J-XX:+UseSerialGC",
@@ -91,33 +115,39 @@ public enum Release {
                 home.resolve("java").toString(),
                 "-d",
                 home.resolve("classes").toString()));
-        javac.addAll(unpack(archive, home));
-        Files.delete(archive);
+        javac.addAll(arguments);
         run(home, "the released commit " + commit + " does not compile", javac);
     }
 
-    /** Merges the sources and the resources of the modules, and returns the sources to compile. */
-    private List<String> unpack(Path archive, Path home) throws IOException {
+    /** Merges the sources and the resources of the modules, next to the examples, and returns the files to compile. */
+    private List<String> export(Path home, Predicate<String> isCompiled) throws IOException, InterruptedException {
+        Path archive = home.resolve("sources.zip");
+        run(
+                home,
+                "git cannot export the released commit " + commit + ". This test needs a clone with the whole history:"
+                        + " in a shallow clone, run git fetch --unshallow",
+                List.of("git", "archive", "--format=zip", "-0", "--output=" + archive, commit));
         List<String> sources = new ArrayList<>();
         try (ZipFile zip = new ZipFile(archive.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 String[] parts = entry.getName().split("/src/main/", 2);
-                if (parts.length == 2
-                        && MODULES.contains(parts[0].substring(parts[0].lastIndexOf('/') + 1))
-                        && !entry.isDirectory()) {
-                    Path file = home.resolve(parts[1]);
+                boolean isWanted = parts.length == 2
+                        ? MODULES.contains(parts[0].substring(parts[0].lastIndexOf('/') + 1))
+                        : EXAMPLE.matcher(parts[0]).matches();
+                if (isWanted && !entry.isDirectory()) {
+                    String name = parts[parts.length - 1];
+                    Path file = home.resolve(name);
                     Files.createDirectories(file.getParent());
                     try (InputStream in = zip.getInputStream(entry)) {
                         Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
                     }
-                    // The compiler adds the sources that these use.
-                    if (parts[1].equals("java/synod/server/Main.java")
-                            || parts[1].startsWith("java/synod/lockgateway/")) {
+                    if (isCompiled.test(name)) {
                         sources.add(file.toString());
                     }
                 }
             }
         }
+        Files.delete(archive);
         return sources;
     }
 
