@@ -20,6 +20,7 @@ import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.ClusterId;
+import synod.replica.wire.peer.PeerHello;
 
 /**
  * Keeps several clusters from serving under the same server lines. A voter in the file of this server is <i>foreign</i> if it answers at its
@@ -35,7 +36,19 @@ final class ForeignClusters {
     /** A start waits at most this time for the answers of the voters. */
     private static final long ANSWER_NANOS = 5 * SECOND;
 
-    private record Seen(LinkOwner.Answer answer, long firstAt, long lastAt) {
+    /** @param servedList the last list under which the ensemble of the answer has served. An election there does not end a conflict */
+    private record Seen(LinkOwner.Answer answer, long firstAt, long lastAt, int servedList) {
+        Seen next(long now, LinkOwner.Answer later) {
+            int said = later.hello().standing().servedList();
+            boolean isPause =
+                    said == 0 && later.hello().ensembleId() == answer.hello().ensembleId();
+            return new Seen(later, firstAt, now, isPause ? servedList : said);
+        }
+
+        NodeId from() {
+            return answer.hello().from();
+        }
+
         boolean isLasting() {
             return lastAt - firstAt >= GRACE_NANOS;
         }
@@ -123,7 +136,7 @@ final class ForeignClusters {
         Seen last = answers.remove(peer);
         if (file.voters().contains(peer) && answer.hello().ensembleId() != 0) {
             // A server that has not started yet can name a new ensemble in each answer.
-            answers.put(peer, new Seen(answer, last == null ? now : last.firstAt, now));
+            answers.put(peer, (last == null ? new Seen(answer, now, now, 0) : last).next(now, answer));
         }
     }
 
@@ -149,7 +162,7 @@ final class ForeignClusters {
         foreign = answers.values().stream()
                 .filter(seen -> own != 0 && seen.answer.hello().ensembleId() != own)
                 .filter(seen -> !seen.isOutrankedBy(node) || seen.keepsServing())
-                .map(seen -> seen.answer.hello().from())
+                .map(Seen::from)
                 .filter(peer -> node.membership().contains(peer) || isFileCurrent(node))
                 .toList();
         isConflict = !foreign.isEmpty()
@@ -189,13 +202,12 @@ final class ForeignClusters {
     List<NodeId> unyielding(PaxosReplica node) {
         return answers.values().stream()
                 .filter(seen -> seen.isLasting() && seen.isOutrankedBy(node))
-                .map(seen -> seen.answer.hello().from())
+                .map(Seen::from)
                 .toList();
     }
 
     private Stream<Seen> ofForeign() {
-        return answers.values().stream()
-                .filter(seen -> foreign.contains(seen.answer.hello().from()));
+        return answers.values().stream().filter(seen -> foreign.contains(seen.from()));
     }
 
     /**
@@ -205,11 +217,17 @@ final class ForeignClusters {
     private boolean mayHaveRealData(PaxosReplica node) {
         boolean mayHaveMissedVoters =
                 node.members().settings().isLenient() && node.members().newestVersion() == 0;
-        return answers()
-                .filter(answer -> !answer.hasMet() && answer.hello().standing().holdsData())
-                .map(LinkOwner.Answer::hello)
-                .anyMatch(said -> (mayHaveMissedVoters && wasAbsent(node, said.from()))
-                        || (!node.membership().contains(said.from()) && removed.servesThisList(said, node)));
+        return ofForeign()
+                .filter(seen ->
+                        !seen.answer.hasMet() && seen.answer.hello().standing().holdsData())
+                .anyMatch(seen -> (mayHaveMissedVoters && wasAbsent(node, seen.from()))
+                        || (!node.membership().contains(seen.from())
+                                && removed.isThisList(seen.servedList, seen.from(), node)));
+    }
+
+    /** Returns the value for {@link PeerHello.Standing#servedList}. An outnumbered server stops on contact, so the others need not. */
+    int servedList(PaxosReplica node) {
+        return node.isServing() && !isOutnumbered(node) ? removed.ownChecksum() : 0;
     }
 
     /** Below level 5, the bootstrap may have been that of a release that does not record the absent voters. */

@@ -61,16 +61,17 @@ final class RemovedVoters {
         Seen known = last != null && last.ensembleId == said.ensembleId() && now - last.lastAt < SILENCE_NANOS
                 ? last
                 : new Seen(said.ensembleId(), now, now);
+        int served = said.standing().servedList();
         // If both sides have stopped, neither may take that for the end of the conflict.
-        boolean counts = said.standing().servedList() == 0 ? known.isLasting() : servesThisList(said, node);
+        boolean counts = served == 0 ? known.isLasting() : isThisList(served, said.from(), node);
         if (counts && said.from().equals(dialled) && said.ensembleId() != node.ensembleId()) {
             serving.put(dialled, new Seen(known.ensembleId, known.firstAt, now));
         }
     }
 
-    /** Returns true if the sender of a hello has clients, and the member list of this server. */
-    boolean servesThisList(PeerHello said, PaxosReplica node) {
-        return said.standing().servedList() == checksum(withOwnAddress(node), said.from());
+    /** Returns true if a peer has sent the checksum of the member list of this server. */
+    boolean isThisList(int servedList, NodeId sender, PaxosReplica node) {
+        return servedList == checksum(withOwnAddress(node), sender);
     }
 
     /** Forgets old answers, and those of servers that are not asked any more. */
@@ -79,7 +80,7 @@ final class RemovedVoters {
         serving.values().removeIf(seen -> now - seen.lastAt >= SILENCE_NANOS);
     }
 
-    /** Returns the value for {@link PeerHello.Standing#servedList}. */
+    /** Returns the checksum of the member list of this server. */
     int ownChecksum() {
         return checksum(file.servers(), self);
     }

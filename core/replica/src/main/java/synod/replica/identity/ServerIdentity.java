@@ -381,7 +381,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                     hasQuorum,
                     0,
                     false,
-                    node.isServing() ? foreign.removed().ownChecksum() : 0);
+                    foreign.servedList(node));
         }
         return standing;
     }
