@@ -125,6 +125,22 @@ final class ReadOnlyTest {
     }
 
     @Test
+    void aTemporarySessionDoesNotBecomeWritableAfterAHold() {
+        Ensemble.Node alone = alone(true);
+        TestClient reader = TestClient.reader(ensemble, alone, 8_000, 0, NO_PASSWORD);
+
+        alone.replica().hold(true);
+        ensemble.all().stream().filter(node -> !node.isUp()).forEach(Ensemble.Node::start);
+        ensemble.runUntil("it follows", () -> alone.status().leader() != null);
+        ensemble.run(300);
+        alone.replica().hold(false);
+        ensemble.runUntilServing();
+
+        assertThat(TestClient.resume(ensemble, alone, TIMEOUT, reader.session, reader.password).session)
+                .isZero();
+    }
+
+    @Test
     void whoWantsToWriteIsSentAway() {
         Ensemble.Node alone = alone(false);
         TestClient writer = TestClient.connect(ensemble, alone, TIMEOUT);

@@ -33,7 +33,7 @@ final class ReadOnlyPlantedBugTest {
                         "read-only connections outlast the mode",
                         "the end of read-only mode",
                         "ZooKeeperClients",
-                        "clients.closeAll(CloseReason.READ_ONLY_ENDED);",
+                        "clients.closeIf(connection -> connection.isReadOnly, CloseReason.READ_ONLY_ENDED);",
                         ""));
     }
 

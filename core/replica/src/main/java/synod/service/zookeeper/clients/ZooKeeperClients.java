@@ -300,13 +300,13 @@ public final class ZooKeeperClients implements ClientSide {
 
     @Override
     public void onServing(ServingMode mode) {
-        boolean wasReadOnly = server.isReadOnly();
         if (mode == ServingMode.NONE) {
             server.mode = mode;
             clients.closeAll(CloseReason.NOT_SERVING);
-        } else if (mode == ServingMode.ALL && wasReadOnly) {
+        } else if (mode == ServingMode.ALL) {
+            // Read-only mode can have ended earlier, for example with a removal.
             server.locals.endTemporary();
-            clients.closeAll(CloseReason.READ_ONLY_ENDED);
+            clients.closeIf(connection -> connection.isReadOnly, CloseReason.READ_ONLY_ENDED);
         } else if (mode == ServingMode.LEAVING) {
             leavingAtNanos = server.now;
             leaving = clients.size();
