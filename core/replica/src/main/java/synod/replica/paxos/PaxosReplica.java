@@ -62,6 +62,8 @@ public final class PaxosReplica implements Node {
     private final FollowUpTick followUp;
     private long now;
     private long wallMillis;
+    private boolean isHeld;
+    private boolean wasOvertaken;
 
     /** Called by {@link ReplicaStart#start}. */
     PaxosReplica(ReplicaParts parts, ServerStart start, long heartbeatNanos, Runnable heapCheck) {
@@ -144,13 +146,19 @@ public final class PaxosReplica implements Node {
     }
 
     /** While it is held, this server has no clients, and begins no change of the members by itself. */
-    public void hold(boolean isHeld) {
+    public void hold(boolean isNowHeld) {
+        isHeld = isNowHeld;
         serving.hold(isHeld);
-        sides.onHeld(isHeld);
-        members.hold(isHeld);
+        holdServices();
         if (!isHeld && log.leader() != null) {
             contact.onLeaderReachable(now);
         }
+    }
+
+    /** The lock service and the changes of the members need only a leader, which each side of a split brain has. */
+    private void holdServices() {
+        sides.onHeld(isHeld || wasOvertaken);
+        members.hold(isHeld || wasOvertaken);
     }
 
     /** The link to a peer was lost. */
@@ -168,7 +176,12 @@ public final class PaxosReplica implements Node {
         members.onTick(now);
         divergence.onTick(now);
         peers.onTick(now);
-        if (serving.check(log, members.isRemoved(), split.review(now), now)) {
+        boolean isOvertaken = split.review(now);
+        if (isOvertaken != wasOvertaken) {
+            wasOvertaken = isOvertaken;
+            holdServices();
+        }
+        if (serving.check(log, members, isOvertaken, now)) {
             contact.onLeaderReachable(now);
         }
         sides.onTick(log.core().isFollowed(now), log.core().isLeaderWorking(now));

@@ -11,6 +11,7 @@ import synod.replica.catchup.CatchUpNote;
 import synod.replica.catchup.DiskStall;
 import synod.replica.log.PeerPort;
 import synod.replica.log.ServingMode;
+import synod.replica.members.MemberChanges;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 
@@ -51,6 +52,9 @@ final class ServingState {
 
     /** True while a member has another history, and this server has no quorum to vouch for its own. */
     private boolean isDiverged;
+
+    /** True if this server knows that its ensemble exists, but has none of its data. */
+    private boolean awaitsData;
 
     /** See {@link SplitBrain}. */
     private boolean isOvertaken;
@@ -135,12 +139,12 @@ final class ServingState {
     /**
      * Time has passed.
      *
-     * @param removed true if this server is no member any more. Its clients have to find another one
      * @param overtaken true if this server must leave the clients to another quorum
      * @return true if this server is a member again, hears its leader again or has its disk again, and must ask the leader how far the
      *     log is
      */
-    boolean check(PaxosLog log, boolean removed, boolean overtaken, long now) {
+    boolean check(PaxosLog log, MemberChanges members, boolean overtaken, long now) {
+        boolean removed = members.isRemoved();
         NodeId leader = log.leader();
         boolean isInTouch = log.core().isInTouch(now);
         boolean returns = !removed && leader != null && (isRemoved || (isInTouch && missedNanos > 0 && !serving));
@@ -157,6 +161,7 @@ final class ServingState {
         checkedAtNanos = now;
         if (!removed) {
             returns |= checkHistory(log.core().matching(), overtaken, now) && leader != null;
+            checkData(log, members);
             returns |= checkAge() && leader != null;
             returns |= checkDisk(log, ranNanos) && isInTouch;
             checkLeader(log, isInTouch, log.core().isElecting(now) ? ranNanos / RECOVERY_SLOWNESS : ranNanos);
@@ -182,6 +187,15 @@ final class ServingState {
             stop();
         }
         return wasOvertaken && !isOvertaken;
+    }
+
+    /** A new or wiped server would tell read-only clients that the znodes of its ensemble do not exist. */
+    private void checkData(PaxosLog log, MemberChanges members) {
+        awaitsData = log.chosenUpTo() == 0 && (log.ensembleId() != 0 || members.isUnlisted());
+        if (awaitsData && isReadOnly) {
+            isReadOnly = false;
+            stop();
+        }
     }
 
     /** Returns true if the state is recent enough again. */
@@ -242,6 +256,7 @@ final class ServingState {
                 && !isOver
                 && !isDiverged
                 && !isHeld
+                && !awaitsData
                 && missedNanos >= readOnlyNanos
                 && !log.isReplaying();
         if (isDraining && (beginsReadOnly || !clients.closeSessionless())) {

@@ -30,6 +30,7 @@ import synod.replica.paxos.PaxosReplica;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
+import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.Peers;
@@ -113,7 +114,8 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
                 1_000,
                 service.sessionSecret(),
                 service.rules(),
-                service.sessions(),
+                new SessionRules(
+                        false, false, service.tickNanos(), service.sessions().keptChanges()),
                 service.expiry(),
                 service.reconfig(),
                 service.limits(),

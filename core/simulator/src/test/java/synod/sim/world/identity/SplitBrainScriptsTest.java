@@ -69,12 +69,23 @@ final class SplitBrainScriptsTest {
         world.pass(20 * SECOND);
     }
 
+    private boolean opensLockSession(SimHost host) {
+        LockProbe probe = new LockProbe(Objects.requireNonNull(host.run).server, world.timeline.nextConnection());
+        world.pass(SECOND);
+        return probe.hasSession();
+    }
+
     private void assertOnlyServing(String numbers) {
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(numbers));
         assertThat(cluster.hosts()).allMatch(host -> host.files.copies() == 0);
         assertThat(cluster.hosts())
                 .filteredOn(host -> host.isUp() && !host.isServing())
                 .allMatch(host -> host.status().state() == IdentityStatus.State.DIVERGED);
+        assertThat(cluster.hosts())
+                .filteredOn(host -> host.isUp() && opensLockSession(host))
+                .as("the masters of the lock service")
+                .hasSize(numbers.isEmpty() ? 0 : 1)
+                .allMatch(SimHost::isServing);
         cluster.hosts().forEach(SimHost::start);
         Remedies.apply(world, List.of(cluster));
         world.checker.checkEnd(cluster);
@@ -159,7 +170,15 @@ final class SplitBrainScriptsTest {
             boolean hasSameList, boolean isWritten, String serving) {
         start(MemberPolicy.STRICT, 3, "123");
         change("1", "1");
-        Deployment removed = new Deployment("a", hosts("23"));
+        formSecondCluster("23", hasSameList, isWritten);
+
+        assertThat(world.passUntil(30 * SECOND, () -> !cluster.host(1).isServing()))
+                .isFalse();
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(serving));
+    }
+
+    private void formSecondCluster(String numbers, boolean hasSameList, boolean isWritten) {
+        Deployment removed = new Deployment("a", hosts(numbers));
         removed.hosts().forEach(host -> host.files.lines = removed.lines());
         removed.hosts().forEach(Mistakes::empty);
         world.await("the second cluster", 60 * SECOND, removed::isHealthy);
@@ -169,10 +188,60 @@ final class SplitBrainScriptsTest {
 
         removed.hosts().forEach(host -> host.files.lines = hasSameList ? cluster.lines() : removed.lines());
         removed.hosts().forEach(SimHost::restart);
+    }
 
-        assertThat(world.passUntil(30 * SECOND, () -> !cluster.host(1).isServing()))
+    @Test
+    void stoppedClusterStaysStoppedDuringAnOutageOfTheOther() {
+        start(MemberPolicy.STRICT, 5, "12345");
+        change("1", "12");
+        formSecondCluster("345", true, true);
+        world.pass(30 * SECOND);
+
+        cluster.host(2).stop(CrashStyle.KEPT);
+        world.timeline.after(6 * SECOND, cluster.host(2)::start);
+
+        assertThat(world.passUntil(30 * SECOND, () -> hosts("345").stream().anyMatch(SimHost::isServing)))
                 .isFalse();
-        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts(serving));
+    }
+
+    /** All servers get the longer member list while a firewall still separates the two clusters. */
+    @ParameterizedTest
+    @CsvSource({"STRICT, 123, 4", "ZOOKEEPER, 123, 4", "STRICT, 123, 45", "STRICT, 12, 3"})
+    void minorityWithDataOfItsOwnDoesNotStopTheMajority(MemberPolicy policy, String majority, String minority) {
+        start(policy, majority.length() + minority.length(), majority);
+        Deployment strays = new Deployment("a", hosts(minority));
+        for (SimHost host : strays.hosts()) {
+            host.isIsolated = true;
+            host.files.lines = strays.lines();
+            host.start();
+        }
+        world.await(
+                "the second cluster", 60 * SECOND, () -> strays.hosts().stream().allMatch(SimHost::isServing));
+        world.checker.checkEnd(strays);
+        for (SimHost host : cluster.hosts()) {
+            host.files.lines = cluster.lines();
+            host.restart();
+            world.pass(10 * SECOND);
+        }
+
+        strays.hosts().forEach(host -> host.isIsolated = false);
+
+        assertThat(world.passUntil(30 * SECOND, () -> !hosts(majority).stream().allMatch(SimHost::isServing)))
+                .isFalse();
+        assertThat(strays.hosts()).noneMatch(SimHost::isServing);
+    }
+
+    @Test
+    void newServerShowsNoEmptyTreeInReadOnlyMode() {
+        start(MemberPolicy.STRICT, 4, "123");
+        SimHost waiting = cluster.host(4);
+        waiting.files.lines = cluster.lines();
+
+        waiting.start();
+        world.pass(20 * SECOND);
+
+        assertThat(Objects.requireNonNull(waiting.replica()).status().readOnly())
+                .isFalse();
     }
 
     @Test
