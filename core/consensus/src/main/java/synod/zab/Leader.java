@@ -449,7 +449,9 @@ final class Leader {
         if (link == null || link.connection != message.connection()) {
             return null;
         }
-        link.deadline = Math.max(link.deadline, now + settings.syncNanos());
+        // The rest of initLimit ends with the synchronization, as in ZooKeeper.
+        boolean isUpToDate = isEstablished && link.phase == LearnerLink.Phase.SYNCED;
+        link.deadline = Math.max(isUpToDate ? now : link.deadline, now + settings.syncNanos());
         return link;
     }
 

@@ -22,7 +22,7 @@ final class ZabStatus {
                 role(core),
                 core.leader(),
                 core.epoch(),
-                service.isServing(),
+                service.isServing() && !clients.leases().isTooFarBehind(),
                 service.isReadOnly(),
                 core.members().membership().indexOf(settings.self()) >= 0,
                 core.members().membership().voters().size(),
