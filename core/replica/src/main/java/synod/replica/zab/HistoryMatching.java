@@ -112,7 +112,9 @@ final class HistoryMatching {
         if (isEstablished) {
             throw new DivergedException(conflict + ", and a quorum follows server " + leader.value());
         }
-        refusedUntil.put(leader, now + refusalNanos);
+        // A try raises the epoch of that leader, so it wins the next election. A second try must not overtake it.
+        refusedUntil.remove(leader);
+        refusedUntil.put(leader, refusedUntil.values().stream().reduce(now, Math::max) + refusalNanos);
         notes.accept(new ZabReplicaNote.LeaderRefused(conflict));
         return false;
     }

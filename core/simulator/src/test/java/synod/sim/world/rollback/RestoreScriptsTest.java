@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.ReplicaSettings;
@@ -93,6 +94,28 @@ final class RestoreScriptsTest {
             restore.write(50);
             restore.ensemble.restore(old);
         });
+    }
+
+    /** Server 3 refuses both others, and server 1 refuses server 2, whose log is a prefix of its own. Only 1 can lead. */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 25, 35, 45, 55})
+    void aDivergedServerDoesNotKeepTheOthersFromElectingALeader(int lateSeconds) {
+        Restore.play(
+                ServerProtocol.ZAB,
+                restore -> {
+                    restore.fork(0, 10, 10);
+                    Copy prefix = restore.copy(2);
+                    restore.write(10);
+                    restore.server(1).toNode(Node::onSnapshotWanted);
+                    restore.ensemble.pass(SECOND);
+                    restore.ensemble.stop(restore.server(1));
+                    restore.ensemble.restore(prefix);
+                    restore.start(2, 3);
+                    restore.ensemble.pass(lateSeconds * SECOND);
+                    restore.start(1);
+                    restore.ensemble.world.await("server 1 serves", 300 * SECOND, restore.server(1)::isServing);
+                },
+                3);
     }
 
     private record ReadOnlyMode() implements Workload {
