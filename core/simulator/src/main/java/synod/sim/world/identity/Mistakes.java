@@ -200,7 +200,7 @@ final class Mistakes {
         List<SimHost> rest =
                 cluster.hosts().stream().filter(each -> !leaving.contains(each)).toList();
         rest.stream()
-                .filter(SimHost::isServing)
+                .filter(each -> each.isServing() && !isInSparedCluster(cluster, each))
                 .findFirst()
                 .ifPresent(asked -> asked.changeMembers(Deployment.linesOf(rest), outcome -> {}));
     }
@@ -245,10 +245,18 @@ final class Mistakes {
                 .filter(each -> world.spared.contains(each) || (random.nextInt(4) == 0) == unwanted.contains(each))
                 .toList();
         askable.stream()
-                .filter(each -> each.isServing() && !wanted.isEmpty())
+                .filter(each -> each.isServing() && !wanted.isEmpty() && !isInSparedCluster(cluster, each))
                 .findFirst()
                 .ifPresent(asked -> asked.changeMembers(Deployment.linesOf(wanted), outcome -> {}));
         world.pass(3 * IdentityWorld.SECOND);
+    }
+
+    /** A machine of the other deployment can have become a real member. Its command would rightly remove the spared servers. */
+    private boolean isInSparedCluster(Deployment cluster, SimHost host) {
+        return host.links != null
+                && host.links.peers().stream()
+                        .anyMatch(peer ->
+                                world.spared.contains(peer) && !cluster.hosts().contains(peer));
     }
 
     /** Recovers on several machines at once, and fences none of the others. */
