@@ -144,8 +144,15 @@ final class ForeignClusters {
         unasked.remove(peer);
     }
 
-    void onLinkUp(NodeId peer) {
+    /** An answer with the own ensemble stays, because that peer may have refused the link on its side. */
+    void onLinkUp(NodeId peer, long ownEnsembleId) {
         unasked.remove(peer);
+        answers.values()
+                .removeIf(
+                        seen -> seen.from().equals(peer) && seen.answer.hello().ensembleId() != ownEnsembleId);
+    }
+
+    void onMessage(NodeId peer) {
         answers.remove(peer);
     }
 
@@ -160,7 +167,7 @@ final class ForeignClusters {
     StartStep.@Nullable Quarantine review(long now, PaxosReplica node, Supplier<Services.Use> use) {
         long own = node.ensembleId();
         foreign = answers.values().stream()
-                .filter(seen -> own != 0 && seen.answer.hello().ensembleId() != own)
+                .filter(seen -> own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(now, seen, node)))
                 .filter(seen -> !seen.isOutrankedBy(node) || seen.keepsServing())
                 .map(Seen::from)
                 .filter(peer -> node.membership().contains(peer) || isFileCurrent(node))
@@ -177,6 +184,19 @@ final class ForeignClusters {
         isStarting &= !unasked.isEmpty() && now - startedAt < ANSWER_NANOS;
         wasOutnumbered &= holdsClients();
         return step;
+    }
+
+    /**
+     * A copy of a cluster keeps its id, and the start histories keep the two from connecting and matching their logs. Returns true if a
+     * voter of the file serves without this server's side, which is no quorum of that file.
+     */
+    private boolean isOtherCopy(long now, Seen seen, PaxosReplica node) {
+        return seen.isLasting()
+                && removed.isThisList(seen.servedList, seen.from(), node)
+                && node.lineOf(seen.from()) == null
+                && node.members().isMember()
+                && (isConflict || node.hasWorkingLeader(now))
+                && isOutnumbered(node);
     }
 
     private StartStep.@Nullable Quarantine yieldOf(PaxosReplica node, Services.Use use) {

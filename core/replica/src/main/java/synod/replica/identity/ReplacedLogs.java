@@ -34,9 +34,11 @@ public final class ReplacedLogs {
         }
     }
 
-    /** This server gives up its log for that of a foreign voter. */
+    /** This server gives up its log for that of a foreign voter, which has the same id if one is a copy of the other. */
     void onYield(long ensembleId, LinkOwner.Answer to) {
-        add(to, List.of(ensembleId));
+        if (to.hello().ensembleId() != ensembleId) {
+            add(to, List.of(ensembleId));
+        }
     }
 
     private void add(LinkOwner.Answer answer, List<Long> replaced) {

@@ -314,7 +314,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     @Override
     public void onLinkUp(NodeId peer, LevelRange supported) {
-        foreign.onLinkUp(peer);
+        foreign.onLinkUp(peer, ensembleId());
         host.onLinkUp(peer, supported);
         planReview();
     }
@@ -333,6 +333,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     @Override
     public void onPeerMessage(NodeId from, PeerMessage message) {
+        foreign.onMessage(from);
         if (!(message instanceof PeerMessage.CopyReport report)) {
             host.onPeerMessage(from, message);
             return;

@@ -197,7 +197,11 @@ final class Remedies {
 
     private static boolean namesAsDiverged(SimHost host, SimHost other) {
         PaxosReplica node = host.replica();
-        return node != null && node.divergedPeers().contains(other.files.myid);
+        ServerIdentity identity = host.identity();
+        boolean isCopy = identity != null
+                && host.ensembleId() == other.ensembleId()
+                && identity.foreignVoters().contains(other.files.myid);
+        return isCopy || (node != null && node.divergedPeers().contains(other.files.myid));
     }
 
     private boolean wipe(List<SimHost> hosts) {

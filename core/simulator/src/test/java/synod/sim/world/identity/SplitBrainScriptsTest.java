@@ -231,6 +231,32 @@ final class SplitBrainScriptsTest {
         assertThat(strays.hosts()).noneMatch(SimHost::isServing);
     }
 
+    /** A copy of the cluster has shrunk to one voter, whose disk then lands on a machine of the original. */
+    @ParameterizedTest
+    @CsvSource({"STRICT, 3", "STRICT, 1", "ZOOKEEPER, 3"})
+    void soleVoterOfACopyDoesNotServeBesideTheOriginal(MemberPolicy policy, int number) {
+        start(policy, 3, "123");
+        Deployment original = cluster;
+        world.checker.onCopyUsed();
+        cluster = world.deploy("b", 3);
+        for (SimHost clone : cluster.hosts()) {
+            clone.isClone = true;
+            Mistakes.replaceData(
+                    clone, original.host(clone.number.value()).files.data.copy());
+        }
+        world.await("the copy", 60 * SECOND, cluster::isHealthy);
+        change(String.valueOf(number), String.valueOf(number));
+        cluster.hosts().forEach(host -> host.stop(CrashStyle.KEPT));
+        SimHost mistaken = original.host(number);
+
+        Mistakes.replaceData(mistaken, cluster.host(number).files.data.copy());
+        world.pass(10 * SECOND);
+
+        assertThat(original.hosts()).filteredOn(host -> !host.isServing()).containsExactly(mistaken);
+        Remedies.apply(world, List.of(original));
+        world.checker.checkEnd(original);
+    }
+
     @Test
     void newServerShowsNoEmptyTreeInReadOnlyMode() {
         start(MemberPolicy.STRICT, 4, "123");
