@@ -69,7 +69,7 @@ final class InstalledLibrariesIT {
     private static final String RELEASED = "released";
 
     /** The working directories, each with a built folder {@code examples}. */
-    private static final List<String> BUILDS = List.of(".", RELEASED);
+    static final List<String> BUILDS = List.of(".", RELEASED);
 
     @TempDir
     private static Path folder;
