@@ -36,6 +36,9 @@ final class ForeignClusters {
     /** A start waits at most this time for the answers of the voters. */
     private static final long ANSWER_NANOS = 5 * SECOND;
 
+    /** No list has this checksum, because all are odd. Unlike 0, it replaces the one that a peer remembers. */
+    private static final int OUTNUMBERED = 2;
+
     /** @param servedList the last list under which the ensemble of the answer has served. An election there does not end a conflict */
     private record Seen(LinkOwner.Answer answer, long firstAt, long lastAt, int servedList) {
         Seen next(long now, LinkOwner.Answer later) {
@@ -247,7 +250,10 @@ final class ForeignClusters {
 
     /** Returns the value for {@link PeerHello.Standing#servedList}. An outnumbered server stops on contact, so the others need not. */
     int servedList(PaxosReplica node) {
-        return node.isServing() && !isOutnumbered(node) ? removed.ownChecksum() : 0;
+        if (isOutnumbered(node)) {
+            return OUTNUMBERED;
+        }
+        return node.isServing() ? removed.ownChecksum() : 0;
     }
 
     /** Below level 5, the bootstrap may have been that of a release that does not record the absent voters. */

@@ -70,7 +70,7 @@ public record PeerHello(
      * @param hasQuorum true if the sender is part of a working quorum
      * @param name as in {@link Place}, but for the line that the members have for the sender
      * @param hasFoundReceiver true if the receiver is a member for the sender, at the right address
-     * @param servedList a checksum of the member list in the sender's file; 0 if the sender serves no clients, or would stop for a foreign voter
+     * @param servedList a checksum of the member list in the sender's file; 0 if the sender serves no clients, and 2 if it would stop for a foreign voter
      */
     public record Standing(
             ClusterId cluster,

@@ -231,6 +231,24 @@ final class SplitBrainScriptsTest {
         assertThat(strays.hosts()).noneMatch(SimHost::isServing);
     }
 
+    /** Until the network heals, servers 4 and 5 take server 3 for their own, and so themselves for a quorum of the list. */
+    @Test
+    void majorityServesOnceTheOtherClusterKnowsThatItIsOutnumbered() {
+        start(MemberPolicy.STRICT, 5, "345");
+        hosts("45").forEach(host -> host.isIsolated = true);
+        formSecondCluster("123", false, true);
+        for (SimHost host : cluster.hosts()) {
+            host.files.lines = cluster.lines();
+            host.restart();
+            world.pass(10 * SECOND);
+        }
+
+        hosts("45").forEach(host -> host.isIsolated = false);
+        world.pass(10 * SECOND);
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("123"));
+    }
+
     /** A copy of the cluster has shrunk to one voter, whose disk then lands on a machine of the original. */
     @ParameterizedTest
     @CsvSource({"STRICT, 3", "STRICT, 1", "ZOOKEEPER, 3"})
