@@ -58,6 +58,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
     private boolean isPaused;
     private long wakeAt;
     private boolean isSyncing;
+    private boolean isDiskHeld;
     private boolean isProposing;
     private int effectsUntilCrash = -1;
     private FaultKind crash = FaultKind.KILL;
@@ -228,8 +229,14 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
 
     // Disk.
 
+    /** Begins no fsync while the disk is held. */
+    void holdDisk(boolean isHeld) {
+        isDiskHeld = isHeld;
+        sync();
+    }
+
     private void sync() {
-        if (isSyncing || (disk.durable() == disk.size() && outbox.size() == 0)) {
+        if (isSyncing || isDiskHeld || (disk.durable() == disk.size() && outbox.size() == 0)) {
             return;
         }
         isSyncing = true;

@@ -130,6 +130,10 @@ public final class ZabSimulation {
         checkLiveness();
     }
 
+    long now() {
+        return queue.now();
+    }
+
     List<ZabNode> nodes() {
         return nodes;
     }

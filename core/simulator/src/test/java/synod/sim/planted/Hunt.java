@@ -428,6 +428,10 @@ public final class Hunt {
         return ZabScripts.demotedFollowerIsNeeded(seed);
     }
 
+    public static @Nullable String followerRejoinsWithOpenProposal(long seed) {
+        return ZabScripts.followerRejoinsWithOpenProposal(seed);
+    }
+
     public static @Nullable String takeoverOfManyBranches(long seed) {
         return XaScripts.takeoverOfManyBranches(seed);
     }

@@ -63,7 +63,8 @@ final class ZabPlantedBugTest {
                                 "zab.Learner",
                                 "            if (transaction.zxid() <= known) {\n",
                                 "            if (transaction.zxid() < 0) {\n")
-                        .and("zab.Leader", "acknowledged.remove(learner);", ""),
+                        .and("zab.Leader", "acknowledged.remove(learner);", "")
+                        .inScript("followerRejoinsWithOpenProposal"),
                 PlantedBug.of(
                         "a learner without a vote counts in quorums (ZOOKEEPER-2959)",
                         "rule I18 ",
