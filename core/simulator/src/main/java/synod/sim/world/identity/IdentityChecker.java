@@ -44,6 +44,12 @@ final class IdentityChecker {
     /** For each machine with a copy of a spared server, the numbers that it has been connected with. */
     private final Map<String, Set<NodeId>> withTwin = new HashMap<>();
 
+    /** The numbers of the spared servers whose copy a member has taken for that server. */
+    private final Set<NodeId> twinned = new TreeSet<>();
+
+    /** Those that have restarted since. Their directories lack the start and the promises of the copy. */
+    private final Set<NodeId> outdated = new TreeSet<>();
+
     /** True once a disk may have forgotten a vote, so that an ensemble may have lost an acknowledged write. */
     private boolean isAnyVoteForgotten;
 
@@ -98,6 +104,9 @@ final class IdentityChecker {
     /** A disk of the same cluster at the address of a member is that member, not an outsider. Nothing tells that it has run in a clone. */
     void onRun(SimHost host, SimDirectory data) {
         forgetUnstored(data);
+        if (world.spared.contains(host) && twinned.contains(host.number)) {
+            outdated.add(host.number);
+        }
         data.isOfClone |= host.isClone;
         if (data.isOfClone && !host.isClone) {
             world.spared.clear();
@@ -115,6 +124,7 @@ final class IdentityChecker {
         if (node != null) {
             Set<NodeId> side = withTwin.computeIfAbsent(from.name, name -> new TreeSet<>(Set.of(from.files.myid)));
             side.add(to.files.myid);
+            twinned.add(from.files.myid);
             if (node.membership().isQuorum(side::contains)) {
                 world.spared.clear();
                 world.count("copy in a quorum");
@@ -150,6 +160,11 @@ final class IdentityChecker {
     }
 
     void onStopping(SimHost host, String reason) {
+        if (world.spared.contains(host) && outdated.contains(host.number) && reason.contains("is an old copy")) {
+            // Without this server, the spared ones are no quorum.
+            world.spared.clear();
+            world.count("original outdated by its copy");
+        }
         if (world.spared.contains(host)) {
             throw new ViolationException("an outsider has stopped " + host + " of a healthy quorum: " + reason);
         }
