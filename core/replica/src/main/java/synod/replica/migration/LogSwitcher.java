@@ -218,7 +218,9 @@ public final class LogSwitcher implements Switcher {
     }
 
     private boolean isMissed(NodeId from, ProtocolSwitch change, ProtocolSwitch since) {
-        boolean mayStillApply = log.leader() != null
+        // The chosen prefix grows during a replay, so it does not yet show whether the journal has the switch.
+        boolean mayStillApply = log.isReplaying()
+                || log.leader() != null
                 || log.chosenUpTo() > applier.appliedSlot()
                 || (applier.end() != null && applied == null);
         int level = Math.max(since.featureLevel(), applier.featureLevel());

@@ -162,6 +162,9 @@ public interface Workload {
     /** A node has reported an event to its operator. */
     default void onNote(SimServer node, Note note) {}
 
+    /** A node tells a peer that its journal has the switch to ZAB. */
+    default void onSwitchStored(SimServer node) {}
+
     /** A node leaves its protocol. */
     default void onLeft(SimServer node, ProtocolEnd end) {}
 

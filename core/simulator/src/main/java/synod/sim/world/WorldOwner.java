@@ -237,6 +237,9 @@ final class WorldOwner implements ServerOwner {
     @Override
     public void onSend(SimServer node, PeerMessage message) {
         checker(node).onSend(node, message);
+        if (message instanceof PeerMessage.SwitchReport report && report.hasStoredSwitch()) {
+            world.workloads.forEach(workload -> workload.onSwitchStored(node));
+        }
     }
 
     @Override

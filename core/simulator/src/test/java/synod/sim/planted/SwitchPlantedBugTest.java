@@ -65,6 +65,12 @@ final class SwitchPlantedBugTest {
                         "log.append(JournalEntries.of(new Record.Identified(change.identityOf(self))));",
                         ""),
                 PlantedBug.of(
+                        "SW9: a server gives up its state while it replays the journal",
+                        "leaves without the state",
+                        "LogSwitcher",
+                        "log.isReplaying()",
+                        "false"),
+                PlantedBug.of(
                         "SW10: a late server ignores the switch",
                         "rule SW10 ",
                         "ZabSwitcher",

@@ -60,6 +60,9 @@ final class SwitchOperator {
     private final TreeMap<Long, ProtocolSwitch> switches = new TreeMap<>();
     private final Map<Long, Long> digests = new TreeMap<>();
 
+    /** For each server that has stored the end of a log, the zxid of the switch that began this log. */
+    private final Map<NodeId, Long> endedLogs = new TreeMap<>();
+
     /** A lost disk, which returns after two more switches. */
     private @Nullable SimDisk lost;
 
@@ -290,6 +293,16 @@ final class SwitchOperator {
         switchesAtLoss = switches.size();
     }
 
+    /** A server reports that it has stored a switch to ZAB. The others rely on its copy of the state from now on. */
+    void onStored(SimServer server) {
+        endedLogs.put(server.id, server.lastSwitch());
+    }
+
+    private boolean hasStored(SimServer server, ProtocolSwitch change) {
+        Long start = endedLogs.get(server.id);
+        return start != null && start.equals(switches.lowerKey(change.zxid()));
+    }
+
     /** A server leaves its protocol. */
     void onLeft(SimServer server, ProtocolEnd end) {
         ProtocolSwitch change = end.change();
@@ -308,6 +321,10 @@ final class SwitchOperator {
         }
         ZooKeeperState state = end.state();
         if (state == null) {
+            if (end.isNamed() && !server.mayLoseDisk() && hasStored(server, change)) {
+                throw SwitchRule.QUORUM_IS_ENOUGH.broken(
+                        server.id + " has stored the switch, but leaves without the state");
+            }
             log.count("late server");
         } else {
             ZooKeeperState first = state.copyForSwitch(change.zxid());

@@ -117,6 +117,11 @@ public final class SwitchWorkload implements Workload {
     }
 
     @Override
+    public void onSwitchStored(SimServer node) {
+        operator().onStored(node);
+    }
+
+    @Override
     public void onLeft(SimServer node, ProtocolEnd end) {
         operator().onLeft(node, end);
         ZooKeeperState last = end.state();
