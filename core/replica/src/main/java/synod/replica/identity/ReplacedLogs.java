@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.Quorums;
 import synod.replica.identity.links.LinkOwner;
@@ -13,7 +14,8 @@ import synod.replica.identity.links.LinkOwner;
  * quarantine a server is empty, and would otherwise copy its old log from a peer that has not given it up yet.
  *
  * <p>Each entry rests on the answer from one address, and ends when another log answers there. The server number would not do: the members
- * in the data and the lines in the file can name different machines for it.
+ * in the data and the lines in the file can name different machines for it. An entry outlasts the last attempt to dial its address, so
+ * the refusal names that address, and the restart that ends it.
  */
 public final class ReplacedLogs {
     /** Each voter has an address in the file, and one among the members. */
@@ -55,7 +57,13 @@ public final class ReplacedLogs {
         }
     }
 
-    boolean contains(long ensembleId) {
-        return found.values().stream().anyMatch(successor -> successor.replaced.contains(ensembleId));
+    /** Returns an address whose answer has ruled out a log, or null. */
+    @Nullable
+    HostPort successorOf(long ensembleId) {
+        return found.entrySet().stream()
+                .filter(entry -> entry.getValue().replaced.contains(ensembleId))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -396,9 +396,12 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     @Override
     public boolean isReplaced(long ensembleId) {
-        return ensembleId != ensembleId()
-                && (supervisor.replacedLogs().contains(ensembleId)
-                        || test(node -> node.log().cluster().outranks(ensembleId)));
+        return ensembleId != ensembleId() && test(node -> node.log().cluster().outranks(ensembleId));
+    }
+
+    @Override
+    public @Nullable HostPort successorOf(long ensembleId) {
+        return ensembleId == ensembleId() ? null : supervisor.replacedLogs().successorOf(ensembleId);
     }
 
     @Override

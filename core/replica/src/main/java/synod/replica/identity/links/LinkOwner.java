@@ -39,9 +39,14 @@ public interface LinkOwner extends LinkEvents {
         return null;
     }
 
-    /** Returns true if this server knows that a forced recovery has replaced a log, or has yielded it to another one. */
+    /** Returns true if the timeline of this server has replaced a log. */
     default boolean isReplaced(long ensembleId) {
         return false;
+    }
+
+    /** Returns the address of a server that has replaced a log by a forced recovery, or to which this one has yielded it; otherwise null. */
+    default @Nullable HostPort successorOf(long ensembleId) {
+        return null;
     }
 
     /** Returns true if a change of the members is open, and this server learns the log without having a server line. */

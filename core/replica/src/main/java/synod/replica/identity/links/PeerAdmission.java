@@ -220,7 +220,13 @@ final class PeerAdmission {
             return "uses ZAB: set synod.protocol=zab here, and start with an empty data directory";
         }
         if (owner.isReplaced(said.ensembleId())) {
-            return "has data that synod recover has replaced, or that has yielded to another ensemble. It must quarantine its data, or be wiped";
+            return "has data that synod recover has replaced. It must quarantine its data, or be wiped";
+        }
+        HostPort successor = owner.successorOf(said.ensembleId());
+        if (successor != null) {
+            return "has data that the ensemble at " + successor
+                    + " has replaced. If that address belongs to another deployment,"
+                    + " restart this server. Otherwise the refused one must quarantine its data, or be wiped";
         }
         if (said.standing().cluster().outranks(ensembleId())) {
             return "has a later timeline, from synod recover";

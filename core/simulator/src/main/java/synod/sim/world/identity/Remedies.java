@@ -97,7 +97,7 @@ final class Remedies {
         return switch (remedy) {
             case NONE, COMPARE_SEEDS, INVESTIGATE -> false;
             case START_VOTERS -> correctLines();
-            case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host));
+            case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
             case START_OR_RECOVER -> correctLines() || recoverAnywhere(host);
             case RECOVER -> recoverAnywhere(host);
             case ADD_MEMBER ->
@@ -129,6 +129,17 @@ final class Remedies {
             }
         }
         return hasChanged;
+    }
+
+    /** Restarts a server that refuses its peers on the word of another deployment. */
+    private boolean restartIfMisled(SimHost host) {
+        String reason = host.status().reason();
+        boolean isMisled = reason.contains("another deployment, restart this server")
+                && cluster.hosts().stream().noneMatch(own -> reason.contains("the ensemble at " + own.name + ":"));
+        if (isMisled) {
+            host.restart();
+        }
+        return isMisled;
     }
 
     /** Returns the machines of other deployments that hold the number of a refused server. The logs of its peers have their addresses. */

@@ -360,4 +360,38 @@ final class SplitBrainScriptsTest {
 
         world.await("the stop", 4 * SECOND, () -> !restored.isServing());
     }
+
+    @Test
+    void serverThatBelievesTheRecoveredOriginalOfItsClusterNamesItsAddress() {
+        start(MemberPolicy.STRICT, 3, "123");
+        // Only a change puts the addresses into the log.
+        change("1", "12");
+        change("1", "123");
+        Deployment original = cluster;
+        world.checker.onCopyUsed();
+        SimDirectory outdated = original.host(1).files.data.copy();
+        cluster = world.deploy("b", 3);
+        for (SimHost clone : cluster.hosts()) {
+            clone.isClone = true;
+            Mistakes.replaceData(
+                    clone, original.host(clone.number.value()).files.data.copy());
+        }
+        world.await("the copy", 60 * SECOND, cluster::isHealthy);
+        SimHost survivor = original.host(3);
+        original.hosts().subList(0, 2).forEach(host -> host.stop(CrashStyle.KEPT));
+        world.await("the recovery", 60 * SECOND, () -> survivor.files.copies() > 0 || Remedies.recover(survivor));
+
+        // The members in this data are the machines of the original, and the server lines do not count as edited.
+        SimHost misled = cluster.host(1);
+        outdated.members = cluster.lines().text();
+        hosts("23").forEach(host -> host.isIsolated = true);
+        Mistakes.replaceData(misled, outdated);
+        world.await("the quarantine", 30 * SECOND, () -> misled.files.copies() > 0);
+        hosts("23").forEach(host -> host.isIsolated = false);
+        world.pass(20 * SECOND);
+
+        assertThat(misled.status().reason()).contains("the ensemble at a3:2888", "restart this server");
+        Remedies.apply(world, List.of(cluster));
+        assertThat(hosts("23")).allMatch(host -> host.files.copies() == 0);
+    }
 }
