@@ -1,6 +1,7 @@
 package synod.sim.world;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -49,8 +50,14 @@ public final class LastingFaults implements Workload {
             return;
         }
         repair(world);
-        // With any other fault, five voters cannot claim to tolerate two failures.
-        List<Fault> choices = random.nextInt(5) == 0 ? List.of(Fault.LACKS_ONE_LINK) : List.of(Fault.values());
+        requireProgress(world, core, List.copyOf(EnumSet.complementOf(EnumSet.of(Fault.LACKS_ONE_LINK))));
+        if (random.nextInt(5) == 0) {
+            // With any other fault, five voters cannot claim to tolerate two failures.
+            requireProgress(world, core, List.of(Fault.LACKS_ONE_LINK));
+        }
+    }
+
+    private void requireProgress(World world, List<SimServer> core, List<Fault> choices) {
         Map<NodeId, Fault> faults = new TreeMap<>();
         for (SimServer node : world.nodes()) {
             if (!core.contains(node)) {
