@@ -35,6 +35,7 @@ public final class Rollbacks {
     private final World world;
     private final SplittableRandom random;
     private final boolean isTiny;
+    private final boolean usesZab;
     private final int majority;
 
     private record FewerFaults(Set<FaultPlan.Group> spared) implements Workload {
@@ -50,7 +51,7 @@ public final class Rollbacks {
         // A restore can cost a minority its disks. A further bad disk would exceed the faults that a quorum tolerates.
         List<Workload> workloads = new ArrayList<>(List.of(new FewerFaults(
                 random.nextBoolean() ? Set.of(FaultPlan.Group.BAD_DISKS) : Set.of(FaultPlan.Group.values()))));
-        boolean usesZab = seed % ZAB_EVERY == 0;
+        usesZab = seed % ZAB_EVERY == 0;
         boolean votesEarly = !usesZab && random.nextInt(5) == 0;
         if (usesZab) {
             workloads.add(isTiny ? new ZabEnsemble(seed) : ZabEnsemble.withDefaults());
@@ -82,7 +83,10 @@ public final class Rollbacks {
     private void play() {
         act();
         List<Copy> copies = copyAndRestore();
-        if (random.nextInt(4) == 0) {
+        if (usesZab && majority > 1 && random.nextInt(3) == 0) {
+            restoreBehindNewLeader(copies);
+        }
+        if (random.nextInt(usesZab ? 2 : 4) == 0) {
             mark("a second restore");
             if (random.nextBoolean()) {
                 restore(subset(copies), false);
@@ -171,6 +175,11 @@ public final class Rollbacks {
                 // The late server then meets only a part of the quorum.
                 ensemble.leader().ifPresent(leader -> world.network().isolate(leader.id, 5 * SECOND));
             }
+            if (usesZab && random.nextInt(4) == 0) {
+                // A diverged server then refuses its peers at different times, and tries them again in turn.
+                mark("a server that starts much later");
+                ensemble.pass(random.nextLong((isTiny ? 5 : 60) * SECOND));
+            }
             ensemble.start(server);
             long running = world.nodes().stream().filter(SimServer::isUp).count();
             if (running == majority && random.nextInt(4) > 0) {
@@ -181,6 +190,21 @@ public final class Rollbacks {
             }
         }
         act();
+    }
+
+    /** Restores the followers of a leader just after they have joined it. With silent cuts, only its timeouts can tell it. */
+    private void restoreBehindNewLeader(List<Copy> copies) {
+        failOver();
+        ensemble.write(1, 1);
+        ensemble.leader().ifPresent(leader -> {
+            mark("a new leader that keeps running");
+            List<Copy> others =
+                    copies.stream().filter(copy -> copy.server() != leader).toList();
+            others.forEach(ensemble::restore);
+            others.forEach(copy -> ensemble.start(copy.server()));
+            ensemble.write(5, 1);
+            ensemble.pass(15 * SECOND);
+        });
     }
 
     private void markLate(SimServer server, List<Copy> copies) {

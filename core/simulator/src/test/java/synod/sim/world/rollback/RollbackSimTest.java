@@ -44,6 +44,8 @@ final class RollbackSimTest {
                                 "servers that keep running",
                                 "a restart of all servers",
                                 "a second restore",
+                                "a new leader that keeps running",
+                                "a server that starts much later",
                                 "abandoned writes that a late server knows as chosen",
                                 "values that a late server has only accepted, under a higher ballot")
                         .map(what -> "rollback with " + what)
