@@ -229,6 +229,9 @@ final class Ensemble {
         /** True while the disk does not answer for snapshots. Its answers wait in the list. */
         boolean areSnapshotsStalled;
 
+        /** True while the replay cannot read more than its first page. */
+        boolean isJournalUnreadable;
+
         private final List<Runnable> snapshotAnswers = new ArrayList<>();
 
         /** True if snapshots fail for lack of room. */
@@ -527,7 +530,9 @@ final class Ensemble {
 
         @Override
         public void readJournal(NodeId reader, JournalRead read) {
-            List<Entry> entries = storage().snapshots().peerFiles().read(reader, read);
+            List<Entry> entries = isJournalUnreadable && read.firstSlot() > 1
+                    ? List.of()
+                    : storage().snapshots().peerFiles().read(reader, read);
             snapshotAnswers.add(() -> replica().onJournalRead(reader, read.firstSlot(), entries));
         }
 

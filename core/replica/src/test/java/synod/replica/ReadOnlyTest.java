@@ -52,8 +52,7 @@ final class ReadOnlyTest {
         ensemble.runUntilServing();
     }
 
-    @Test
-    void aServerShowsNoStateWhileItAppliesItsJournal() {
+    private Ensemble.Node stoppedWithLongJournal() {
         ensemble.runUntilServing();
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), TIMEOUT);
         for (int i = 0; i < 8; i++) {
@@ -62,6 +61,40 @@ final class ReadOnlyTest {
         ensemble.run(100);
         Ensemble.Node last = ensemble.follower();
         ensemble.all().forEach(Ensemble.Node::crash);
+        return last;
+    }
+
+    @Test
+    void aFailedReadDoesNotEndTheReplay() {
+        Ensemble.Node last = stoppedWithLongJournal();
+        last.isJournalUnreadable = true;
+        last.start();
+
+        ensemble.run(15_000);
+        assertThat(last.status().readOnly()).isFalse();
+
+        last.isJournalUnreadable = false;
+        ensemble.run(6_000);
+        assertThat(TestClient.reader(ensemble, last, TIMEOUT, 0, NO_PASSWORD)
+                        .get("/5", false)
+                        .error())
+                .isZero();
+    }
+
+    @Test
+    void aValueThatStaysUnreadableEndsTheReplay() {
+        Ensemble.Node last = stoppedWithLongJournal();
+        last.isJournalUnreadable = true;
+        last.start();
+
+        ensemble.run(25_000);
+
+        assertThat(last.status().readOnly()).isTrue();
+    }
+
+    @Test
+    void aServerShowsNoStateWhileItAppliesItsJournal() {
+        Ensemble.Node last = stoppedWithLongJournal();
         last.areSnapshotsStalled = true;
         last.start();
 

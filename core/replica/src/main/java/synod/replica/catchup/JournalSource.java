@@ -21,6 +21,9 @@ public final class JournalSource {
     /** A snapshot disconnects the clients of its receiver. So it must replace at least this many tails, and twice its own length. */
     private static final int TAILS_FOR_SNAPSHOT = 8;
 
+    /** A value that this server has failed to read so often counts as lost. */
+    private static final int OWN_READ_ATTEMPTS = 3;
+
     private final NodeId self;
     private final PaxosSettings settings;
     private final JournalIndex index;
@@ -38,6 +41,11 @@ public final class JournalSource {
 
     private long snapshotSlot;
     private long snapshotBytes;
+
+    /** The slot at which the replay has last stalled, and the number of its failed reads. */
+    private long unreadSlot;
+
+    private int failedReads;
 
     public JournalSource(
             NodeId self,
@@ -95,12 +103,19 @@ public final class JournalSource {
             // The snapshot of the start keeps these records.
             disk.releaseFiles(self);
             if (entries.isEmpty()) {
+                failedReads = firstSlot == unreadSlot ? failedReads + 1 : 1;
+                unreadSlot = firstSlot;
                 notes.accept(new CatchUpNote.Unreadable(firstSlot));
             }
         } else if (!entries.isEmpty() && keptUntil.put(reader, now + KEPT_AFTER_PAGE_NANOS) == null) {
             notes.accept(new CatchUpNote.ServedFromJournal(reader, firstSlot));
         }
         return new Event.JournalRead(reader, firstSlot, entries, early.remove(reader));
+    }
+
+    /** Returns true if the replay has failed to read a slot, and the error may still be transient. */
+    public boolean awaitsRetry(long slot) {
+        return slot == unreadSlot && failedReads < OWN_READ_ATTEMPTS;
     }
 
     /** Notes the slot and the length of the newest snapshot. */

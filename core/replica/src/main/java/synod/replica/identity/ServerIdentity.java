@@ -120,7 +120,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     private @Nullable Diagnosis diagnose() {
         PaxosReplica node = host.replica();
-        return node == null || isStopping || node.log().isReplaying()
+        return node == null || isStopping || node.log().isPartlyLoaded()
                 ? null
                 : new Diagnosis(loop.now(), self, node, links, foreign, loss);
     }
@@ -375,7 +375,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         if (node != null) {
             boolean hasQuorum = QuorumLoss.hasQuorum(loop.now(), node);
             boolean hasUnapplied =
-                    node.log().isReplaying() || (!hasQuorum && node.log().intactUpTo() > node.appliedSlot());
+                    node.log().isPartlyLoaded() || (!hasQuorum && node.log().intactUpTo() > node.appliedSlot());
             standing = new PeerHello.Standing(
                     node.log().cluster(),
                     hasUnapplied || host.use() == Services.Use.HOLDS_DATA,

@@ -39,6 +39,9 @@ public interface OrderedLog {
     /** Returns true while this server applies the journal that it has found at its start. */
     boolean isReplaying();
 
+    /** Returns true while the state may lack a part of that journal: during the replay, and while it waits to repeat a failed read. */
+    boolean isPartlyLoaded();
+
     /**
      * Prepares the journal for a snapshot of the applied state.
      *

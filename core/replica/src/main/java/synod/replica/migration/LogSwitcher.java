@@ -219,7 +219,7 @@ public final class LogSwitcher implements Switcher {
 
     private boolean isMissed(NodeId from, ProtocolSwitch change, ProtocolSwitch since) {
         // The chosen prefix grows during a replay, so it does not yet show whether the journal has the switch.
-        boolean mayStillApply = log.isReplaying()
+        boolean mayStillApply = log.isPartlyLoaded()
                 || log.leader() != null
                 || log.chosenUpTo() > applier.appliedSlot()
                 || (applier.end() != null && applied == null);

@@ -203,6 +203,11 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
+    public boolean isPartlyLoaded() {
+        return core.isReplaying() || source.awaitsRetry(core.chosenUpTo() + 1);
+    }
+
+    @Override
     public Health health(long now) {
         return core.health(now);
     }

@@ -258,7 +258,7 @@ final class ServingState {
                 && !isHeld
                 && !awaitsData
                 && missedNanos >= readOnlyNanos
-                && !log.isReplaying();
+                && !log.isPartlyLoaded();
         if (isDraining && (beginsReadOnly || !clients.closeSessionless())) {
             // Each client decides for itself whether it accepts a server that only reads, so it has to connect again.
             stop();

@@ -68,7 +68,7 @@ final class SwitchPlantedBugTest {
                         "SW9: a server gives up its state while it replays the journal",
                         "leaves without the state",
                         "LogSwitcher",
-                        "log.isReplaying()",
+                        "log.isPartlyLoaded()",
                         "false"),
                 PlantedBug.of(
                         "SW10: a late server ignores the switch",
