@@ -298,7 +298,8 @@ final class ForeignClusters {
                 && !file.voters().isEmpty()
                 && (members.isFileNew()
                         || members.newestVersion() == 0
-                        || !members.isMember()
+                        // At a start, the applied members are still those of the snapshot.
+                        || (node.lineOf(self) == null && !members.isMember())
                         // A change that was open at the start can be older than the file.
                         || (wasOutnumbered && holdsClients()));
     }

@@ -12,6 +12,7 @@ import synod.replica.identity.IdentityStatus;
 import synod.replica.log.Durability;
 import synod.replica.members.MemberPolicy;
 import synod.replica.members.list.ServerList;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
 
 /** A disk rollback across a membership change leaves two quorums. Each digit of a text is the number of a server. */
@@ -393,5 +394,26 @@ final class SplitBrainScriptsTest {
         assertThat(misled.status().reason()).contains("the ensemble at a3:2888", "restart this server");
         Remedies.apply(world, List.of(cluster));
         assertThat(hosts("23")).allMatch(host -> host.files.copies() == 0);
+    }
+
+    @Test
+    void addedServerWithAnOlderSnapshotIgnoresTheNewOwnerOfARemovedAddress() {
+        start(MemberPolicy.STRICT, 4, "1234");
+        change("1", "123");
+        SimHost added = cluster.host(4);
+        Objects.requireNonNull(added.run).server.input(PaxosReplica::onSnapshotWanted);
+        world.pass(SECOND);
+        change("1", "1234");
+        change("3", "34");
+        hosts("12").forEach(host -> host.files.lines = linesOf("12"));
+        hosts("12").forEach(host -> host.stop(CrashStyle.KEPT));
+        world.pass(30 * SECOND);
+        hosts("12").forEach(Mistakes::empty);
+        world.await("the other cluster", 30 * SECOND, cluster.host(1)::isServing);
+
+        added.restart();
+        world.pass(20 * SECOND);
+
+        assertThat(added.status().state()).isEqualTo(IdentityStatus.State.VOTING);
     }
 }
