@@ -68,6 +68,7 @@ public final class Main {
     /** Runs a server with other disks or another clock, for tests. */
     public static int run(List<String> arguments, HostEnvironment environment) {
         Libraries.settle();
+        Libraries.preload();
         Logs.install();
         Logger log = LoggerFactory.getLogger("synod");
         SystemdReports systemd = new SystemdReports(System.getenv());

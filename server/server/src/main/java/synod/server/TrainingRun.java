@@ -41,6 +41,7 @@ public final class TrainingRun {
     /** Runs all servers once. */
     public static void main(String[] args) throws IOException {
         Libraries.settle();
+        Libraries.preload();
         Logs.install();
         Path folder = Files.createTempDirectory("synod-training-run");
         try {
