@@ -13,8 +13,12 @@ final class JournalEnd {
     private boolean isLost;
     private boolean awaitsNote;
 
-    /** @param written null if the disk does not know the sectors */
+    /** @param written null if there are no sectors, or the disk does not know them */
     void onFsync(SimFile synced, int @Nullable [] written, boolean hasLostData) {
+        if (written == null && !hasLostData) {
+            // No later record proves the earlier data.
+            return;
+        }
         file = synced;
         sectors = written == null ? new int[0] : written;
         isLost = hasLostData;

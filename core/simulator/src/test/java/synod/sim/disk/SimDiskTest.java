@@ -67,6 +67,18 @@ class SimDiskTest {
     }
 
     @Test
+    void keepsTheNoteAboutRottenDataAfterAnEmptyFsync() {
+        disk.rememberNewest();
+        forced("note", 512, 1);
+        forced("journal-1", 512, 1);
+        disk.open("note").write(0, filled(512, 2));
+        disk.open("journal-1").fsync();
+        assertThat(disk.rotExcept("note")).isEqualTo("journal-1");
+        disk.crash(CrashStyle.LOST);
+        assertThat(disk.contents("note")).isEqualTo(filled(512, 2).array());
+    }
+
+    @Test
     void keepsTheNoteAboutAnFsyncThatHasDamagedItsData() {
         int always = 1_000_000;
         for (DiskFaults faults :
