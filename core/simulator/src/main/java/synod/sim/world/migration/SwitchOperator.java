@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
@@ -231,6 +232,10 @@ final class SwitchOperator {
             if (e instanceof UnusableStateException && !server.mayLoseDisk() && !isTemporary(e)) {
                 throw new ViolationException(server + " has a good disk, but cannot be replaced: " + e.getMessage());
             }
+            log.count("refused replacement");
+        } catch (DiskFailureException e) {
+            // An episode can make the writes of any disk fail. The server keeps its directory.
+            log.trace(server.id, "is not replaced: " + e.getMessage());
             log.count("refused replacement");
         }
     }
