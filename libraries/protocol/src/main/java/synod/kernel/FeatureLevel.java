@@ -42,7 +42,7 @@ public final class FeatureLevel {
 
     /**
      * Servers match their logs. The journal and the snapshots record the leaderships that have shaped the log, each message names the
-     * last of them, and ballots have a random part.
+     * last of them, and ballots have a random part. A request to promote a mirror does not apply to a later mirror of the same name.
      */
     public static final int FIFTH = 5;
 

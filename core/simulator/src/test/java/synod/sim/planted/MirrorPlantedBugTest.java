@@ -27,6 +27,12 @@ final class MirrorPlantedBugTest {
                                 "mirror == null")
                         .inScript("lateBatch"),
                 PlantedBug.of(
+                        "a late request promotes the next mirror of its name",
+                        "for an earlier mirror",
+                        "MirrorMachine",
+                        "mirror.attempt = turn.slot();",
+                        ""),
+                PlantedBug.of(
                         "a gap between batches is skipped",
                         "that its source did not have",
                         "IoTask",

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Paths;
@@ -102,6 +103,10 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
 
     private void add(MirrorConfig config) {
         MirrorState mirror = new MirrorState(config, coin);
+        if (turn.featureLevel() >= FeatureLevel.FIFTH) {
+            // A late request to promote an earlier mirror of this name must not fit.
+            mirror.attempt = turn.slot();
+        }
         if (keepsPosition(config)) {
             mirror.applied = state.position(host.zxid());
             mirror.appliedMillis = state.entryMillis;

@@ -86,7 +86,7 @@ public final class MirrorState {
         return phase;
     }
 
-    /** Returns the number of the last promotion that was begun. */
+    /** Returns the number of the last promotion that was begun. Before the first one, it is the slot that added the mirror, or 0 below level 5. */
     public long attempt() {
         return attempt;
     }

@@ -45,6 +45,9 @@ final class MirrorOperator {
     private boolean hasFirstCopy;
     private int promotions;
 
+    /** A request for the first promotion, which a paused server passes on only after the switch back. */
+    private @Nullable ShippingCommand latePromotion;
+
     /** The operator waits until this time before it insists on the next step. */
     private long idleUntil;
 
@@ -113,6 +116,10 @@ final class MirrorOperator {
             hasFirstCopy = true;
             idleUntil = sites.now() + random.nextLong(plan.isShared() ? 4 * SECOND : 16 * SECOND);
             clients.onFirstCopy();
+            if (hasLevel(second, FeatureLevel.FIFTH)) {
+                latePromotion = new ShippingCommand.Advance(
+                        first.name, mirror.attempt(), MirrorPhase.FOLLOWING, MirrorPhase.COMPARING, 0, "");
+            }
         }
         if (plan.hasChain() && sites.all.get(2).mirrorOf(second) == null) {
             MirrorConfig chain = second.config(PathFilter.whole(filter.hasSessions()), "/", 0, false);
@@ -174,6 +181,10 @@ final class MirrorOperator {
         if (promotions > 0 && dropBranch()) {
             return;
         }
+        if (promotions == 2 && latePromotion != null) {
+            sendLatePromotion(latePromotion);
+            latePromotion = null;
+        }
         boolean promotes = promotions < plan.promotions() && hasFirstCopy && !isIdle();
         if ((promotes || !isCareless) && !mirror.control().equals(MirrorControl.RUNNING)) {
             submit(standby(), new ShippingCommand.Control(source().name, MirrorControl.RUNNING));
@@ -182,6 +193,18 @@ final class MirrorOperator {
         } else if (promotes) {
             request(standby(), "promote", this::promote);
         }
+    }
+
+    private void sendLatePromotion(ShippingCommand late) {
+        second.world.count("late promotion");
+        request(
+                second,
+                "late promotion",
+                (tasks, then) -> tasks.submit(late, then.andThen(refusal -> {
+                    if (refusal == null) {
+                        throw new ViolationException("a request for an earlier mirror begins a promotion");
+                    }
+                })));
     }
 
     /** An old source needs a new copy only if it has a branch. Returns true if it has one. */
@@ -221,8 +244,12 @@ final class MirrorOperator {
 
     /** At feature level 1, a source does not end the sessions of its lock service, and no registry can be handed over. */
     private static boolean hasLevelForSwitch(Site site) {
+        return hasLevel(site, FeatureLevel.SECOND);
+    }
+
+    private static boolean hasLevel(Site site, int level) {
         SiteServer server = site.newest();
-        return server != null && server.replica().featureLevel() >= FeatureLevel.SECOND;
+        return server != null && server.replica().featureLevel() >= level;
     }
 
     private void onPromoted() {
