@@ -52,6 +52,9 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
                     found.reason() + ", and the others have a quorum",
                     node.ensembleId() == 0 ? Remedy.ADD_MEMBER : Remedy.REJOIN);
         }
+        if (isRecovering()) {
+            return new IdentityStatus(found.state(), IdentityStatus.COPYING_TIMELINE, Remedy.NONE);
+        }
         if (node.ensembleId() != 0) {
             return found;
         }
@@ -61,6 +64,17 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
                         "these send nothing, and may refuse the certificate or principal of this server",
                         silent())
                 : new IdentityStatus(found.state(), found.reason(), Remedy.COMPARE_SEEDS);
+    }
+
+    /** Returns true if a new timeline only waits for connected voters to copy its data. */
+    boolean isRecovering() {
+        return NewTimeline.awaitsVoters(node)
+                && node.status().leader() != null
+                && ServerList.of(node.membership())
+                        .membership()
+                        .isQuorum(voter -> voter.equals(self)
+                                || (links.isHeard(voter)
+                                        && !node.divergedPeers().contains(voter)));
     }
 
     private static IdentityStatus ofWrongLines(IdentityStatus found, String cause, List<NodeId> servers) {

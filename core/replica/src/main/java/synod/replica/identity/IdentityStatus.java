@@ -18,6 +18,9 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
     public static final IdentityStatus LOADING =
             new IdentityStatus(State.LOADING, "this server loads its data", Remedy.NONE);
 
+    /** The reason while a forced recovery needs nothing but time. */
+    public static final String COPYING_TIMELINE = "a recovery is under way: wait until the voters have copied its data";
+
     /** The states. Their words are part of the HTTP API. */
     public enum State {
         LOADING,

@@ -123,6 +123,9 @@ public record RecoveryPreview(
             return "a quorum works, so no recovery is needed. If a server does not join it, see synod doctor";
         }
         PaxosReplica node = facts.node();
+        if (facts.isRecovering() && members.equals(ServerList.of(node.membership()))) {
+            return IdentityStatus.COPYING_TIMELINE;
+        }
         if (node.featureLevel() != FeatureLevel.NONE
                 && node.featureLevel() < FeatureLevel.FIFTH
                 && copies.stream()

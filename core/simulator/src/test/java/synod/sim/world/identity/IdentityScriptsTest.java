@@ -238,6 +238,27 @@ final class IdentityScriptsTest {
     }
 
     @Test
+    void slowRecoveryAdvisesWaitingAndIsNotRepeated() {
+        Deployment cluster = running("a", 3);
+        SimHost survivor = cluster.host(1);
+        List<SimHost> slow = cluster.hosts().subList(1, 3);
+        slow.forEach(Mistakes::empty);
+        await(survivor, State.STUCK);
+        slow.forEach(host -> host.stallsSnapshots = true);
+
+        recover(survivor);
+        world.pass(30 * SECOND);
+
+        assertThat(survivor.status().text())
+                .startsWith("a recovery is under way")
+                .doesNotContain("synod recover");
+        assertThat(world.passUntil(30 * SECOND, () -> Remedies.recover(survivor)))
+                .isFalse();
+        slow.forEach(host -> host.stallsSnapshots = false);
+        awaitHealthy(cluster);
+    }
+
+    @Test
     void corruptRecordEndsTheRecoveredLogAndThePreviewSaysSo() {
         Deployment cluster = running("a", 3);
         SimHost survivor = cluster.host(3);
