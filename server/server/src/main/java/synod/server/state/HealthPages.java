@@ -1,11 +1,14 @@
 package synod.server.state;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Health;
+import synod.kernel.Json;
 import synod.replica.Capability;
 import synod.replica.Status;
 import synod.replica.identity.IdentityStatus;
@@ -26,7 +29,7 @@ public final class HealthPages {
     private static final long HANGING_NANOS = 10_000_000_000L;
 
     /**
-     * Reason for a failed check: a word for programs and a sentence for people, both without quotation marks.
+     * Reason for a failed check: a word for programs and a sentence for people.
      *
      * @param state the word of the server's {@link IdentityStatus.State}; empty if it is unknown
      * @param remedy the steps for that state; empty if there are none
@@ -113,11 +116,15 @@ public final class HealthPages {
 
     private static AdminPage.Text page(@Nullable Problem found, IdentityStatus status) {
         Problem problem = found == null ? null : found.in(status);
-        String json = problem == null
-                ? "{\"status\":\"pass\"}\n"
-                : "{\"status\":\"fail\",\"reason\":\"" + problem.reason + "\",\"text\":\"" + problem.text
-                        + "\",\"state\":\"" + problem.state + "\",\"remedy\":\"" + problem.remedy + "\"}\n";
-        return new AdminPage.Text(problem == null ? OK : UNAVAILABLE, "application/json", json);
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("status", problem == null ? "pass" : "fail");
+        if (problem != null) {
+            fields.put("reason", problem.reason);
+            fields.put("text", problem.text);
+            fields.put("state", problem.state);
+            fields.put("remedy", problem.remedy);
+        }
+        return new AdminPage.Text(problem == null ? OK : UNAVAILABLE, "application/json", Json.compact(fields) + "\n");
     }
 
     /** A server that loads its data is alive, even if the event loop needs long for it. */
@@ -185,6 +192,9 @@ public final class HealthPages {
         }
         if (latest.health().areWritesStopped()) {
             return new Problem("writes-stopped", "too few voters can write, because disks are full or do not respond");
+        }
+        if (latest.members().identity().reason().equals(IdentityStatus.COPYING_TIMELINE)) {
+            return new Problem("no-quorum", IdentityStatus.COPYING_TIMELINE);
         }
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
         // A leader gives up only after a timeout, but closed connections show the loss at once.
