@@ -17,6 +17,7 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.wire.peer.PeerHello.Start;
 
 final class StartHistoryTest {
+    private static final NodeId SELF = NodeId.of(1);
     private static final NodeId PEER = NodeId.of(2);
 
     @TempDir
@@ -44,7 +45,7 @@ final class StartHistoryTest {
         start();
         start();
 
-        assertThat(start().check(PEER, later)).isFalse();
+        assertThat(start().check(SELF, PEER, later)).isFalse();
 
         assertThat(stops).singleElement().asString().contains("old copy: server 2", "empty directory");
         assertThatThrownBy(this::start).isInstanceOf(UnusableStateException.class);
@@ -73,8 +74,8 @@ final class StartHistoryTest {
     @Test
     void restoredServerThatHasServedIsNotStoppedEvenAfterARestart() throws IOException {
         Start forgotten = rollBack();
-        assertThat(startAndServe().check(PEER, forgotten)).isTrue();
-        assertThat(start().check(PEER, forgotten)).isTrue();
+        assertThat(startAndServe().check(SELF, PEER, forgotten)).isTrue();
+        assertThat(start().check(SELF, PEER, forgotten)).isTrue();
     }
 
     @Test
@@ -82,14 +83,14 @@ final class StartHistoryTest {
         Start forgotten = rollBack();
         StartHistory restored = start();
         isMatched = true;
-        assertThat(restored.check(PEER, forgotten)).isTrue();
+        assertThat(restored.check(SELF, PEER, forgotten)).isTrue();
     }
 
     @Test
     void restoredServerThatHasNotServedIsAnOldCopy() throws IOException {
         Start forgotten = rollBack();
         start().review();
-        assertThat(start().check(PEER, forgotten)).isFalse();
+        assertThat(start().check(SELF, PEER, forgotten)).isFalse();
     }
 
     @Test
@@ -99,7 +100,7 @@ final class StartHistoryTest {
             wallMillis = millis;
             StartHistory next = startAndServe();
             assertThat(next.own().number()).isGreaterThan(last.number());
-            assertThat(next.check(PEER, last)).isTrue();
+            assertThat(next.check(SELF, PEER, last)).isTrue();
             last = next.own();
         }
     }
@@ -111,7 +112,7 @@ final class StartHistoryTest {
         Start first = start().own();
         StartHistory present = start();
         for (Start known : List.of(Start.NONE, ofLostDisk, first, present.own())) {
-            assertThat(present.check(PEER, known)).isTrue();
+            assertThat(present.check(SELF, PEER, known)).isTrue();
         }
     }
 
@@ -122,7 +123,7 @@ final class StartHistoryTest {
         for (int i = 0; i < StartHistory.MAX_STARTS; i++) {
             start();
         }
-        assertThat(start().check(PEER, first)).isTrue();
+        assertThat(start().check(SELF, PEER, first)).isTrue();
         assertThat(Files.size(file())).isEqualTo((StartHistory.MAX_STARTS + 2L) * Long.BYTES);
     }
 
@@ -149,8 +150,8 @@ final class StartHistoryTest {
     @Test
     void revealedCopyGetsNoFurtherLink() {
         StartHistory history = start();
-        history.check(PEER, new Start(history.own().folder(), Long.MAX_VALUE));
-        assertThat(history.check(NodeId.of(3), Start.NONE)).isFalse();
+        history.check(SELF, PEER, new Start(history.own().folder(), Long.MAX_VALUE));
+        assertThat(history.check(SELF, NodeId.of(3), Start.NONE)).isFalse();
     }
 
     @Test
@@ -159,7 +160,7 @@ final class StartHistoryTest {
         byte[] bytes = Files.readAllBytes(file());
         bytes[bytes.length - Long.BYTES - 1] ^= 1;
         Files.write(file(), bytes);
-        assertThat(start().check(PEER, first)).isTrue();
+        assertThat(start().check(SELF, PEER, first)).isTrue();
     }
 
     @Test
@@ -173,9 +174,30 @@ final class StartHistoryTest {
     void peerFromACopyOfTheClusterStopsNoServerThatHasAQuorum() {
         StartHistory history = start();
         isMatched = true;
-        assertThat(history.check(PEER, new Start(history.own().folder(), Long.MAX_VALUE)))
+        assertThat(history.check(SELF, PEER, new Start(history.own().folder(), Long.MAX_VALUE)))
                 .isFalse();
-        assertThat(history.check(NodeId.of(3), history.own())).isTrue();
+        assertThat(history.check(SELF, NodeId.of(3), history.own())).isTrue();
         assertThat(stops).isEmpty();
+    }
+
+    @Test
+    void restartKeepsTheVerdictOnACopyAndStillFindsALaterStart() {
+        StartHistory history = start();
+        isMatched = true;
+        Start own = history.own();
+        Start ofCopy = new Start(own.folder(), own.number() + 2);
+        assertThat(history.check(SELF, PEER, ofCopy)).isFalse();
+
+        isMatched = false;
+        StartHistory restarted = start();
+        assertThat(restarted.check(SELF, PEER, ofCopy)).isFalse();
+        assertThat(restarted.check(SELF, PEER, new Start(own.folder(), own.number() + 1)))
+                .isFalse();
+        assertThat(restarted.check(SELF, PEER, own)).isTrue();
+        assertThat(stops).isEmpty();
+
+        assertThat(restarted.check(SELF, PEER, new Start(own.folder(), own.number() + 3)))
+                .isFalse();
+        assertThat(stops).hasSize(1);
     }
 }

@@ -258,11 +258,11 @@ final class PeerAdmission {
         PeerLink link = links.get(said.from());
         boolean agrees = starts.contains(said.known());
         if (link != null && link.address != null && (agrees || !isAheadOfItsName(link, said, connection))) {
-            agrees = starts.check(said.from(), said.known());
+            agrees = starts.check(self, said.from(), said.known());
         }
         return agrees
                 ? null
-                : "knows a start that is missing in the data directory of this server. If this one keeps serving, that one has met a copy of it: start that server with an empty directory";
+                : "knows a start that is missing in the data directory of this server. If only one of the two keeps serving clients, start the other with an empty directory";
     }
 
     /** Two servers form an ensemble only with the same voters and quorums. */

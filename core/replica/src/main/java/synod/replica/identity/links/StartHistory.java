@@ -26,7 +26,8 @@ public final class StartHistory {
     private static final String ADVICE =
             "The copy lacks promises and writes, and must not vote. Start the server with the newer"
                     + " directory. If most voters have only old copies, move nothing: run \"synod recover\", and start this server again."
-                    + " If the other voters have a quorum, a server with an empty directory copies their data";
+                    + " If the other voters have a quorum, a server with an empty directory copies their data."
+                    + " If a member has run on data of a staging system, see \"Data from a staging copy\" in docs/operate/data.md";
 
     /** The number of starts that a directory remembers. */
     public static final int MAX_STARTS = 1_000;
@@ -191,11 +192,21 @@ public final class StartHistory {
                 || own.subList(1, own.size()).contains(known.number());
     }
 
-    /** Returns true if the folder {@link #contains} the start that a member knows. Otherwise it stops the server, unless a quorum has vouched for its data. */
-    public boolean check(NodeId peer, Start known) {
+    /**
+     * Returns true if the folder {@link #contains} the start that a member knows. Otherwise it stops the server, unless a quorum has vouched
+     * for its data. That member has then met a copy of this directory, for example in a staging system. The start of the copy is stored under
+     * the own number, so that a restart does not change the verdict.
+     */
+    public boolean check(NodeId self, NodeId peer, Start known) {
+        Start ofCopy = peers.get(self);
+        if (known.equals(ofCopy)) {
+            return false;
+        }
         if (store != null && owner != null && !contains(known)) {
-            if (wasMatched) {
-                // That peer has met a copy of this directory, for example in a staging system.
+            if (ofCopy != null && known.folder() == ofCopy.folder() && known.number() < ofCopy.number()) {
+                return false;
+            } else if (wasMatched) {
+                remember(self, known);
                 return false;
             }
             isRevealed = true;

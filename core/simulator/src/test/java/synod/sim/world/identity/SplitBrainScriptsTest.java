@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.log.Durability;
 import synod.replica.members.MemberPolicy;
@@ -256,14 +257,7 @@ final class SplitBrainScriptsTest {
     void soleVoterOfACopyDoesNotServeBesideTheOriginal(MemberPolicy policy, int number) {
         start(policy, 3, "123");
         Deployment original = cluster;
-        world.checker.onCopyUsed();
-        cluster = world.deploy("b", 3);
-        for (SimHost clone : cluster.hosts()) {
-            clone.isClone = true;
-            Mistakes.replaceData(
-                    clone, original.host(clone.number.value()).files.data.copy());
-        }
-        world.await("the copy", 60 * SECOND, cluster::isHealthy);
+        cluster = stagingCopy();
         change(String.valueOf(number), String.valueOf(number));
         cluster.hosts().forEach(host -> host.stop(CrashStyle.KEPT));
         SimHost mistaken = original.host(number);
@@ -369,15 +363,8 @@ final class SplitBrainScriptsTest {
         change("1", "12");
         change("1", "123");
         Deployment original = cluster;
-        world.checker.onCopyUsed();
         SimDirectory outdated = original.host(1).files.data.copy();
-        cluster = world.deploy("b", 3);
-        for (SimHost clone : cluster.hosts()) {
-            clone.isClone = true;
-            Mistakes.replaceData(
-                    clone, original.host(clone.number.value()).files.data.copy());
-        }
-        world.await("the copy", 60 * SECOND, cluster::isHealthy);
+        cluster = stagingCopy();
         SimHost survivor = original.host(3);
         original.hosts().subList(0, 2).forEach(host -> host.stop(CrashStyle.KEPT));
         world.await("the recovery", 60 * SECOND, () -> survivor.files.copies() > 0 || Remedies.recover(survivor));
@@ -415,5 +402,37 @@ final class SplitBrainScriptsTest {
         world.pass(20 * SECOND);
 
         assertThat(added.status().state()).isEqualTo(IdentityStatus.State.VOTING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "2", "12"})
+    void serversThatHaveRefusedAStagingDirectoryRestartBesideIt(String restarted) {
+        start(MemberPolicy.STRICT, 3, "123");
+        Deployment staging = stagingCopy();
+        staging.hosts().forEach(host -> host.stop(CrashStyle.KEPT));
+        Mistakes.replaceData(cluster.host(3), staging.host(3).files.data.copy());
+        world.pass(10 * SECOND);
+        world.checker.write(cluster.host(1));
+        world.pass(SECOND);
+
+        hosts(restarted).forEach(SimHost::restart);
+        world.pass(20 * SECOND);
+
+        assertThat(hosts("12")).allMatch(host -> host.isServing() && host.files.copies() == 0);
+        Remedies.apply(world, List.of(cluster));
+        world.checker.checkEnd(cluster);
+    }
+
+    /** Starts a second deployment on snapshots of the running disks. */
+    private Deployment stagingCopy() {
+        world.checker.onCopyUsed();
+        Deployment staging = world.deploy("b", 3);
+        for (SimHost clone : staging.hosts()) {
+            clone.isClone = true;
+            Mistakes.replaceData(
+                    clone, cluster.host(clone.number.value()).files.data.copy());
+        }
+        world.await("the copy", 60 * SECOND, staging::isHealthy);
+        return staging;
     }
 }
