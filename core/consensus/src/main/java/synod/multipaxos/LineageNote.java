@@ -76,7 +76,8 @@ public sealed interface LineageNote extends Note {
     record Outvoted(Diverged divergence, List<NodeId> voters) implements LineageNote {
         /** Returns the reason for the operator, without a last full stop. */
         public String reason() {
-            return divergence.cause() + ". The other side has a working quorum, with the voters " + numbers(voters);
+            return divergence.cause() + ". The other side has a working quorum, which includes the voters "
+                    + numbers(voters);
         }
 
         @Override
