@@ -181,23 +181,21 @@ final class StartHistoryTest {
     }
 
     @Test
-    void restartKeepsTheVerdictOnACopyAndStillFindsALaterStart() {
+    void restartKeepsTheVerdictOnACopyUntilASecondMemberContradictsIt() {
         StartHistory history = start();
         isMatched = true;
         Start own = history.own();
-        Start ofCopy = new Start(own.folder(), own.number() + 2);
+        Start ofCopy = new Start(own.folder(), own.number() + 1);
         assertThat(history.check(SELF, PEER, ofCopy)).isFalse();
 
         isMatched = false;
         StartHistory restarted = start();
         assertThat(restarted.check(SELF, PEER, ofCopy)).isFalse();
-        assertThat(restarted.check(SELF, PEER, new Start(own.folder(), own.number() + 1)))
-                .isFalse();
-        assertThat(restarted.check(SELF, PEER, own)).isTrue();
+        assertThat(restarted.check(SELF, PEER, ofCopy)).isFalse();
+        assertThat(restarted.check(SELF, NodeId.of(3), own)).isTrue();
         assertThat(stops).isEmpty();
 
-        assertThat(restarted.check(SELF, PEER, new Start(own.folder(), own.number() + 3)))
-                .isFalse();
+        assertThat(restarted.check(SELF, NodeId.of(3), ofCopy)).isFalse();
         assertThat(stops).hasSize(1);
     }
 }

@@ -19,7 +19,7 @@ import synod.replica.wire.peer.PeerHello.Start;
  * {@code docs/decisions/0003-voters-recover-before-they-vote.md} lists the cases that this does not detect.
  *
  * <p>If most disks were rolled back, a late peer knows starts that the working quorum has forgotten, and must not stop it. So a server
- * that serves with a quorum under log matching drops its earlier starts, and accepts all lower numbers. From then on its numbers follow
+ * that serves with a quorum under log matching drops its earlier starts, and no lower number stops it. From then on its numbers follow
  * the wall clock, so that a start after a restore is higher than the forgotten ones. A wrong clock affects only this detection.
  */
 public final class StartHistory {
@@ -90,6 +90,9 @@ public final class StartHistory {
 
     /** True once this start has served with a quorum. A later failover does not put the data in question again. */
     private boolean wasMatched;
+
+    /** The member that has named the stored start of a copy before then. */
+    private @Nullable NodeId refused;
 
     /**
      * Creates a history for connections that never vote. It names no start at all: the files may belong to a copy of the ensemble, whose
@@ -195,23 +198,22 @@ public final class StartHistory {
     /**
      * Returns true if the folder {@link #contains} the start that a member knows. Otherwise it stops the server, unless a quorum has vouched
      * for its data. That member has then met a copy of this directory, for example in a staging system. The start of the copy is stored under
-     * the own number, so that a restart does not change the verdict.
+     * the own number, so that one such member cannot stop the next start either. Two can: a reverted virtual machine also believes that a
+     * quorum has vouched for it.
      */
     public boolean check(NodeId self, NodeId peer, Start known) {
-        Start ofCopy = peers.get(self);
-        if (known.equals(ofCopy)) {
-            return false;
+        boolean isOfCopy = known.equals(peers.get(self));
+        if (store == null || owner == null || contains(known)) {
+            return !isRevealed && !isOfCopy;
         }
-        if (store != null && owner != null && !contains(known)) {
-            if (ofCopy != null && known.folder() == ofCopy.folder() && known.number() < ofCopy.number()) {
-                return false;
-            } else if (wasMatched) {
-                remember(self, known);
-                return false;
-            }
+        if (wasMatched) {
+            remember(self, known);
+        } else if (isOfCopy && (refused == null || refused.equals(peer))) {
+            refused = peer;
+        } else {
             isRevealed = true;
             owner.onOldCopy(oldCopy(store, "server " + peer.value()), store.markOldCopy());
         }
-        return !isRevealed;
+        return false;
     }
 }
