@@ -53,7 +53,7 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
                     node.ensembleId() == 0 ? Remedy.ADD_MEMBER : Remedy.REJOIN);
         }
         if (isRecovering()) {
-            return new IdentityStatus(found.state(), IdentityStatus.COPYING_TIMELINE, Remedy.NONE);
+            return new IdentityStatus(found.state(), "a recovery is under way", Remedy.AWAIT_COPIES);
         }
         if (node.ensembleId() != 0) {
             return found;

@@ -18,9 +18,6 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
     public static final IdentityStatus LOADING =
             new IdentityStatus(State.LOADING, "this server loads its data", Remedy.NONE);
 
-    /** The reason while a forced recovery needs nothing but time. */
-    public static final String COPYING_TIMELINE = "a recovery is under way: wait until the voters have copied its data";
-
     /** The states. Their words are part of the HTTP API. */
     public enum State {
         LOADING,
@@ -72,6 +69,8 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
                 "Keep one side, usually the one that serves clients, and empty the servers of the discarded side: see \"Split brain after a rollback\" in docs/operate/data.md"),
         RECOVER(
                 "Put the lost data directories back, or run synod recover quorum against the server whose data is to stay"),
+        AWAIT_COPIES(
+                "Wait until the other voters have copied the data. If that does not end, check their logs, their disks and the network"),
         COMPARE_SEEDS(
                 "Check the logs of all voters, and the network. A new ensemble needs the same server lines on all voters, and the same"
                         + " backup for synod seed, or none"),

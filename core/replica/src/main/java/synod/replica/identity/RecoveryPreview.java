@@ -124,7 +124,7 @@ public record RecoveryPreview(
         }
         PaxosReplica node = facts.node();
         if (facts.isRecovering() && members.equals(ServerList.of(node.membership()))) {
-            return IdentityStatus.COPYING_TIMELINE;
+            return "a recovery is under way. " + IdentityStatus.Remedy.AWAIT_COPIES.advice();
         }
         if (node.featureLevel() != FeatureLevel.NONE
                 && node.featureLevel() < FeatureLevel.FIFTH

@@ -193,8 +193,8 @@ public final class HealthPages {
         if (latest.health().areWritesStopped()) {
             return new Problem("writes-stopped", "too few voters can write, because disks are full or do not respond");
         }
-        if (latest.members().identity().reason().equals(IdentityStatus.COPYING_TIMELINE)) {
-            return new Problem("no-quorum", IdentityStatus.COPYING_TIMELINE);
+        if (latest.members().identity().remedy() == IdentityStatus.Remedy.AWAIT_COPIES) {
+            return new Problem("no-quorum", "a recovery is under way");
         }
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
         // A leader gives up only after a timeout, but closed connections show the loss at once.

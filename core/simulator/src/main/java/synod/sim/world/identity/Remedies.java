@@ -95,7 +95,7 @@ final class Remedies {
 
     private boolean follow(Remedy remedy, SimHost host) {
         return switch (remedy) {
-            case NONE, COMPARE_SEEDS, INVESTIGATE -> false;
+            case NONE, AWAIT_COPIES, COMPARE_SEEDS, INVESTIGATE -> false;
             case START_VOTERS -> correctLines();
             case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
             case START_OR_RECOVER -> correctLines() || recoverAnywhere(host);
