@@ -45,6 +45,9 @@ final class SegmentScan {
     private boolean isDamaged;
     private boolean isWritten;
 
+    /** True if the previous record is damaged. The same fault can have erased the records after it. */
+    private boolean followsDamage;
+
     /**
      * @param limit the first position of the next segment; {@link #NO_LIMIT} if there is none
      * @param claimed the last position that was durable according to the watermark
@@ -117,9 +120,11 @@ final class SegmentScan {
         int whole = reader.seek(offset, size);
         if (whole >= 0 && format.isBodyGood(reader.window(), whole)) {
             take(whole, (int) size);
+            followsDamage = false;
         } else if (isProven(position)) {
             findings.add(RecordFormat.damage(reader.window(), reader.seek(offset, RecordFormat.HEADER_BYTES)));
             isDamaged = true;
+            followsDamage = true;
         } else {
             return false;
         }
@@ -211,6 +216,9 @@ final class SegmentScan {
             if (isEndDoubtful()) {
                 proven = Math.max(proven, wanted);
             }
+        }
+        if (followsDamage && doubt != Doubt.NONE) {
+            proven = Math.max(proven, wanted);
         }
         return wanted <= proven;
     }

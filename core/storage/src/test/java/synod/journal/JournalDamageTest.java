@@ -171,6 +171,28 @@ class JournalDamageTest {
     }
 
     @Test
+    void noticesARecordThatIsErasedTogetherWithThePreviousOneAndItsWatermark() {
+        Journal journal = scene.openWell(scene.disk);
+        for (int slot = 1; slot <= 2; slot++) {
+            JournalRecord record = new JournalRecord(1, slot, 1, 1, Bytes.wrap(new byte[] {1, 2, 3}));
+            scene.last = journal.append(record);
+            scene.records.put(scene.last, record);
+            journal.fsync();
+        }
+        String newest = scene.segments().get(scene.segments().size() - 1);
+        List<Integer> headers = scene.headers(newest);
+        for (int copy = 0; copy < 2; copy++) {
+            MemoryDisk damaged = scene.disk.copy();
+            byte[] bytes = damaged.bytes(newest);
+            Arrays.fill(bytes, headers.get(headers.size() - 2) + RecordFormat.HEADER_BYTES, bytes.length, (byte) 0);
+            damaged.bytes(Watermark.NAME)[copy * (int) Watermark.COPY_DISTANCE] = 0;
+
+            assertThat(scene.open(damaged, "copy " + copy, true).isAnythingLost())
+                    .isTrue();
+        }
+    }
+
+    @Test
     void noticesAWriteThatWentElsewhere() {
         SplittableRandom random = new SplittableRandom(8);
         List<String> names = scene.segments();
