@@ -2,9 +2,16 @@ package synod.sim.world.zookeeper;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
 import synod.replica.ReplicaSettings;
+import synod.replica.Status;
+import synod.service.zookeeper.ClientLimit;
+import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.SessionRules;
 import synod.sim.host.SimServer;
 import synod.sim.world.Workload;
@@ -21,6 +28,9 @@ public final class ReadOnlyWorkload implements Workload {
 
     /** A server waits for at least one tick without a leader. */
     private final int ticks;
+
+    /** The servers that had no memory for a new session in read-only mode. Without a quorum, no session expires to make room. */
+    private final Set<NodeId> full = new TreeSet<>();
 
     private @Nullable World created;
     private List<ReadOnlyClient> clients = List.of();
@@ -59,6 +69,16 @@ public final class ReadOnlyWorkload implements Workload {
         }
     }
 
+    @Override
+    public void onNote(SimServer node, Note note) {
+        if (note instanceof ClientNote.LimitReached reached && reached.limit() == ClientLimit.SESSIONS) {
+            Status status = node.status();
+            if (status != null && status.readOnly()) {
+                full.add(node.id);
+            }
+        }
+    }
+
     /** An isolated server must serve reads, and must send its clients back to normal service when the partition ends. */
     @Override
     public void onHealed(World world) {
@@ -72,8 +92,11 @@ public final class ReadOnlyWorkload implements Workload {
             world.network().isolate(server.id);
             ReadOnlyClient client = clients.get(0);
             client.restartAt(server);
+            full.clear();
             world.await(
-                    "a read and a refused write at the isolated " + server, LIMIT_NANOS, client::hasUsedReadOnlyMode);
+                    "a read and a refused write at the isolated " + server,
+                    LIMIT_NANOS,
+                    () -> client.hasUsedReadOnlyMode() || full.contains(server.id));
             world.network().heal();
             world.await("the end of read-only mode at " + server, LIMIT_NANOS, client::isWritable);
         }
