@@ -1,9 +1,6 @@
 package synod.server;
 
-import java.lang.management.ManagementFactory;
-import java.security.SecureRandom;
 import java.security.Security;
-import java.time.ZoneId;
 
 /**
  * Settings of libraries that must be made before their classes are loaded. JMX and agents can load them before the main class runs, so
@@ -37,23 +34,5 @@ final class Libraries {
         if (Security.getProperty(KNOWN_NAMES_SECONDS) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
             Security.setProperty(KNOWN_NAMES_SECONDS, "5");
         }
-    }
-
-    /**
-     * Initializes slow parts of the JDK in the background, in the order in which a start needs them. Netty stays out, because its classes
-     * can deadlock if two threads initialize them.
-     */
-    static void preload() {
-        Thread thread = new Thread(Libraries::initializeJdk, "synod-preload");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    @SuppressWarnings("ReturnValueIgnored") // The JDK keeps the results.
-    private static void initializeJdk() {
-        ZoneId.systemDefault();
-        new SecureRandom().nextLong();
-        ManagementFactory.getOperatingSystemMXBean();
-        ManagementFactory.getMemoryPoolMXBeans();
     }
 }

@@ -30,6 +30,7 @@ import synod.server.data.DataPaths;
 import synod.server.data.PrivateTmp;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
+import synod.server.process.JdkPreload;
 import synod.server.process.LoopScheduler;
 import synod.server.process.StopSignal;
 import synod.server.security.SaslConfigurationException;
@@ -68,7 +69,7 @@ public final class Main {
     /** Runs a server with other disks or another clock, for tests. */
     public static int run(List<String> arguments, HostEnvironment environment) {
         Libraries.settle();
-        Libraries.preload();
+        JdkPreload.begin();
         Logs.install();
         Logger log = LoggerFactory.getLogger("synod");
         SystemdReports systemd = new SystemdReports(System.getenv());

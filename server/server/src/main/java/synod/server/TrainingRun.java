@@ -18,6 +18,7 @@ import synod.replica.identity.Startup;
 import synod.server.config.ServerConfiguration;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
+import synod.server.process.JdkPreload;
 
 /**
  * Program that runs servers in a temporary folder and sends them requests, so that the launcher can save the loaded
@@ -41,7 +42,7 @@ public final class TrainingRun {
     /** Runs all servers once. */
     public static void main(String[] args) throws IOException {
         Libraries.settle();
-        Libraries.preload();
+        JdkPreload.begin();
         Logs.install();
         Path folder = Files.createTempDirectory("synod-training-run");
         try {
