@@ -262,7 +262,8 @@ final class PeerAdmission {
         }
         return agrees
                 ? null
-                : "knows a start that is missing in the data directory of this server. If only one of the two keeps serving clients, start the other with an empty directory";
+                : "knows a start that is missing in the data directory of this server. If only one of the two keeps serving clients, start the other with an empty directory."
+                        + " If both follow the same leader, do that with either one";
     }
 
     /** Two servers form an ensemble only with the same voters and quorums. */

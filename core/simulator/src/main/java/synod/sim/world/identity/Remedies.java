@@ -70,7 +70,7 @@ final class Remedies {
             return correctLines()
                     || addMembers()
                     || wipe(cluster.hosts().stream()
-                            .filter(this::isRefused)
+                            .filter(host -> isRefused(host) || refusesStart(host))
                             .limit(1)
                             .toList());
         }
@@ -185,6 +185,16 @@ final class Remedies {
                 && cluster.hosts().stream()
                         .map(SimHost::identity)
                         .anyMatch(other -> other != null && other.links().refusalOf(host.number) != null);
+    }
+
+    /** Returns true if a peer has met a copy of this server. Either of the two may be emptied then. */
+    private boolean refusesStart(SimHost host) {
+        ServerIdentity identity = host.identity();
+        return identity != null
+                && !world.spared.contains(host)
+                && cluster.hosts().stream()
+                        .map(peer -> identity.links().refusalOf(peer.number))
+                        .anyMatch(refusal -> refusal != null && refusal.contains("do that with either one"));
     }
 
     private boolean chooseCluster() {
