@@ -224,9 +224,12 @@ final class PeerAdmission {
         }
         HostPort successor = owner.successorOf(said.ensembleId());
         if (successor != null) {
-            return "has data that the ensemble at " + successor
-                    + " has replaced. If that address belongs to another deployment,"
-                    + " restart this server. Otherwise the refused one must quarantine its data, or be wiped";
+            // Only a quorum can take that address out of the members. Without one, a restart would lead there again.
+            return "has data that the ensemble at " + successor + " has replaced. "
+                    + (said.standing().hasQuorum()
+                            ? "If that address belongs to another deployment, restart this server. Otherwise the"
+                            : "The")
+                    + " refused one must quarantine its data, or be wiped";
         }
         if (said.standing().cluster().outranks(ensembleId())) {
             return "has a later timeline, from synod recover";
