@@ -411,6 +411,11 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
+    public boolean hasDiverged(NodeId server) {
+        return test(node -> node.log().isDiverged(loop.now(), server));
+    }
+
+    @Override
     public boolean isJoining(NodeId server) {
         return test(node -> node.membership().contains(server)
                 && node.lineOf(server) == null

@@ -116,6 +116,11 @@ public final class PaxosLog implements OrderedLog {
         return core.intactUpTo();
     }
 
+    /** See {@link synod.multipaxos.LogMatching#isDiverged}. */
+    public boolean isDiverged(long now, NodeId peer) {
+        return core.matching().isDiverged(now, peer);
+    }
+
     /** See {@link MultiPaxos#highestSlot}. */
     public long highestSlot() {
         return core.highestSlot();

@@ -49,6 +49,11 @@ public interface LinkOwner extends LinkEvents {
         return null;
     }
 
+    /** Returns true if the log of a connected server contradicts that of this one. */
+    default boolean hasDiverged(NodeId server) {
+        return false;
+    }
+
     /** Returns true if a change of the members is open, and this server learns the log without having a server line. */
     default boolean isJoining(NodeId server) {
         return false;

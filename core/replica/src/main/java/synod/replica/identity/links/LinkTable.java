@@ -282,7 +282,7 @@ public final class LinkTable {
     /** Returns true if the lower server of a pair has dialled although there is a connection. */
     boolean isSurplus(NodeId peer, PeerChannel connection) {
         PeerLink link = links.get(peer);
-        return link != null && link.isTaken() && connection.isDialled() != isDialledByUs(peer);
+        return link != null && link.isOpen() && connection.isDialled() != isDialledByUs(peer);
     }
 
     private void dialAfter(long millis, NodeId peer, PeerLink link) {

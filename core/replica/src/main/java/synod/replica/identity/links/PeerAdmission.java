@@ -174,6 +174,21 @@ final class PeerAdmission {
         return owner.isLeftover(said.from()) && !(listed.contains(said.from()) && hasQuorumOfThisLog(said));
     }
 
+    /** A diverged non-member has no use for its connection. It must not keep the other side of a split brain from learning of this one. */
+    void makeRoomFor(PeerHello said) {
+        PeerLink link = links.get(said.from());
+        PeerChannel holder = link == null || link.address != null ? null : link.connection;
+        PeerHello held = holder == null ? null : holder.admitted();
+        if (holder != null
+                && held != null
+                && held.incarnation() != said.incarnation()
+                && !held.standing().hasQuorum()
+                && hasQuorumOfThisLog(said)
+                && owner.hasDiverged(said.from())) {
+            holder.drop();
+        }
+    }
+
     private boolean hasQuorumOfThisLog(PeerHello said) {
         return said.ensembleId() == ensembleId() && said.standing().hasQuorum();
     }
@@ -299,7 +314,7 @@ final class PeerAdmission {
     /** Returns the incarnation of the process from which this server gets messages under a number; 0 for none. */
     long linkedIncarnation(NodeId peer) {
         PeerLink link = links.get(peer);
-        if (link == null || link.connection == null || !link.isTaken()) {
+        if (link == null || link.connection == null || !link.isOpen()) {
             return 0;
         }
         return loop.now() - link.connection.heardAtNanos() < SILENT_NANOS ? link.incarnation : 0;

@@ -139,6 +139,9 @@ public final class PeerChannel {
             wire.close();
             return;
         }
+        if (!isMuted) {
+            admission.makeRoomFor(said);
+        }
         boolean isDoubted = (isElsewhere && !isUnverified) || said.place().doubtsReceiver();
         String objection = admission.objection(said, this);
         if (isDialled && said.from().equals(peer)) {

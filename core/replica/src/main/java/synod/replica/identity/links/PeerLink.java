@@ -77,6 +77,11 @@ final class PeerLink {
         return connection != null && !connection.isUnverified();
     }
 
+    /** Returns true if the link is taken, and this server has not begun to close its connection. */
+    boolean isOpen() {
+        return isTaken() && connection != null && connection.isOpen();
+    }
+
     /** Sets the address. A process that has left the members loses its proof if its number returns at another address. */
     void moveTo(@Nullable HostPort next) {
         if (address == null && next != null && placedAt != null && !placedAt.equals(next)) {

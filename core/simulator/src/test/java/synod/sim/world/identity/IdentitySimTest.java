@@ -91,6 +91,11 @@ final class IdentitySimTest {
         assertThat(OperatorErrors.run(887_125, 0, null).failure()).isNull();
     }
 
+    @Test
+    void strayServerWithTheNumberOfAFollowerDoesNotHideASplitBrain() {
+        assertThat(OperatorErrors.run(901_043, 0, null).failure()).isNull();
+    }
+
     /** A member refuses its peers' certificates; a timeline has wrong members; the level is below 5; a rollback leaves two quorums. */
     @ParameterizedTest
     @ValueSource(longs = {327_920, 329_305, 330_645, 324_787})
