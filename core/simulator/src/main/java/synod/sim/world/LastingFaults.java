@@ -1,7 +1,6 @@
 package synod.sim.world;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -50,7 +49,7 @@ public final class LastingFaults implements Workload {
             return;
         }
         repair(world);
-        requireProgress(world, core, List.copyOf(EnumSet.complementOf(EnumSet.of(Fault.LACKS_ONE_LINK))));
+        requireProgress(world, core, List.of(Fault.values()));
         if (random.nextInt(5) == 0) {
             // With any other fault, five voters cannot claim to tolerate two failures.
             requireProgress(world, core, List.of(Fault.LACKS_ONE_LINK));
