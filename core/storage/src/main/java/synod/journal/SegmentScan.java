@@ -210,15 +210,15 @@ final class SegmentScan {
     }
 
     private boolean isProven(long wanted) {
-        if (wanted > proven && limit == NO_LIMIT && !isSurveyed) {
-            isSurveyed = true;
-            survey();
+        if (wanted > proven && limit == NO_LIMIT) {
+            if (!isSurveyed) {
+                isSurveyed = true;
+                survey();
+            }
+            // The doubt holds at each position, because peers can repair a damaged body without a recovery.
             if (isEndDoubtful()) {
                 proven = Math.max(proven, wanted);
             }
-        }
-        if (followsDamage && doubt != Doubt.NONE) {
-            proven = Math.max(proven, wanted);
         }
         return wanted <= proven;
     }
@@ -226,7 +226,7 @@ final class SegmentScan {
     private boolean isEndDoubtful() {
         return doubt == Doubt.OF_ANY_END
                 || reader.isUnreadableFrom(offset)
-                || (doubt == Doubt.OF_A_TORN_END && reader.skipZeros(offset) < reader.size());
+                || (doubt == Doubt.OF_A_TORN_END && (followsDamage || reader.skipZeros(offset) < reader.size()));
     }
 
     /** Returns true if a later record or a misplaced watermark shows that this record was durable. */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A small file that records the extent of the journal. It reveals a lost end, a missing segment or an old file that was
- * put back. Two copies on two pages are written in turn. The journal writes it after each fsync, without an fsync for
+ * put back. It has two copies on two pages. The journal writes both after each fsync, without an fsync for
  * this file, so the cost is small. It calls fsync for this file when the set of segments changes. An old copy is still
  * true, so the higher numbers of the two copies count.
  *
@@ -45,7 +45,6 @@ final class Watermark {
     private final DiskFile file;
     private final ByteBuffer bytes = ByteBuffer.allocate(Segment.SECTOR_BYTES);
     private Claim claim;
-    private int turn;
 
     private Watermark(DiskFile file, Claim claim) {
         this.file = file;
@@ -112,15 +111,13 @@ final class Watermark {
     /** Records that everything up to {@code position} is durable. This entry itself is not durable. */
     void note(long position) {
         claim = new Claim(claim.identity(), position, claim.newest(), claim.oldest());
-        turn ^= 1;
-        writeCopy(turn);
+        writeCopies();
     }
 
     /** Changes the content, durably. */
     void commit(Claim newClaim) {
         claim = newClaim;
-        writeCopy(0);
-        writeCopy(1);
+        writeCopies();
         file.fsync();
     }
 
@@ -128,7 +125,8 @@ final class Watermark {
         file.close();
     }
 
-    private void writeCopy(int copy) {
+    /** Each copy has its own write, so that a lost or misdirected write spares the other one. */
+    private void writeCopies() {
         bytes.clear();
         bytes.putLong(MAGIC).putInt(Segment.FORMAT_VERSION).putInt(0);
         bytes.putLong(claim.identity())
@@ -136,7 +134,8 @@ final class Watermark {
                 .putLong(claim.newest())
                 .putLong(claim.oldest());
         Segment.seal(bytes);
-        file.write(copy * COPY_DISTANCE, bytes.clear());
+        file.write(0, bytes.clear());
+        file.write(COPY_DISTANCE, bytes.clear());
     }
 
     private static @Nullable Claim readCopy(DiskFile file, long offset) {

@@ -29,8 +29,7 @@
  * </ul>
  *
  * <p><b>Limits.</b> Two cases remain undetected. If a power loss removes the latest watermark <i>and</i> the last
- * durable batch is damaged, the result looks like a torn tail. So does damage to the newer copy of the watermark, if
- * that batch is erased without a trace. If an operator restores the whole folder from an old
+ * durable batch is damaged, the result looks like a torn tail. If an operator restores the whole folder from an old
  * copy, it looks like an earlier state. Only the other replicas can detect the second case.
  *
  * <p><b>Not in this package:</b> threads and clocks (the host decides when to call fsync), retries (a failed write or

@@ -171,20 +171,59 @@ class JournalDamageTest {
     }
 
     @Test
+    void eitherCopyOfTheWatermarkRevealsARecordThatLeftNoTrace() {
+        appendDurably(scene.openWell(scene.disk));
+        List<Integer> headers = scene.headers(newestSegment());
+
+        assertLossIsNoticedWithOneBadCopy(headers.get(headers.size() - 1));
+    }
+
+    @Test
     void noticesARecordThatIsErasedTogetherWithThePreviousOneAndItsWatermark() {
         Journal journal = scene.openWell(scene.disk);
-        for (int slot = 1; slot <= 2; slot++) {
-            JournalRecord record = new JournalRecord(1, slot, 1, 1, Bytes.wrap(new byte[] {1, 2, 3}));
-            scene.last = journal.append(record);
-            scene.records.put(scene.last, record);
-            journal.fsync();
-        }
-        String newest = scene.segments().get(scene.segments().size() - 1);
-        List<Integer> headers = scene.headers(newest);
+        appendDurably(journal);
+        byte[] older = scene.disk.bytes(Watermark.NAME).clone();
+        appendDurably(journal);
+        System.arraycopy(older, 0, scene.disk.bytes(Watermark.NAME), 0, older.length);
+        List<Integer> headers = scene.headers(newestSegment());
+
+        assertLossIsNoticedWithOneBadCopy(headers.get(headers.size() - 2) + RecordFormat.HEADER_BYTES);
+    }
+
+    @Test
+    void damagedBodyDoesNotEndTheDoubtAboutLaterRecords() {
+        Journal journal = scene.openWell(scene.disk);
+        byte[] older = scene.disk.bytes(Watermark.NAME).clone();
+        append(journal);
+        append(journal);
+        appendDurably(journal);
+        System.arraycopy(older, 0, scene.disk.bytes(Watermark.NAME), 0, older.length);
+        List<Integer> headers = scene.headers(newestSegment());
+        scene.disk.bytes(newestSegment())[headers.get(headers.size() - 3) + RecordFormat.HEADER_BYTES] ^= 1;
+
+        assertLossIsNoticedWithOneBadCopy(headers.get(headers.size() - 1) + RecordFormat.ALIGNMENT);
+    }
+
+    private void appendDurably(Journal journal) {
+        append(journal);
+        journal.fsync();
+    }
+
+    private void append(Journal journal) {
+        JournalRecord record = new JournalRecord(1, scene.last, 1, 1, Bytes.wrap(new byte[] {1, 2, 3}));
+        scene.last = journal.append(record);
+        scene.records.put(scene.last, record);
+    }
+
+    private String newestSegment() {
+        return scene.segments().get(scene.segments().size() - 1);
+    }
+
+    private void assertLossIsNoticedWithOneBadCopy(int erasedFrom) {
         for (int copy = 0; copy < 2; copy++) {
             MemoryDisk damaged = scene.disk.copy();
-            byte[] bytes = damaged.bytes(newest);
-            Arrays.fill(bytes, headers.get(headers.size() - 2) + RecordFormat.HEADER_BYTES, bytes.length, (byte) 0);
+            byte[] bytes = damaged.bytes(newestSegment());
+            Arrays.fill(bytes, erasedFrom, bytes.length, (byte) 0);
             damaged.bytes(Watermark.NAME)[copy * (int) Watermark.COPY_DISTANCE] = 0;
 
             assertThat(scene.open(damaged, "copy " + copy, true).isAnythingLost())

@@ -8,10 +8,13 @@ import org.jspecify.annotations.Nullable;
  * of its own. No journal can notice the loss of both, so a disk that has lost the data keeps the note.
  */
 final class JournalEnd {
+    /** The note has two copies. */
+    private static final int WRITES_OF_A_NOTE = 2;
+
     private @Nullable SimFile file;
     private int[] sectors = {};
     private boolean isLost;
-    private boolean awaitsNote;
+    private int awaitedWrites;
 
     /** @param written null if there are no sectors, or the disk does not know them */
     void onFsync(SimFile synced, int @Nullable [] written, boolean hasLostData) {
@@ -22,11 +25,11 @@ final class JournalEnd {
         file = synced;
         sectors = written == null ? new int[0] : written;
         isLost = hasLostData;
-        awaitsNote = hasLostData;
+        awaitedWrites = hasLostData ? WRITES_OF_A_NOTE : 0;
     }
 
     void onWrite() {
-        awaitsNote = false;
+        awaitedWrites = Math.max(0, awaitedWrites - 1);
     }
 
     void onDamage(SimFile damaged, int sector) {
@@ -38,6 +41,6 @@ final class JournalEnd {
     }
 
     boolean awaitsNote() {
-        return awaitsNote;
+        return awaitedWrites > 0;
     }
 }

@@ -288,19 +288,30 @@ public final class SimDisk implements Disk {
         names.remove(spared);
         Collections.rotate(names, -chance.below(Math.max(1, names.size())));
         for (String name : names) {
-            SimFile file = file(name);
-            int count = file.sectorCount();
-            int from = chance.below(Math.max(1, count));
-            for (int i = 0; i < count; i++) {
-                int sector = (from + i) % count;
-                if (file.sector(sector) != null) {
-                    flipBit(name, 8L * SimFile.SECTOR_BYTES * sector + chance.below(8 * SimFile.SECTOR_BYTES));
-                    journalEnd.onDamage(file, sector);
-                    return name;
-                }
+            if (rot(name)) {
+                return name;
             }
         }
         return null;
+    }
+
+    /** Flips a random bit of this file, in a sector that is not empty. Returns false if there is no such file or sector. */
+    public boolean rot(String name) {
+        SimFile file = files.get(name);
+        if (file == null) {
+            return false;
+        }
+        int count = file.sectorCount();
+        int from = chance.below(Math.max(1, count));
+        for (int i = 0; i < count; i++) {
+            int sector = (from + i) % count;
+            if (file.sector(sector) != null) {
+                flipBit(name, 8L * SimFile.SECTOR_BYTES * sector + chance.below(8 * SimFile.SECTOR_BYTES));
+                journalEnd.onDamage(file, sector);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Lets a failed write end only between two sectors. Half of a sector would destroy data that was durable. */
@@ -331,7 +342,7 @@ public final class SimDisk implements Disk {
         return name;
     }
 
-    /** Returns true from an fsync of the journal that lost data until the next write. A crash meanwhile would leave no proof of the loss. */
+    /** Returns true from an fsync of the journal that lost data until its note is written. A crash meanwhile would leave no proof of the loss. */
     public boolean awaitsNote() {
         return journalEnd.awaitsNote();
     }

@@ -561,6 +561,10 @@ public final class World {
         if (file != null) {
             count(isNewest ? "synced sectors lost" : "bit rot");
             trace(node.id, isNewest ? "loses the last synced data of " + file : "has a flipped bit in " + file);
+            if (isNewest && faultsRandom.nextBoolean() && node.disk().rot(WATERMARK_FILE)) {
+                count("synced sectors lost with a copy of the watermark");
+                trace(node.id, "has a flipped bit in " + WATERMARK_FILE);
+            }
             // A node reads its journal when it starts, so a restart finds the damage.
             if (faultsRandom.nextBoolean()) {
                 node.crashHere();

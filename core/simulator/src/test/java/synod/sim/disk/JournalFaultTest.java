@@ -245,8 +245,8 @@ class JournalFaultTest {
         journal.fsync();
         DiskUsage used = disk.usage().since(before);
         assertThat(used.fsyncs()).isEqualTo(1);
-        // One run of records, and the watermark, which is not forced.
-        assertThat(used.writes()).isEqualTo(2);
+        // One run of records, and both copies of the watermark, which is not forced.
+        assertThat(used.writes()).isEqualTo(3);
         // The run ends with a whole page.
         assertThat(used.writtenBytes()).isLessThan(100 * 160 + 1024 + 4096);
     }

@@ -47,6 +47,7 @@ final class ReplicaSimTest {
                         "failed fsync",
                         "disk full",
                         "bit rot",
+                        "synced sectors lost with a copy of the watermark",
                         "disk lost",
                         "wall clock jumped",
                         "snapshot",
