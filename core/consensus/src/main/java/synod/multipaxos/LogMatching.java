@@ -135,6 +135,11 @@ public final class LogMatching {
         return diverged;
     }
 
+    /** Returns true if a peer is diverged, and works in no quorum by its recent report. */
+    public boolean isStranded(long now, NodeId peer) {
+        return isDiverged(now, peer) && ofWorkingQuorum(now, peer, settings.longestSilenceNanos()) == null;
+    }
+
     /** Returns the diverged peers, members or not, that work in a quorum. Quorums of different members need not intersect, so this replica may have one too. */
     public List<OtherQuorum> otherQuorums(long now) {
         List<OtherQuorum> found = new ArrayList<>();

@@ -175,6 +175,17 @@ class LogMatchingTest {
     }
 
     @Test
+    void divergedPeerIsStrandedOnceItLosesItsQuorum() {
+        TestReplica replica = withThreeValues(3);
+        Lineage grown = Lineage.EMPTY.followedBy(new LeaderTerm(1, ballot(2, 4), List.of(), 2));
+        for (boolean isWorking : List.of(true, false)) {
+            receive(replica, 3, grown, new Message.LineageReport(grown, 9, 1, isWorking, null, true));
+            assertThat(replica.core.matching().isStranded(replica.now, NodeId.of(3)))
+                    .isEqualTo(!isWorking);
+        }
+    }
+
+    @Test
     void snapshotThatIsAheadOfTheJournalIsNoDivergence() {
         Lineage newer = child(Lineage.EMPTY, ballot(2, 2), 2);
         TestReplica replica = started(9, newer, 1, EMPTY);

@@ -411,8 +411,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
-    public boolean hasDiverged(NodeId server) {
-        return test(node -> node.log().isDiverged(loop.now(), server));
+    public boolean isStranded(NodeId server) {
+        return test(node -> node.log().isStranded(loop.now(), server));
     }
 
     @Override

@@ -116,9 +116,9 @@ public final class PaxosLog implements OrderedLog {
         return core.intactUpTo();
     }
 
-    /** See {@link synod.multipaxos.LogMatching#isDiverged}. */
-    public boolean isDiverged(long now, NodeId peer) {
-        return core.matching().isDiverged(now, peer);
+    /** See {@link synod.multipaxos.LogMatching#isStranded}. */
+    public boolean isStranded(long now, NodeId peer) {
+        return core.matching().isStranded(now, peer);
     }
 
     /** See {@link MultiPaxos#highestSlot}. */

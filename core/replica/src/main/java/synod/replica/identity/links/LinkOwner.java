@@ -49,8 +49,8 @@ public interface LinkOwner extends LinkEvents {
         return null;
     }
 
-    /** Returns true if the log of a connected server contradicts that of this one. */
-    default boolean hasDiverged(NodeId server) {
+    /** Returns true if the log of a connected server contradicts that of this one, and that server has no quorum. */
+    default boolean isStranded(NodeId server) {
         return false;
     }
 

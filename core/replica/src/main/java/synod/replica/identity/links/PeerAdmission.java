@@ -182,9 +182,8 @@ final class PeerAdmission {
         if (holder != null
                 && held != null
                 && held.incarnation() != said.incarnation()
-                && !held.standing().hasQuorum()
                 && hasQuorumOfThisLog(said)
-                && owner.hasDiverged(said.from())) {
+                && owner.isStranded(said.from())) {
             holder.drop();
         }
     }
@@ -240,11 +239,12 @@ final class PeerAdmission {
         HostPort successor = owner.successorOf(said.ensembleId());
         if (successor != null) {
             // Only a quorum can take that address out of the members. Without one, a restart would lead there again.
-            return "has data that the ensemble at " + successor + " has replaced. "
-                    + (said.standing().hasQuorum()
-                            ? "If that address belongs to another deployment, restart this server. Otherwise the"
-                            : "The")
-                    + " refused one must quarantine its data, or be wiped";
+            String remedy = said.standing().hasQuorum()
+                    ? "restart this server"
+                    : "keep the data of the refused server, and restore its quorum";
+            return "has data that the ensemble at " + successor
+                    + " has replaced. If that address belongs to another deployment, " + remedy
+                    + ". Otherwise the refused one must quarantine its data, or be wiped";
         }
         if (said.standing().cluster().outranks(ensembleId())) {
             return "has a later timeline, from synod recover";
@@ -281,7 +281,7 @@ final class PeerAdmission {
         return agrees
                 ? null
                 : "knows a start that is missing in the data directory of this server. If only one of the two keeps serving clients, start the other with an empty directory."
-                        + " If both follow the same leader, do that with either one";
+                        + " If both follow the same leader, do that with either one, while all other voters are up";
     }
 
     /** Two servers form an ensemble only with the same voters and quorums. */
