@@ -377,6 +377,12 @@ final class Learner {
         deadline = Math.max(deadline, now + settings.syncNanos());
     }
 
+    void adoptEpoch(Effects<Message, Record, Transaction> out) {
+        if (phase == Phase.PROMISED && failure == null) {
+            epochs.enter(epoch, out);
+        }
+    }
+
     /** Ends a synchronization with transactions. The next one asks for a snapshot. */
     void preferSnapshot(Effects<Message, Record, Transaction> out) {
         if (phase == Phase.RECEIVING && mode != SyncPlan.Mode.SNAP && failure == null) {

@@ -162,6 +162,16 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     }
 
     /**
+     * Takes the epoch of the leader whose synchronization begins, but keeps the own history. The host must know that it contains the whole
+     * history of that leader, which is what an epoch in a vote claims. This server then outranks that leader, unless the epoch gets a transaction.
+     */
+    public void adoptEpoch(Effects<Message, Record, Transaction> out) {
+        if (learner != null) {
+            learner.adoptEpoch(out);
+        }
+    }
+
+    /**
      * Ends the role of this server, and keeps it out of elections until {@link #rejoin}. For the others it is down. Otherwise a server
      * whose disk takes nothing could win each election, because votes do not wait for the disk.
      */

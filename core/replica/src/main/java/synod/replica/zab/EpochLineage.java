@@ -80,7 +80,14 @@ final class EpochLineage {
         return end != null
                 && !epochs.isEmpty()
                 && end.number() >= epochs.getFirst().number()
-                && epochs.stream().noneMatch(own -> own.number() == end.number() && own.lastZxid >= end.lastZxid);
+                && !hasEndOf(other);
+    }
+
+    /** Returns true if this history certainly has the zxid with which another one ends. */
+    boolean hasEndOf(EpochLineage other) {
+        Epoch end = other.epochs.peekLast();
+        return end != null
+                && epochs.stream().anyMatch(own -> own.number() == end.number() && own.lastZxid >= end.lastZxid);
     }
 
     /** Returns the first epoch that begins with different transactions in the two histories. */

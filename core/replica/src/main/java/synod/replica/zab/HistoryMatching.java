@@ -92,9 +92,11 @@ final class HistoryMatching {
     /**
      * Returns true if this learner may take the synchronization that begins with a packet.
      *
+     * @param adoptEpoch runs if the refused leader has a prefix of this history; see {@link Zab#adoptEpoch}
      * @throws DivergedException if it may not, and a quorum follows the leader
      */
-    boolean admitsSync(NodeId leader, QuorumPacket first, long now) throws MalformedBytesException {
+    boolean admitsSync(NodeId leader, QuorumPacket first, long now, Runnable adoptEpoch)
+            throws MalformedBytesException {
         ByteReader in = new ByteReader(Objects.requireNonNullElse(first.data(), Bytes.EMPTY));
         boolean isEstablished = in.remaining() > 0 && in.readByte() != 0;
         EpochLineage theirs = isSupported ? EpochLineage.read(in) : new EpochLineage();
@@ -112,9 +114,16 @@ final class HistoryMatching {
         if (isEstablished) {
             throw new DivergedException(conflict + ", and a quorum follows server " + leader.value());
         }
-        // A try raises the epoch of that leader, so it wins the next election. A second try must not overtake it.
-        refusedUntil.remove(leader);
-        refusedUntil.put(leader, refusedUntil.values().stream().reduce(now, Math::max) + refusalNanos);
+        // A try raises the epoch of that leader and its followers, so they would win the next election.
+        if (repeated.isEmpty() && applied.hasEndOf(theirs)) {
+            // They are only behind, and can follow this server. It must take part in each try to stay ahead.
+            adoptEpoch.run();
+            refusedUntil.put(leader, now);
+        } else {
+            // The try of a second leader must not overtake this one.
+            refusedUntil.remove(leader);
+            refusedUntil.put(leader, refusedUntil.values().stream().reduce(now, Math::max) + refusalNanos);
+        }
         notes.accept(new ZabReplicaNote.LeaderRefused(conflict));
         return false;
     }

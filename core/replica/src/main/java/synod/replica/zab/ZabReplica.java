@@ -344,7 +344,7 @@ public final class ZabReplica implements Node {
                 Message message = QuorumMessageCodec.decode(packet, current.connection);
                 if (message != null
                         && HistoryMatching.beginsSync(message)
-                        && !matching.admitsSync(leader, packet, now)) {
+                        && !matching.admitsSync(leader, packet, now, () -> core.adoptEpoch(effects))) {
                     drop(current.connection);
                     return false;
                 }

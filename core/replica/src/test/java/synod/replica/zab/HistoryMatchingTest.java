@@ -3,6 +3,7 @@ package synod.replica.zab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
@@ -46,7 +47,7 @@ final class HistoryMatchingTest {
     }
 
     private static boolean follows(EpochLineage learner, EpochLineage leader) throws MalformedBytesException {
-        return server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0);
+        return server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0, () -> {});
     }
 
     @Test
@@ -59,7 +60,8 @@ final class HistoryMatchingTest {
 
     @Test
     void unknownEpochsAreNoDisagreement() throws MalformedBytesException {
-        assertThat(server(lineage(1, 3, 5, 0)).admitsSync(LEADER, DIFF, 0)).isTrue();
+        assertThat(server(lineage(1, 3, 5, 0)).admitsSync(LEADER, DIFF, 0, () -> {}))
+                .isTrue();
         assertThat(follows(new EpochLineage(), lineage(1, 3, 5, 0))).isTrue();
         assertThat(follows(lineage(1, 3, 5, 0), new EpochLineage())).isTrue();
         assertThat(follows(lineage(1, 1, 5, 0), lineage(1, EpochLineage.MAX_EPOCHS + 1, 1, 1)))
@@ -69,7 +71,7 @@ final class HistoryMatchingTest {
     @Test
     void aRefusedLeaderGetsNoVoteForSomeTime() throws MalformedBytesException {
         HistoryMatching learner = server(lineage(1, 1, 5, 0));
-        learner.admitsSync(LEADER, server(lineage(1, 1, 5, 1)).withLineage(DIFF), 0);
+        learner.admitsSync(LEADER, server(lineage(1, 1, 5, 1)).withLineage(DIFF), 0, () -> {});
         ElectionVote vote = new ElectionVote(LEADER.value(), 0, 1, 1);
 
         assertThat(learner.refused()).containsExactly(LEADER);
@@ -79,6 +81,21 @@ final class HistoryMatchingTest {
                 .isTrue();
         assertThat(learner.admitsVote(new Message.Notification(ServerState.LOOKING, vote), Long.MAX_VALUE))
                 .isTrue();
+    }
+
+    @Test
+    void onlyALeaderWithAPrefixIsOutranked() throws MalformedBytesException {
+        assertThat(outranks(lineage(1, 2, 5, 0), lineage(1, 1, 3, 0))).isTrue();
+        assertThat(outranks(lineage(1, 1, 5, 0), lineage(1, 1, 5, 0))).isFalse();
+        assertThat(outranks(lineage(1, 1, 5, 0), lineage(1, 1, 3, 1))).isFalse();
+        assertThat(outranks(lineage(1, 1, 5, 0), lineage(1, 2, 3, 0))).isFalse();
+        assertThat(outranks(lineage(2, 2, 5, 0), lineage(1, 1, 3, 0))).isFalse();
+    }
+
+    private static boolean outranks(EpochLineage learner, EpochLineage leader) throws MalformedBytesException {
+        AtomicBoolean hasAdopted = new AtomicBoolean();
+        server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0, () -> hasAdopted.set(true));
+        return hasAdopted.get();
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,17 +104,26 @@ final class RestoreScriptsTest {
         Restore.play(
                 ServerProtocol.ZAB,
                 restore -> {
-                    restore.fork(0, 10, 10);
-                    Copy prefix = restore.copy(2);
-                    restore.write(10);
-                    restore.server(1).toNode(Node::onSnapshotWanted);
-                    restore.ensemble.pass(SECOND);
-                    restore.ensemble.stop(restore.server(1));
-                    restore.ensemble.restore(prefix);
+                    restore.forkAndShorten();
                     restore.start(2, 3);
                     restore.ensemble.pass(lateSeconds * SECOND);
                     restore.start(1);
                     restore.ensemble.world.await("server 1 serves", 300 * SECOND, restore.server(1)::isServing);
+                },
+                3);
+    }
+
+    /** A try with server 3 has raised the epoch of server 2, so it wins against the longer log of server 1. */
+    @Test
+    void aLongerLogOutranksItsPrefixAfterOneTry() {
+        Restore.play(
+                ServerProtocol.ZAB,
+                restore -> {
+                    restore.forkAndShorten();
+                    restore.start(2, 3);
+                    restore.ensemble.stop(restore.server(3));
+                    restore.start(1);
+                    restore.ensemble.world.await("server 1 serves", 60 * SECOND, restore.server(1)::isServing);
                 },
                 3);
     }
@@ -157,6 +167,17 @@ final class RestoreScriptsTest {
             copies.forEach(ensemble::restore);
             start(1, 2);
             write(newWrites);
+        }
+
+        /** Leaves all servers stopped: 3 with an abandoned log, and 2 with a prefix of the log of 1. */
+        void forkAndShorten() {
+            fork(0, 10, 10);
+            Copy prefix = copy(2);
+            write(10);
+            server(1).toNode(Node::onSnapshotWanted);
+            ensemble.pass(SECOND);
+            ensemble.stop(server(1));
+            ensemble.restore(prefix);
         }
 
         void write(int count) {
