@@ -103,7 +103,7 @@ final class HistoryChecker {
         }
     }
 
-    /** Only a server that has been serving since before the restore, or under a leader from then, has time to notice it. */
+    /** Only a server that has been serving since before the restore or the win of an abandoned epoch, or under a leader from before the restore, has time to notice it. */
     private void compare(WatchedServer one, WatchedServer other) {
         List<NodeId> pair = List.of(one.server.id, other.server.id);
         if (one.history.agreesWith(other.history)
@@ -121,7 +121,7 @@ final class HistoryChecker {
     }
 
     private boolean hasJoined(WatchedServer watched) {
-        return watched.notServingAt > restoredAt && hasNewLeader(watched.server);
+        return watched.notServingAt > Math.max(restoredAt, watched.outrankedAt) && hasNewLeader(watched.server);
     }
 
     /**
@@ -129,6 +129,11 @@ final class HistoryChecker {
      * quorum still has that write in its trees.
      */
     void onEstablished(SimServer leader) {
+        for (WatchedServer other : servers) {
+            if (other.server != leader && other.server.isServing() && other.disk.acceptedRound <= restoredEpoch) {
+                other.outrankedAt = world.now();
+            }
+        }
         Tree tree = Objects.requireNonNull(leader.node()).tree();
         if (kept.removeIf(write -> Zxid.epoch(write.zxid) <= restoredEpoch
                 && !tree.find(write.path, new Znode())

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.replica.Node;
 import synod.replica.wire.peer.RecordCodec;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
@@ -82,6 +83,10 @@ public final class Rollbacks {
 
     private void play() {
         act();
+        if (usesZab && majority > 1 && random.nextInt(4) == 0) {
+            restoreThreeLogs();
+            return;
+        }
         List<Copy> copies = copyAndRestore();
         if (usesZab && majority > 1 && random.nextInt(3) == 0) {
             restoreBehindNewLeader(copies);
@@ -205,6 +210,34 @@ public final class Rollbacks {
             ensemble.write(5, 1);
             ensemble.pass(15 * SECOND);
         });
+    }
+
+    /** A minority keeps an abandoned log, and the others a prefix of the log of one late server. Only that one can lead. */
+    private void restoreThreeLogs() {
+        mark("an abandoned log, a prefix, and a late server with the whole log");
+        List<SimServer> order = shuffled(world.nodes());
+        order.sort(Comparator.comparing(server -> world.membership().indexOf(server.id) < 0));
+        List<SimServer> quorum = order.subList(0, majority);
+        rollBackWrites(quorum, order.subList(majority, order.size()));
+        quorum.forEach(ensemble::start);
+        ensemble.write(random.nextInt(1, 15), 1);
+        ensemble.pass(random.nextLong(3 * SECOND));
+        rollBackWrites(quorum.subList(1, majority), quorum.subList(0, 1));
+        order.subList(1, order.size()).forEach(ensemble::start);
+        ensemble.pass(random.nextLong((isTiny ? 5 : 60) * SECOND));
+    }
+
+    /** Commits some writes that only the keepers retain, and leaves both groups stopped. */
+    private void rollBackWrites(List<SimServer> losers, List<SimServer> keepers) {
+        List<Copy> copies = losers.stream()
+                .map(server -> ensemble.copy(server, CrashStyle.KEPT))
+                .toList();
+        ensemble.write(random.nextInt(1, 15), 1);
+        // Only a snapshot shows that transactions of ZAB were committed.
+        keepers.forEach(server -> server.toNode(Node::onSnapshotWanted));
+        ensemble.pass(SECOND);
+        keepers.forEach(ensemble::stop);
+        copies.forEach(ensemble::restore);
     }
 
     private void markLate(SimServer server, List<Copy> copies) {

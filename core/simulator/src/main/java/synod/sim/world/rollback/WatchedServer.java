@@ -36,6 +36,10 @@ final class WatchedServer {
     long campaignedAt = NEVER;
     long ledAt = NEVER;
     long notServingAt;
+
+    /** The last election of ZAB in which an abandoned epoch could outrank the one that this server had. */
+    long outrankedAt = NEVER;
+
     boolean isInDoubt;
 
     /** True if the server has refused its disk, because its peers know a later one. */

@@ -44,6 +44,7 @@ final class RollbackSimTest {
                                 "servers that keep running",
                                 "a restart of all servers",
                                 "a second restore",
+                                "an abandoned log, a prefix, and a late server with the whole log",
                                 "a new leader that keeps running",
                                 "a server that starts much later",
                                 "abandoned writes that a late server knows as chosen",
