@@ -377,10 +377,12 @@ final class Learner {
         deadline = Math.max(deadline, now + settings.syncNanos());
     }
 
-    void adoptEpoch(Effects<Message, Record, Transaction> out) {
-        if (phase == Phase.PROMISED && failure == null) {
-            epochs.enter(epoch, out);
+    boolean adoptEpoch(Effects<Message, Record, Transaction> out) {
+        if (phase != Phase.PROMISED || failure != null) {
+            return false;
         }
+        epochs.enter(epoch, out);
+        return true;
     }
 
     /** Ends a synchronization with transactions. The next one asks for a snapshot. */

@@ -164,11 +164,11 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     /**
      * Takes the epoch of the leader whose synchronization begins, but keeps the own history. The host must know that it contains the whole
      * history of that leader, which is what an epoch in a vote claims. This server then outranks that leader, unless the epoch gets a transaction.
+     *
+     * @return false if a change of the members is open, with which this server might win each election and never find its quorum
      */
-    public void adoptEpoch(Effects<Message, Record, Transaction> out) {
-        if (learner != null) {
-            learner.adoptEpoch(out);
-        }
+    public boolean adoptEpoch(Effects<Message, Record, Transaction> out) {
+        return learner != null && !members.isChanging() && learner.adoptEpoch(out);
     }
 
     /**

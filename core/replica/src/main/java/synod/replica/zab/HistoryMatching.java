@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -95,7 +96,7 @@ final class HistoryMatching {
      * @param adoptEpoch runs if the refused leader has a prefix of this history; see {@link Zab#adoptEpoch}
      * @throws DivergedException if it may not, and a quorum follows the leader
      */
-    boolean admitsSync(NodeId leader, QuorumPacket first, long now, Runnable adoptEpoch)
+    boolean admitsSync(NodeId leader, QuorumPacket first, long now, BooleanSupplier adoptEpoch)
             throws MalformedBytesException {
         ByteReader in = new ByteReader(Objects.requireNonNullElse(first.data(), Bytes.EMPTY));
         boolean isEstablished = in.remaining() > 0 && in.readByte() != 0;
@@ -115,9 +116,8 @@ final class HistoryMatching {
             throw new DivergedException(conflict + ", and a quorum follows server " + leader.value());
         }
         // A try raises the epoch of that leader and its followers, so they would win the next election.
-        if (repeated.isEmpty() && applied.hasEndOf(theirs)) {
+        if (repeated.isEmpty() && applied.hasEndOf(theirs) && adoptEpoch.getAsBoolean()) {
             // They are only behind, and can follow this server. It must take part in each try to stay ahead.
-            adoptEpoch.run();
             refusedUntil.put(leader, now);
         } else {
             // The try of a second leader must not overtake this one.

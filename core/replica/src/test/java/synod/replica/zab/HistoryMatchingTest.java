@@ -47,7 +47,7 @@ final class HistoryMatchingTest {
     }
 
     private static boolean follows(EpochLineage learner, EpochLineage leader) throws MalformedBytesException {
-        return server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0, () -> {});
+        return server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0, () -> true);
     }
 
     @Test
@@ -60,7 +60,7 @@ final class HistoryMatchingTest {
 
     @Test
     void unknownEpochsAreNoDisagreement() throws MalformedBytesException {
-        assertThat(server(lineage(1, 3, 5, 0)).admitsSync(LEADER, DIFF, 0, () -> {}))
+        assertThat(server(lineage(1, 3, 5, 0)).admitsSync(LEADER, DIFF, 0, () -> true))
                 .isTrue();
         assertThat(follows(new EpochLineage(), lineage(1, 3, 5, 0))).isTrue();
         assertThat(follows(lineage(1, 3, 5, 0), new EpochLineage())).isTrue();
@@ -71,7 +71,7 @@ final class HistoryMatchingTest {
     @Test
     void aRefusedLeaderGetsNoVoteForSomeTime() throws MalformedBytesException {
         HistoryMatching learner = server(lineage(1, 1, 5, 0));
-        learner.admitsSync(LEADER, server(lineage(1, 1, 5, 1)).withLineage(DIFF), 0, () -> {});
+        learner.admitsSync(LEADER, server(lineage(1, 1, 5, 1)).withLineage(DIFF), 0, () -> true);
         ElectionVote vote = new ElectionVote(LEADER.value(), 0, 1, 1);
 
         assertThat(learner.refused()).containsExactly(LEADER);
@@ -94,7 +94,7 @@ final class HistoryMatchingTest {
 
     private static boolean outranks(EpochLineage learner, EpochLineage leader) throws MalformedBytesException {
         AtomicBoolean hasAdopted = new AtomicBoolean();
-        server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0, () -> hasAdopted.set(true));
+        server(learner).admitsSync(LEADER, server(leader).withLineage(DIFF), 0, () -> !hasAdopted.getAndSet(true));
         return hasAdopted.get();
     }
 

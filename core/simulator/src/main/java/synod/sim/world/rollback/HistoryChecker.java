@@ -129,8 +129,12 @@ final class HistoryChecker {
      * quorum still has that write in its trees.
      */
     void onEstablished(SimServer leader) {
+        boolean isLate = of(leader).servedAt <= restoredAt;
         for (WatchedServer other : servers) {
-            if (other.server != leader && other.server.isServing() && other.disk.acceptedRound <= restoredEpoch) {
+            if (isLate
+                    && other.server != leader
+                    && other.server.isServing()
+                    && other.disk.acceptedRound <= restoredEpoch) {
                 other.outrankedAt = world.now();
             }
         }

@@ -36,8 +36,9 @@ final class WatchedServer {
     long campaignedAt = NEVER;
     long ledAt = NEVER;
     long notServingAt;
+    long servedAt = NEVER;
 
-    /** The last election of ZAB in which an abandoned epoch could outrank the one that this server had. */
+    /** The last election of ZAB that a late server has won, if its abandoned epoch could outrank the one of this server. */
     long outrankedAt = NEVER;
 
     boolean isInDoubt;
@@ -97,6 +98,7 @@ final class WatchedServer {
     void onState(Node node, long now) {
         Status status = node.status();
         notServingAt = status.serving() ? notServingAt : now;
+        servedAt = status.serving() ? now : servedAt;
         disk.hasPromises |= server.usesZab() ? status.serving() : status.voting();
         if (server.usesZab()) {
             disk.acceptedRound = status.round();
