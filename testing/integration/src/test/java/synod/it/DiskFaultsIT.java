@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.audit.Load;
 import synod.it.cluster.Backup;
+import synod.it.cluster.Clients;
 import synod.server.process.ExitCode;
 import synod.testkit.Await;
 import synod.testkit.Cluster;
@@ -28,6 +32,8 @@ class DiskFaultsIT {
     private static final int TICK_MILLIS = 1_000;
     private static final int BEFORE = 100;
     private static final int AFTER = 10;
+    private static final int FILLER_BYTES = 200_000;
+    private static final String FULL_JOURNAL = "cannot write journal, disk full";
 
     private static ServerProcess victim(Cluster cluster, int number) {
         return number % 2 == 0 ? cluster.awaitLeader() : cluster.awaitFollower();
@@ -38,8 +44,19 @@ class DiskFaultsIT {
                 .anyMatch(server -> server.ask("mntr").orElse("").contains("zk_synced_followers\t" + count + "\n"));
     }
 
-    private static void await(String what, java.util.concurrent.Callable<Boolean> condition) {
+    private static void await(String what, Callable<Boolean> condition) {
         Await.await(what).pollInterval(Duration.ofMillis(50)).until(condition);
+    }
+
+    /** The journal has taken its space in advance, and small writes would need minutes to use it up. */
+    private static void fillUntil(ZooKeeper client, String what, Callable<Boolean> condition) {
+        Semaphore idle = new Semaphore(1);
+        await(what, () -> {
+            if (idle.tryAcquire()) {
+                client.setData("/", new byte[FILLER_BYTES], -1, (code, path, context, stat) -> idle.release(), null);
+            }
+            return condition.call();
+        });
     }
 
     /** After an error, the server must not use the file again and must not acknowledge any write. */
@@ -101,16 +118,21 @@ class DiskFaultsIT {
 
     /** Only the server with the full disk stops writing. It continues when there is free space. */
     @Test
+    @SuppressWarnings("try") // ZooKeeper.close declares InterruptedException, which the test passes on.
     void aServerWithAFullDiskWaitsForSpace() throws Exception {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         try (Cluster cluster = startWithHttp(ports);
-                Load load = Load.start(cluster, 13)) {
+                Load load = Load.start(cluster, 13);
+                ZooKeeper filler = Clients.connect(cluster.connectString(), Cluster.SESSION_MILLIS, event -> {})) {
             for (int i = 0; i < 2; i++) {
                 load.awaitAcknowledged(BEFORE);
                 ServerProcess victim = victim(cluster, i);
-                long logged = victim.countInLog("disk full");
+                long logged = victim.countInLog(FULL_JOURNAL);
                 victim.inject("full");
-                await("server " + victim.id() + " logs the full disk", () -> victim.countInLog("disk full") > logged);
+                fillUntil(
+                        filler,
+                        "server " + victim.id() + " logs the full disk",
+                        () -> victim.countInLog(FULL_JOURNAL) > logged);
                 load.awaitAcknowledged(AFTER);
                 await("the leader counts on one follower", () -> hasSyncedFollowers(cluster, 1));
                 assertThat(victim.ask("mntr").orElseThrow()).doesNotContain("zk_synod_votes\t1");
@@ -121,15 +143,13 @@ class DiskFaultsIT {
             }
             load.awaitAcknowledged(BEFORE);
             List<Long> logged = cluster.servers().stream()
-                    .map(server -> server.countInLog("cannot write journal, disk full"))
+                    .map(server -> server.countInLog(FULL_JOURNAL))
                     .toList();
             cluster.servers().forEach(server -> server.inject("full"));
-            await("two servers cannot write their journals", () -> {
+            fillUntil(filler, "two servers cannot write their journals", () -> {
                 int full = 0;
                 for (int i = 0; i < logged.size(); i++) {
-                    full += cluster.servers().get(i).countInLog("cannot write journal, disk full") > logged.get(i)
-                            ? 1
-                            : 0;
+                    full += cluster.servers().get(i).countInLog(FULL_JOURNAL) > logged.get(i) ? 1 : 0;
                 }
                 return full >= 2;
             });
