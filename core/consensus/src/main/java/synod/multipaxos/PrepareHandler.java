@@ -75,10 +75,16 @@ final class PrepareHandler {
     /**
      * Answers whether this replica would promise the ballot. Changes no durable state.
      *
+     * @param own the ballot for which this replica is asking; {@link Ballot#ZERO} for none
      * @return true if this replica has agreed, and delays its own election for the sender
      */
     boolean onPreVote(
-            long now, NodeId from, Message.PreVote message, boolean isLeader, Effects<Message, Record, Value> out) {
+            long now,
+            NodeId from,
+            Message.PreVote message,
+            boolean isLeader,
+            Ballot own,
+            Effects<Message, Record, Value> out) {
         // The sender may know a newer membership, or lack it.
         learner.onKnownChosen(message.chosenUpTo());
         if (message.chosenUpTo() < members.slot()) {
@@ -96,7 +102,8 @@ final class PrepareHandler {
             long waitNanos = acceptor.waitNanos(now, from, Ballot.ZERO);
             // Safe before the disk: the answer is not a promise.
             out.sendAhead(from, new Message.PreVoteReply(message.ballot(), waitNanos));
-            return detector.onOtherCandidate(now, waitNanos);
+            // This replica gives way only once, so it saves that for a higher ballot.
+            return message.ballot().isAbove(own) && detector.onOtherCandidate(now, waitNanos);
         }
         return false;
     }

@@ -94,6 +94,13 @@ final class TestReplica {
 
     /** Makes the core start an election, with the agreement of voter 2. Returns the ballot. */
     Ballot campaign() {
+        Ballot ballot = beginPreVote();
+        receive(2, new Message.PreVoteReply(ballot, 0));
+        return ballot;
+    }
+
+    /** Lets the timeout of the core end. Returns the ballot for which it asks. */
+    Ballot beginPreVote() {
         Ballot asked = null;
         // The core ignores the first tick if it is late.
         for (int tick = 0; tick < 2 && asked == null; tick++) {
@@ -104,9 +111,7 @@ final class TestReplica {
                 }
             }
         }
-        Ballot ballot = java.util.Objects.requireNonNull(asked);
-        receive(2, new Message.PreVoteReply(ballot, 0));
-        return ballot;
+        return java.util.Objects.requireNonNull(asked);
     }
 
     /**
