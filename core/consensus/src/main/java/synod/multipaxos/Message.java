@@ -527,7 +527,7 @@ public sealed interface Message {
     /**
      * The sender has lost its promises and starts a new generation.
      *
-     * @param generation higher than every generation in which the sender can have voted
+     * @param generation higher than every generation in which the sender can have voted, unless the sender writes back the highest one first
      */
     record NewGeneration(long generation) implements Message {
         @Override

@@ -27,8 +27,14 @@ final class Recovery {
     private final VoteFilter filter;
     private final long membershipSlot;
 
-    /** The new generation; 0 until it is chosen. */
+    /** The generation that this voter announces; 0 until it is chosen. */
     private long generation;
+
+    /** True while {@link #generation} is that of an earlier attempt, which too few voters are known to have. */
+    private boolean isWritingBack;
+
+    /** All voters that have answered know this generation of this voter, or a higher one. */
+    private long widelyKnown = Long.MAX_VALUE;
 
     /** The voters that have answered the current question. */
     private long answered;
@@ -122,6 +128,7 @@ final class Recovery {
         }
         if (admit(from, reply.generations(), out)) {
             answered |= members.bit(from);
+            widelyKnown = Math.min(widelyKnown, reply.generations().of(members.self()));
             if (isEnough(answered)) {
                 startGeneration(now, out);
             }
@@ -138,21 +145,28 @@ final class Recovery {
         return true;
     }
 
-    /** Chooses a generation above all that are known, and announces it. */
+    /**
+     * Announces a generation above all that are known, once enough voters have the highest one. Otherwise unfinished attempts could
+     * climb above the generation of the next disk, which would then count as replaced.
+     */
     private void startGeneration(long now, Effects<Message, Record, Value> out) {
-        generation = known.of(members.self()) + 1;
-        known = known.with(members.self(), generation);
+        generation = known.of(members.self());
+        isWritingBack = widelyKnown < generation;
         answered = 0;
         promised = Ballot.ZERO;
         floor = 0;
-        identityStore.save(identityStore.identity().withGenerations(known), out);
-        out.note(new ConsensusNote.Recovering(generation));
+        if (!isWritingBack) {
+            generation++;
+            known = known.with(members.self(), generation);
+            identityStore.save(identityStore.identity().withGenerations(known), out);
+            out.note(new ConsensusNote.Recovering(generation));
+        }
         nextAskAt = now;
         onTick(now, out);
     }
 
     /** Handles the state of a voter that has written down the new generation. */
-    void onGenerationReply(NodeId from, Message.GenerationReply reply, Effects<Message, Record, Value> out) {
+    void onGenerationReply(long now, NodeId from, Message.GenerationReply reply, Effects<Message, Record, Value> out) {
         if (reply.generation() != generation || isFloorKnown) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
             return;
@@ -165,7 +179,10 @@ final class Recovery {
         promised = reply.promised().isAbove(promised) ? reply.promised() : promised;
         floor = Math.max(floor, Math.max(reply.lastAccepted(), reply.chosenUpTo()));
         answered |= members.bit(from);
-        if (isEnough(answered)) {
+        if (isEnough(answered) && isWritingBack) {
+            widelyKnown = generation;
+            startGeneration(now, out);
+        } else if (isEnough(answered)) {
             isFloorKnown = true;
             learner.onKnownChosen(floor);
             if (mustLead()) {

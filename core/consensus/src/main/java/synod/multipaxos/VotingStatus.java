@@ -335,7 +335,7 @@ final class VotingStatus {
             case BOOTSTRAP_DONE -> onBootstrapDone(now, from, (Message.BootstrapDone) message, out);
             case IDENTITY_REQUEST -> onIdentityRequest(from, (Message.IdentityRequest) message, out);
             case IDENTITY_REPLY -> onIdentityReply(now, from, (Message.IdentityReply) message, out);
-            case GENERATION_REPLY -> onGenerationReply(from, (Message.GenerationReply) message, out);
+            case GENERATION_REPLY -> onGenerationReply(now, from, (Message.GenerationReply) message, out);
             case NEW_GENERATION -> {
                 return onNewGeneration(from, (Message.NewGeneration) message, out);
             }
@@ -484,13 +484,14 @@ final class VotingStatus {
         return true;
     }
 
-    private void onGenerationReply(NodeId from, Message.GenerationReply message, Effects<Message, Record, Value> out) {
+    private void onGenerationReply(
+            long now, NodeId from, Message.GenerationReply message, Effects<Message, Record, Value> out) {
         if (recovery == null) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         } else if (!members.isVoter(from)) {
             out.note(Ignored.of(IgnoreReason.NOT_A_VOTER));
         } else {
-            recovery.onGenerationReply(from, message, out);
+            recovery.onGenerationReply(now, from, message, out);
         }
     }
 }

@@ -32,6 +32,13 @@ class RecoveryTest {
         return new Message.GenerationReply(1, promised, lastAccepted, chosenUpTo, FIRST);
     }
 
+    /** Lets both peers store a generation, and returns the effects of the last answer. */
+    private static List<Object> confirm(TestReplica replica, long generation) {
+        Message reply = new Message.GenerationReply(generation, Ballot.ZERO, 0, 0, NONE.with(NodeId.of(1), generation));
+        assertThat(replica.receive(2, reply)).isEmpty();
+        return replica.receive(3, reply);
+    }
+
     /** The journal was trimmed below slot 3, and then the snapshots were lost. This voter may have helped to choose slots 1 and 2. */
     @Test
     void promisesNothingForSlotsThatWereLostWithTheSnapshots() {
@@ -85,6 +92,8 @@ class RecoveryTest {
                 .isEmpty();
         NodeNumbers fifth = NONE.with(NodeId.of(1), 5);
         assertThat(replica.receive(3, identityReply(NONE)))
+                .containsExactly(new Sent(2, new Message.NewGeneration(4)), new Sent(3, new Message.NewGeneration(4)));
+        assertThat(confirm(replica, 4))
                 .containsExactly(
                         new Persisted(new Record.Identified(
                                 withNewDiskId(replica).withVoting(false).withGenerations(fifth))),
@@ -127,6 +136,8 @@ class RecoveryTest {
         replica.receive(3, identityReply(NONE));
         assertThat(TestReplica.messages(
                         Message.NewGeneration.class, replica.receive(3, identityReply(NONE.with(NodeId.of(1), 3)))))
+                .containsOnly(new Message.NewGeneration(3));
+        assertThat(TestReplica.messages(Message.NewGeneration.class, confirm(replica, 3)))
                 .containsExactly(new Message.NewGeneration(4), new Message.NewGeneration(4));
         replica.receive(2, generationReply(ballot(6, 2), 0, 0));
         assertThat(replica.notes()).contains(Ignored.of(IgnoreReason.STALE_ANSWER));
@@ -152,7 +163,19 @@ class RecoveryTest {
         assertThat(replica.core.isVoting()).isFalse();
         replica.receive(2, identityReply(NONE));
         assertThat(TestReplica.messages(Message.NewGeneration.class, replica.receive(3, identityReply(NONE))))
+                .as("the next disk might choose 1, so 2 must not be on its way")
+                .containsOnly(new Message.NewGeneration(1));
+        assertThat(TestReplica.messages(Message.NewGeneration.class, confirm(replica, 1)))
                 .contains(new Message.NewGeneration(2));
+        assertThat(replica.core.isVoting()).isFalse();
+    }
+
+    @Test
+    void aGenerationThatAllAnswersKnowNeedsNoWriteBack() {
+        TestReplica replica = withLostPromises();
+        replica.receive(2, identityReply(FIRST));
+        assertThat(TestReplica.messages(Message.NewGeneration.class, replica.receive(3, identityReply(FIRST))))
+                .containsOnly(new Message.NewGeneration(2));
     }
 
     @Test

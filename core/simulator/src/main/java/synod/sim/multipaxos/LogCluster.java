@@ -255,6 +255,15 @@ final class LogCluster {
         }
     }
 
+    /** A recovery is too short for random crashes to meet it often. */
+    void onRecovering(LogNode node, long generation) {
+        memberships().onRecovering(node, generation);
+        boolean mayCrash = !isCalm && (plan.has(FaultKind.KILL) || plan.has(FaultKind.POWER_LOSS));
+        if (generation > 0 && mayCrash && moments.nextInt(3) == 0) {
+            node.endAtEffect(moments.nextInt(12));
+        }
+    }
+
     void onCrash(ClusterNode node, int incarnation) {
         boolean isPowerLoss = plan.has(FaultKind.POWER_LOSS) && (!plan.has(FaultKind.KILL) || moments.nextBoolean());
         faults.add(isPowerLoss ? FaultKind.POWER_LOSS : FaultKind.KILL);

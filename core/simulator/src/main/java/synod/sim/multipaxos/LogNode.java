@@ -397,6 +397,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
                 cluster.memberships().onComplete(this, slot);
                 cluster.onMembershipComplete(slot, core().membership());
             }
+            case RECOVERING -> cluster.onRecovering(this, ((ConsensusNote.Recovering) note).generation());
             case RECOVERED -> cluster.memberships().onRecovered(this, ((ConsensusNote.Recovered) note).generation());
             case PROMISES_LOST, VALUE_LOST ->
                 throw new LogViolationException("n" + number + " stops although a quorum has intact copies: " + note);
@@ -411,7 +412,6 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
                     TRANSFER_FAILED,
                     SLOT_REPAIRED,
                     ENSEMBLE_FORMED,
-                    RECOVERING,
                     MEMBERSHIP_CHANGED,
                     MEMBERSHIP_CHANGE_REFUSED -> {}
         }

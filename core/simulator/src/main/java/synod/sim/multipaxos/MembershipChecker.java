@@ -41,6 +41,9 @@ final class MembershipChecker {
     /** The voters that have written down each generation. */
     private final Map<Generation, Set<NodeId>> witnesses = new HashMap<>();
 
+    /** The voters that have named each generation as the newest one. */
+    private final Map<Generation, Set<NodeId>> reporters = new HashMap<>();
+
     MembershipChecker(VoteLedger ledger, ChangeMode mode) {
         this.mode = mode;
         this.ledger = ledger;
@@ -64,6 +67,11 @@ final class MembershipChecker {
             case HEARTBEAT_ACK -> {
                 Message.HeartbeatAck ack = (Message.HeartbeatAck) message;
                 learnt.merge(ack.diskId(), ack.chosenUpTo(), Math::max);
+            }
+            case IDENTITY_REPLY -> {
+                Generation generation = new Generation(
+                        to, ((Message.IdentityReply) message).generations().of(to));
+                reporters.computeIfAbsent(generation, key -> new TreeSet<>()).add(node.id);
             }
             case GENERATION_REPLY -> {
                 Generation generation = new Generation(to, ((Message.GenerationReply) message).generation());
@@ -90,7 +98,6 @@ final class MembershipChecker {
                     BOOTSTRAP_REPLY,
                     BOOTSTRAP_DONE,
                     IDENTITY_REQUEST,
-                    IDENTITY_REPLY,
                     NEW_GENERATION,
                     MEMBERSHIP_STORED,
                     WRITTEN,
@@ -142,6 +149,21 @@ final class MembershipChecker {
                 new Generation(node.id, node.core().identity().generations().of(node.id));
         int first = disks.computeIfAbsent(generation, key -> node.diskNumber());
         require(first == node.diskNumber(), "MC9", node, "votes with the generation of another disk");
+    }
+
+    /** Checks that enough voters know the previous generation. Otherwise a later disk could choose a lower one than this. */
+    void onRecovering(LogNode node, long generation) {
+        if (generation > 0) {
+            Generation previous = new Generation(node.id, generation - 1);
+            Set<NodeId> informed = new TreeSet<>(reporters.getOrDefault(previous, Set.of()));
+            informed.addAll(witnesses.getOrDefault(previous, Set.of()));
+            VoteLedger.Voters voters = knownVotersOf(node);
+            require(
+                    2 * count(voters, informed) > voters.nodes().size() - 1,
+                    "MC9",
+                    node,
+                    "goes beyond a generation that too few voters know");
+        }
     }
 
     /** Checks that more than half of the other newest voters know the generation of a recovered voter. */
