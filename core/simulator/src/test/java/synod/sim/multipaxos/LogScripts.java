@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.multipaxos.Event;
+import synod.multipaxos.MultiPaxos;
 
 /** Rare situations of the log. Each script returns the first error, or null. */
 public final class LogScripts {
@@ -18,6 +19,19 @@ public final class LogScripts {
             log.connect(1, 3);
             log.node(1).resume();
             log.settle();
+        });
+    }
+
+    /** A voter has missed a change, and elects the leader before it has stored that. The next change is requested at once (MC3). */
+    public static @Nullable String changeRightAfterChange(long seed) {
+        return ScriptedLog.run(3, seed, log -> {
+            MultiPaxos leader = log.node(1).core();
+            log.isolate(2);
+            log.input(1, log.changeTo(1, 2));
+            log.await("the change is chosen", () -> !leader.isLeading());
+            log.heal();
+            log.await("the new voters have elected the leader", leader::isLeading);
+            log.input(1, log.changeTo(1));
         });
     }
 

@@ -479,4 +479,16 @@ public final class Hunt {
     public static @Nullable String tornVote(long seed) {
         return DiskScripts.tornVote(seed);
     }
+
+    public static @Nullable String changeRightAfterChange(long seed) {
+        return LogScripts.changeRightAfterChange(seed);
+    }
+
+    public static @Nullable String burstAboveRequestMemory(long seed) {
+        return ClientScripts.burstAboveRequestMemory(seed);
+    }
+
+    public static @Nullable String expiryChosenAfterElection(long seed) {
+        return ClientScripts.expiryChosenAfterElection(seed);
+    }
 }

@@ -55,11 +55,12 @@ final class LoopPlantedBugTest {
                         "add(connection, -connection.requestBytes);",
                         ""),
                 PlantedBug.of(
-                        "a connection that waits for memory is not read again",
-                        "after the election of a new leader",
-                        "RequestMemory",
-                        "        resumed.forEach(paused::remove);\n        resumed.forEach(connection -> connection.waitForMemory(false));",
-                        ""),
+                                "a connection that waits for memory is not read again",
+                                "replies to the whole burst",
+                                "RequestMemory",
+                                "        resumed.forEach(paused::remove);\n        resumed.forEach(connection -> connection.waitForMemory(false));",
+                                "")
+                        .inScript("burstAboveRequestMemory"),
                 PlantedBug.of(
                         "a request overtakes those in the throttle",
                         FrameOrder.RULE,

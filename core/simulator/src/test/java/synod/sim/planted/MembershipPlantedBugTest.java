@@ -37,11 +37,12 @@ final class MembershipPlantedBugTest {
                         "                isMembershipProposed = true;\n                break;\n",
                         ""),
                 bug(
-                        "MC3 a second change begins before the first is complete",
-                        "MC3:",
-                        "multipaxos.Leader",
-                        "!hasRoom() || !isMembershipStored()",
-                        "!hasRoom()"),
+                                "MC3 a second change begins before the first is complete",
+                                "MC3:",
+                                "multipaxos.Leader",
+                                "!hasRoom() || !isMembershipStored()",
+                                "!hasRoom()")
+                        .inScript("changeRightAfterChange"),
                 bug(
                         "MC4 a leader needs no promises of the new voters",
                         "MC4:",

@@ -124,7 +124,8 @@ final class ReplicaPlantedBugTest {
                                 "SessionClosing",
                                 "        if (in.readLong() == turn.leadership()) {",
                                 "        if (in.readLong() >= 0) {")
-                        .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {"),
+                        .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {")
+                        .inScript("expiryChosenAfterElection"),
                 PlantedBug.of(
                         "a sync is answered by whoever is asked",
                         "linearizability",
