@@ -222,7 +222,7 @@ class SiteLocksIT {
             Path data = voter.folder().resolve("data");
             String cost =
                     catchThrowable(() -> DetachCommand.detach(data, data, null)).getMessage();
-            DetachCommand.detach(data, data, String.valueOf(cost).replaceFirst("(?s).*--apply ", ""));
+            DetachCommand.detach(data, data, String.valueOf(cost).replaceFirst("(?s).*--apply (\\w+).*", "$1"));
             cluster.list(voter);
             voter.start();
 
