@@ -87,8 +87,10 @@ final class MirrorChecker {
             longestCommandBytes =
                     Math.max(longestCommandBytes, fenced.registry().length());
         } else if (message instanceof MirrorMessage.Chunk sent) {
+            ByteWriter sessions = new ByteWriter(128);
+            sent.chunk().sessions().write(sessions);
             int bytes = sent.chunk().rows().stream().mapToInt(ZnodeRow::bytes).sum();
-            longestCommandBytes = Math.max(longestCommandBytes, bytes);
+            longestCommandBytes = Math.max(longestCommandBytes, bytes + sessions.length());
         } else if (comparesStates && message instanceof MirrorMessage.Batch sent) {
             for (ChangeEntry entry : sent.batch().entries()) {
                 int bytes = ChangeBatch.of(sent.batch().from(), entry.position(), List.of(entry))

@@ -14,6 +14,8 @@ import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.ShippingStatus;
+import synod.sim.world.ClientConnection;
+import synod.sim.world.ClientRoute;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -27,6 +29,8 @@ import synod.sim.world.WorldSettings;
 public final class MirrorWorkload implements Workload {
 
     private static final long PATIENCE_NANOS = 180 * SECOND;
+    static final int IDLE_SESSIONS = 200;
+    private static final int IDLE_SESSION_MILLIS = 10_000;
 
     private final Sites sites;
     private final SplittableRandom random;
@@ -75,6 +79,19 @@ public final class MirrorWorkload implements Workload {
         clients = new MirrorClients(sites, plan);
         operator = new MirrorOperator(sites, plan, clients);
         operator.begin();
+        // Other workloads size the memory of a server for their own sessions.
+        if (!plan.isShared() && random.nextInt(8) == 0) {
+            openIdleSessions(world);
+        }
+    }
+
+    /** The last chunk of a copy carries all sessions, so these make it much longer than any other command. */
+    static void openIdleSessions(World world) {
+        for (int i = 0; i < IDLE_SESSIONS; i++) {
+            ClientRoute route = ClientRoute.delayed(world.timeline(), () -> Sites.MILLISECOND);
+            new ClientConnection(world, () -> IDLE_SESSION_MILLIS, route)
+                    .connect(world.nodes().get(i % world.nodes().size()));
+        }
     }
 
     private void addSite(World world) {

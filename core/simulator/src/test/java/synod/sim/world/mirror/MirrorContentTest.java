@@ -302,4 +302,18 @@ final class MirrorContentTest {
         pair.set("/app/shared", "later");
         pair.awaitEqual();
     }
+
+    @Test
+    void copyCarriesMoreSessionsThanTheLogHasRoomFor() {
+        SitePair pair = new SitePair(1, 1);
+        MirrorWorkload.openIdleSessions(pair.source.world);
+        pair.sites.await(
+                "all sessions are open",
+                () -> pair.source.leader().replica().sessions().ids().length >= MirrorWorkload.IDLE_SESSIONS);
+
+        pair.follow(SitePair.WHOLE);
+
+        assertThat(pair.mirror.leader().replica().sessions().ids())
+                .hasSizeGreaterThanOrEqualTo(MirrorWorkload.IDLE_SESSIONS);
+    }
 }
