@@ -35,8 +35,14 @@ class DifferentialIT {
     private static final int LENGTH = 400;
     private static final String SCENES = System.getProperty("synod.it.scenes", "");
 
-    /** Disables the events that only Synod sends after a reconnect. {@code MissedEventsIT} tests them. */
-    static final List<String> AS_THE_REFERENCE = List.of("synod.keptChanges=0");
+    /** Each server would remove empty containers at its own times, which changes zxids in the middle of a scene. */
+    private static final String NO_CONTAINER_CHECKS = "znode.container.checkIntervalMs=86400000";
+
+    /** Also disables the events that only Synod sends after a reconnect. {@code MissedEventsIT} tests them. */
+    static final List<String> AS_THE_REFERENCE = List.of(NO_CONTAINER_CHECKS, "synod.keptChanges=0");
+
+    /** ZooKeeper reads this setting only as a system property. */
+    static final List<String> REFERENCE_OPTIONS = List.of("-D" + NO_CONTAINER_CHECKS);
 
     private static final List<String> EXTENDED =
             List.of("-Dzookeeper.extendedTypesEnabled=true", "-Dzookeeper.enforceQuota=true");
@@ -95,6 +101,7 @@ class DifferentialIT {
 
     private Cluster reference(List<String> javaOptions) {
         Cluster cluster = Cluster.prepare(new Shape(Product.APACHE, shape.size()), List.of());
+        cluster.servers().forEach(server -> server.addJavaOptions(REFERENCE_OPTIONS));
         cluster.servers().forEach(server -> server.addJavaOptions(javaOptions));
         return cluster.useApacheRelease(release).startAndWait();
     }

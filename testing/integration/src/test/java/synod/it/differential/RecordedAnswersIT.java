@@ -50,7 +50,8 @@ class RecordedAnswersIT {
     @Test
     @Tag("full")
     void apacheAnswersAsRecorded() throws IOException {
-        try (Cluster apache = Cluster.start(new Shape(Product.APACHE, 1), 500, List.of())) {
+        try (Cluster apache =
+                Cluster.start(new Shape(Product.APACHE, 1), 500, List.of(), DifferentialIT.REFERENCE_OPTIONS)) {
             String text = Recording.of(apache, SCENES).text(SCENES);
             if (Boolean.getBoolean("synod.rewrite")) {
                 Files.createDirectories(Recording.FILE.getParent());
