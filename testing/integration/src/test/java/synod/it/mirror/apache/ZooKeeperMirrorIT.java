@@ -6,6 +6,7 @@ import static synod.it.mirror.apache.OldEnsembles.bytes;
 import static synod.testkit.Await.await;
 
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -321,8 +322,12 @@ class ZooKeeperMirrorIT {
         assertThat(accepted.getSessionId()).isEqualTo(session);
         assertThat(accepted.getPasswd()).isNotEqualTo(old);
         server.inject("wall 30000");
-        await().until(() -> attach(server, session, old).getTimeOut() == 0);
-        assertThat(attach(server, session, accepted.getPasswd()).getSessionId()).isEqualTo(session);
+        // The jump looks like a suspension, after which a server may close a connection without an answer. Clients then
+        // try again.
+        await().ignoreException(EOFException.class)
+                .until(() -> attach(server, session, old).getTimeOut() == 0);
+        await().ignoreException(EOFException.class)
+                .until(() -> attach(server, session, accepted.getPasswd()).getSessionId() == session);
     }
 
     /** Starts a server of version 3.4 with the data that Synod has now. */
