@@ -682,7 +682,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{coverage.agent} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
+            <argLine>@{coverage.agent} -Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
