@@ -17,6 +17,9 @@ public interface PortHost {
     /** Closes a connection at once, and logs the reason. */
     void closeForMemory(long connection, String reason);
 
+    /** Logs that a request of this length has waited for memory for about a second. */
+    void reportWaitForMemory(long connection, int length);
+
     /** Runs a task on the event loop after a delay. */
     void runAfter(int millis, Runnable task);
 

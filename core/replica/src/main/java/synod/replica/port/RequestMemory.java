@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large frame reserves its whole length before the gateway reads on. Otherwise many half frames could fill the memory, and
  * none could be completed. A large compressed block reserves its plain length in the same way.
+ *
+ * <p>On a slow link, a long frame holds its reservation for many seconds. Medium frames therefore overtake the long ones, and can
+ * exceed the limit by a quarter.
  */
 public final class RequestMemory {
     /**
@@ -44,6 +47,9 @@ public final class RequestMemory {
     /** A connection without requests may take memory until its address has this multiple of the free memory. */
     private static final int FIRST_REQUEST_FACTOR = 3;
 
+    /** A medium frame has at most this multiple of a small one, so that it holds its reservation only briefly on a slow link too. */
+    private static final int MEDIUM_FACTOR = 8;
+
     private static final int CHECK_MILLIS = 250;
 
     /** A reservation ends after this many checks in which its frame has not grown. A pause of the server counts as one. */
@@ -61,8 +67,12 @@ public final class RequestMemory {
         }
     }
 
-    /** A frame that waits for a reservation. */
-    private record Wait(int length, long ticket) {}
+    /**
+     * A frame that waits for a reservation.
+     *
+     * @param checksBefore the value of {@link #checks} when the wait began
+     */
+    private record Wait(int length, long ticket, long checksBefore) {}
 
     private final long limit;
     private final long lastLimit;
@@ -70,6 +80,10 @@ public final class RequestMemory {
     /** An address that has this much memory already leaves as much for the frame of another one. */
     private final long spareBytes;
 
+    /** Requests up to this total never keep a long frame out, and long frames that still arrive never keep them out. */
+    private final long floorBytes;
+
+    private final long mediumBytes;
     private final int smallBytes;
     private final PortHost host;
     private final Map<LimitedConnection, Reservation> reserved = new LinkedHashMap<>();
@@ -95,6 +109,9 @@ public final class RequestMemory {
     /** Orders the beginnings of waits and of reservations. */
     private long tickets;
 
+    /** The number of checks during which frames have waited. */
+    private long checks;
+
     private boolean isChanged;
     private boolean isCheckScheduled;
 
@@ -103,6 +120,8 @@ public final class RequestMemory {
         this.lastLimit = 2 * limit + sizes.maxFrameBytes();
         this.spareBytes = Math.min(sizes.maxFrameBytes(), limit / 3);
         this.smallBytes = sizes.smallBytes();
+        this.floorBytes = limit / 4;
+        this.mediumBytes = Math.min((long) MEDIUM_FACTOR * smallBytes, floorBytes);
         this.host = host;
     }
 
@@ -206,7 +225,11 @@ public final class RequestMemory {
         paused.remove(connection);
         setPartial(connection, arrived);
         Wait earlier = waiting.get(connection);
-        waiting.put(connection, new Wait(length, earlier == null ? ++tickets : earlier.ticket));
+        waiting.put(
+                connection,
+                earlier == null
+                        ? new Wait(length, ++tickets, checks)
+                        : new Wait(length, earlier.ticket, earlier.checksBefore));
         reserve();
         if (waiting.containsKey(connection)) {
             connection.waitForMemory(true);
@@ -245,20 +268,50 @@ public final class RequestMemory {
                 continue;
             }
             // A frame may be longer than the whole limit.
-            if (activeBytes + length > limit && activeBytes > limit / 4) {
+            if (activeBytes + length > limit && activeBytes > floorBytes) {
                 isShort = true;
                 break;
             }
-            waiting.remove(connection);
             connection.addressMemory.lastTicket = ++tickets;
-            Reservation made = new Reservation(length);
-            made.arrived = connection.partialBytes;
-            setPartial(connection, 0);
-            reserved.put(connection, made);
-            add(connection, length);
+            grant(connection, length);
             resumed.add(connection);
         }
+        if (!waiting.isEmpty()) {
+            overtakers().forEach((connection, length) -> {
+                grant(connection, length);
+                resumed.add(connection);
+            });
+        }
         resumed.forEach(connection -> connection.waitForMemory(false));
+    }
+
+    private void grant(LimitedConnection connection, int length) {
+        waiting.remove(connection);
+        Reservation made = new Reservation(length);
+        made.arrived = connection.partialBytes;
+        setPartial(connection, 0);
+        reserved.put(connection, made);
+        add(connection, length);
+    }
+
+    /** Returns the lengths of the oldest medium frames that fit into {@link #floorBytes}, if long reservations do not count. */
+    private Map<LimitedConnection, Integer> overtakers() {
+        long room = floorBytes - activeBytes;
+        for (Reservation each : reserved.values()) {
+            room += each.length > mediumBytes ? each.length : 0;
+        }
+        Map<LimitedConnection, Integer> lengths = new LinkedHashMap<>();
+        for (Map.Entry<LimitedConnection, Wait> each : waiting.entrySet()) {
+            int length = each.getValue().length;
+            if (length <= mediumBytes && !each.getKey().isPausedByReplica()) {
+                room -= length;
+                if (room < 0) {
+                    break;
+                }
+                lengths.put(each.getKey(), length);
+            }
+        }
+        return lengths;
     }
 
     /**
@@ -321,7 +374,17 @@ public final class RequestMemory {
                     "it has stopped in the middle of a large request while others wait for memory");
         }
         reserve();
+        reportLongWaits();
         scheduleCheck();
+    }
+
+    private void reportLongWaits() {
+        checks++;
+        waiting.forEach((connection, wait) -> {
+            if (checks - wait.checksBefore == STALLED_CHECKS && !connection.isPausedByReplica()) {
+                host.reportWaitForMemory(connection.number(), wait.length);
+            }
+        });
     }
 
     /** The last resort against very many connections that are each below their share. */

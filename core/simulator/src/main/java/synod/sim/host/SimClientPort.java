@@ -202,6 +202,11 @@ final class SimClientPort implements PortHost {
     }
 
     @Override
+    public void reportWaitForMemory(long connection, int length) {
+        server.owner.trace(server.id, "has no memory for " + length + " bytes of connection " + connection);
+    }
+
+    @Override
     public void runAfter(int millis, Runnable task) {
         process.after(millis * MILLISECOND, () -> process.whenAwake(task));
     }

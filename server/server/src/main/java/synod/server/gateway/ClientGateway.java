@@ -471,11 +471,22 @@ public final class ClientGateway implements Clients {
             ClientConnection connection = connections.find(number);
             if (connection != null) {
                 counters.onClosedForMemory();
-                String limit = ". Requests may use " + (settings.maxOutstandingBytes() >> 20)
-                        + " MiB, which follows from -Xmx";
-                warn("memory", "closed a connection from {}: {}", connection.address(), reason + limit);
+                warn("memory", "closed a connection from {}: {}", connection.address(), reason + memoryLimit());
                 connection.closeNow();
             }
+        }
+
+        @Override
+        public void reportWaitForMemory(long number, int length) {
+            ClientConnection connection = connections.find(number);
+            if (connection != null) {
+                String reason = "earlier requests leave no room for its " + length + " bytes";
+                warn("memory wait", "a request from {} waits: {}", connection.address(), reason + memoryLimit());
+            }
+        }
+
+        private String memoryLimit() {
+            return ". Requests may use " + (settings.maxOutstandingBytes() >> 10) + " KiB, which follows from -Xmx";
         }
 
         // Ignore the future: the task ends with the event loop.

@@ -1,0 +1,198 @@
+package synod.replica.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import synod.kernel.Bytes;
+
+/** Requests next to long ones that arrive slowly. */
+final class RequestMemoryTest {
+    private static final int MAX_FRAME = 1 << 20;
+    private static final int UPLOAD = 900_000;
+
+    private final List<Sender> senders = new ArrayList<>();
+    private final Queue<Runnable> timers = new ArrayDeque<>();
+    private final List<Long> reported = new ArrayList<>();
+    private RequestMemory memory;
+
+    private void limit(long bytes) {
+        memory = new RequestMemory(RequestMemory.Sizes.of(bytes, MAX_FRAME), new Host());
+    }
+
+    private Sender begin(AddressMemory address, int length) {
+        Sender sender = new Sender(address, length);
+        senders.add(sender);
+        memory.onRead(sender, length, 0);
+        return sender;
+    }
+
+    private Sender begin(int length) {
+        return begin(new AddressMemory(), length);
+    }
+
+    private void complete(Sender sender) {
+        assertThat(sender.waits).isFalse();
+        memory.onRequest(sender, sender.length);
+        memory.onAnswered(sender, sender.length);
+        memory.resume();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "850000, 1, true, 20000",
+        "850000, 1, false, 131072",
+        "13000000, 30, true, 20000",
+        "13000000, 30, false, 131072"
+    })
+    void shortRequestsOvertakeUploads(long limit, int uploads, boolean sharesAddress, int length) {
+        limit(limit);
+        AddressMemory shared = new AddressMemory();
+        for (int i = 0; i < uploads; i++) {
+            begin(sharesAddress ? shared : new AddressMemory(), UPLOAD);
+        }
+
+        assertThat(begin(shared, length).waits).isFalse();
+    }
+
+    @Test
+    void overtakersShareAQuarterOfTheLimitInOrder() {
+        limit(800_000);
+        begin(UPLOAD);
+        Sender first = begin(120_000);
+        Sender second = begin(120_000);
+        Sender third = begin(20_000);
+        assertThat(senders).filteredOn(sender -> sender.waits).containsExactly(second, third);
+
+        complete(first);
+
+        assertThat(senders).noneMatch(sender -> sender.waits);
+    }
+
+    @Test
+    void overtakersDoNotKeepTheNextUploadOut() {
+        limit(800_000);
+        Sender first = begin(UPLOAD);
+        Sender second = begin(UPLOAD);
+        for (int i = 0; i < 20; i++) {
+            begin(50_000);
+        }
+        assertThat(memory.bytes()).isEqualTo(UPLOAD + 200_000);
+
+        complete(first);
+
+        assertThat(second.waits).isFalse();
+    }
+
+    @Test
+    void reportsAWaitOfASecond() {
+        limit(800_000);
+        Sender upload = begin(UPLOAD);
+        Sender delayed = begin(UPLOAD);
+        for (int check = 1; check <= 4; check++) {
+            assertThat(reported).isEmpty();
+            memory.onRead(upload, UPLOAD, check * 20_000);
+            timers.remove().run();
+        }
+
+        assertThat(reported).containsExactly(delayed.number());
+    }
+
+    private final class Sender extends LimitedConnection {
+        final int length;
+        boolean waits;
+
+        Sender(AddressMemory address, int length) {
+            super(address);
+            this.length = length;
+        }
+
+        @Override
+        public long number() {
+            return senders.indexOf(this);
+        }
+
+        @Override
+        public void waitForMemory(boolean waits) {
+            this.waits = waits;
+        }
+
+        @Override
+        public boolean isPausedByReplica() {
+            return false;
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public boolean isSessionless() {
+            return false;
+        }
+
+        @Override
+        public long timeoutMillis() {
+            return 10_000;
+        }
+
+        @Override
+        public int outstanding() {
+            return 0;
+        }
+
+        @Override
+        public long outstandingBytesAbove(int threshold) {
+            return 0;
+        }
+
+        @Override
+        public void closeNow() {
+            throw new AssertionError("closed");
+        }
+    }
+
+    private final class Host implements PortHost {
+        @Override
+        public void pass(long connection, Bytes frame) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void passLate(long connection, Bytes frame) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void forEachConnection(Consumer<LimitedConnection> visitor) {
+            senders.forEach(visitor);
+        }
+
+        @Override
+        public void closeForMemory(long connection, String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public void reportWaitForMemory(long connection, int length) {
+            reported.add(connection);
+        }
+
+        @Override
+        public void runAfter(int millis, Runnable task) {
+            timers.add(task);
+        }
+
+        @Override
+        public double random() {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
