@@ -78,6 +78,16 @@ final class TreeScan {
         return List.copyOf(lists);
     }
 
+    /** Returns the memory of all visited znodes, after the last step; 0 if the walk has not summed it. */
+    long memoryBytes() {
+        return sizes == null
+                ? 0
+                : sizes.finish().stream()
+                        .mapToLong(LargestSubtrees.Size::memoryBytes)
+                        .max()
+                        .orElse(0);
+    }
+
     /** Returns the subtrees that have most of the memory, after the last step; none if the walk has not summed them. */
     List<LargestSubtrees.Size> subtrees() {
         return sizes == null ? List.of() : LargestSubtrees.foremost(sizes.finish(), NAMED_SUBTREES);

@@ -43,7 +43,7 @@ final class TreeSurvey {
      * The findings of a scan.
      *
      * @param subtrees none at the level {@code NORMAL}
-     * @param dataBytes the memory of all data at the end of the scan
+     * @param dataBytes the memory of all data at the end of the scan, but at least what the scan has visited
      */
     record Result(Level level, List<TreeScan.LongList> lists, List<LargestSubtrees.Size> subtrees, long dataBytes) {}
 
@@ -112,9 +112,9 @@ final class TreeSurvey {
         }
         isScanning = false;
         boolean isNew = level != latest.level();
-        // At the second feature level, the count of the log is below that of the subtrees for large values.
-        long dataBytes = Math.max(
-                present.figures().memory().data().bytes(), present.tree().memoryBytes());
+        // The count of the log is below that of the scan after deletes, and for large values at the second feature
+        // level.
+        long dataBytes = Math.max(present.figures().memory().data().bytes(), scan.memoryBytes());
         latest = new Result(level, scan.lists(), scan.subtrees(), dataBytes);
         if (isNew) {
             onNewLevel.run();

@@ -113,6 +113,15 @@ final class TreeScanTest {
     }
 
     @Test
+    void totalIncludesZnodesThatAreDeletedAfterTheirVisit() {
+        family("/app", 2, 100_000);
+        TreeScan scan = scan(1 << 20, true);
+        execute(new Request.Delete(Paths.of("/app/1000000"), -1));
+
+        assertThat(scan.subtrees().get(0).percentOf(scan.memoryBytes())).isEqualTo("100 %");
+    }
+
+    @Test
     @Tag("full")
     void eachStepIsShortAtAMillionZnodes() {
         family("/flat", 1_000_000, 0);
