@@ -58,8 +58,7 @@ record TakeoverFolder(Path path) {
         return new TakeoverFolder(
                 "root".equals(System.getProperty("user.name"))
                         ? Path.of("/etc/synod/takeover")
-                        : StateFolder.of(System.getenv("XDG_STATE_HOME"), System.getProperty("user.home"))
-                                .resolve("takeover"));
+                        : StateFolder.path().resolve("takeover"));
     }
 
     Path script() {

@@ -3,6 +3,7 @@ package synod.cli.shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +32,7 @@ final class ShellHistory extends DefaultHistory {
         return !words.isEmpty() && words.get(0).toLowerCase(Locale.ROOT).startsWith("addau");
     }
 
-    /** Creates the file so that only its owner can read it. */
+    /** Creates the file so that only its owner can read it, and checks that it is usable. */
     static void prepare(Path file) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
@@ -45,5 +46,7 @@ final class ShellHistory extends DefaultHistory {
                 Files.createFile(file);
             }
         }
+        Files.newByteChannel(file, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                .close();
     }
 }

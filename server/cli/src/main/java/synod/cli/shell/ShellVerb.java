@@ -112,12 +112,6 @@ final class ShellVerb implements Callable<Integer> {
 
     private Path historyFile() {
         Path chosen = history;
-        return chosen == null
-                ? defaultHistory(System.getenv("XDG_STATE_HOME"), System.getProperty("user.home"))
-                : chosen;
-    }
-
-    static Path defaultHistory(@Nullable String state, String home) {
-        return StateFolder.of(state, home).resolve("history");
+        return chosen == null ? StateFolder.path().resolve("history") : chosen;
     }
 }

@@ -25,9 +25,8 @@ final class TerminalLines implements LineSource {
      * Starts reading from a terminal.
      *
      * @param history file for the history, or null for none
-     * @throws IOException if the file cannot be created
      */
-    TerminalLines(Terminal terminal, Completion completion, @Nullable Path history) throws IOException {
+    TerminalLines(Terminal terminal, Completion completion, @Nullable Path history) {
         this.terminal = terminal;
         DefaultParser parser = new DefaultParser();
         // Report a missing quote as an error, instead of a second prompt.
@@ -40,11 +39,15 @@ final class TerminalLines implements LineSource {
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                 .option(LineReader.Option.HISTORY_IGNORE_SPACE, true)
                 .history(new ShellHistory());
-        if (history != null) {
-            ShellHistory.prepare(history);
-            builder.variable(LineReader.HISTORY_FILE, history);
-        }
         reader = builder.build();
+        if (history != null) {
+            try {
+                ShellHistory.prepare(history);
+                reader.setVariable(LineReader.HISTORY_FILE, history);
+            } catch (IOException e) {
+                print("the history is not saved (" + e + "); choose another file with --history");
+            }
+        }
     }
 
     /** Starts reading from the terminal of this process. */

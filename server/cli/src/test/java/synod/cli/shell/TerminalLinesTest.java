@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import synod.cli.output.Printer;
 import synod.client.Client;
@@ -114,11 +115,14 @@ final class TerminalLinesTest {
         assertThat(Prompt.of(Client.State.CONNECTING, "null")).isEqualTo("synod (no connection)> ");
     }
 
-    @Test
-    void findsTheDefaultHistoryFile() {
-        assertThat(ShellVerb.defaultHistory(null, "/home/bob"))
-                .isEqualTo(Path.of("/home/bob/.local/state/synod/history"));
-        assertThat(ShellVerb.defaultHistory("/state", "/home/bob")).isEqualTo(Path.of("/state/synod/history"));
+    @ParameterizedTest
+    @ValueSource(strings = {"file/history", "file/deep/history", "directory"})
+    void worksWithAHistoryFileThatCannotBeWritten(String history) throws IOException {
+        Files.createFile(folder.resolve("file"));
+        Files.createDirectory(folder.resolve("directory"));
+
+        assertThat(read(lines("get /a\n", folder.resolve(history)))).containsExactly("get /a");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("the history is not saved", "--history");
     }
 
     @Test
