@@ -168,7 +168,8 @@ final class EnsembleVerb implements Callable<Integer> {
                     probe.setReuseAddress(true);
                     probe.bind(new InetSocketAddress(listen, port));
                 } catch (IOException e) {
-                    throw new UserErrorException("port " + port + " is in use; choose others with --base-port");
+                    throw new UserErrorException("port " + port
+                            + " is in use; stop the server that has it, or choose others with --base-port");
                 }
             }
         }
@@ -199,6 +200,7 @@ final class EnsembleVerb implements Callable<Integer> {
 
     private void printSummary(PrintWriter out) throws IOException {
         Path home = folder.toAbsolutePath().normalize();
+        String launcher = quoted(Path.of(System.getenv().getOrDefault("SYNOD_LAUNCHER", "bin/synod")));
         Path last = home.resolve(Integer.toString(servers));
         List<String> summary = new ArrayList<>(List.of(
                 "",
@@ -210,7 +212,7 @@ final class EnsembleVerb implements Callable<Integer> {
             String link = new LoginLinks(tokenFile())
                     .create("http://" + admin, "ensemble" + LoginVerb.SUFFIX, AdminRole.ADMIN, Instant.now());
             summary.add("  web console      " + link);
-            summary.add("  log in again     bin/synod login --data-dir " + quoted(home) + " --admin " + admin);
+            summary.add("  log in again     " + launcher + " login --data-dir " + quoted(home) + " --admin " + admin);
         }
         if (listen.isAnyLocalAddress()) {
             summary.add("  other machines   can use the same ports at every address of this machine");
@@ -220,7 +222,7 @@ final class EnsembleVerb implements Callable<Integer> {
                 "  logs             in this terminal, after the server's number",
                 "  kill server " + servers + "    kill -9 $(cat "
                         + quoted(last.resolve("synod").resolve("lock")) + ")",
-                "  start it again   bin/synod server " + quoted(last.resolve("zoo.cfg")),
+                "  start it again   " + launcher + " server " + quoted(last.resolve("zoo.cfg")),
                 "  stop all         Ctrl-C",
                 ""));
         synchronized (out) {
