@@ -17,7 +17,7 @@ public interface PortHost {
     /** Closes a connection at once, and logs the reason. */
     void closeForMemory(long connection, String reason);
 
-    /** Logs that a request of this length has waited for memory for about a second. */
+    /** Logs that a request of this length waits for memory. It is called after each second of the wait. */
     void reportWaitForMemory(long connection, int length);
 
     /** Runs a task on the event loop after a delay. */

@@ -80,7 +80,7 @@ public final class RequestMemory {
     /** An address that has this much memory already leaves as much for the frame of another one. */
     private final long spareBytes;
 
-    /** Requests up to this total never keep a long frame out, and long frames that still arrive never keep them out. */
+    /** Any frame fits next to requests of this total, which medium frames can also reach next to long ones that still arrive. */
     private final long floorBytes;
 
     private final long mediumBytes;
@@ -103,7 +103,7 @@ public final class RequestMemory {
     /** The starts of frames without a reservation, and all of {@link #held}. */
     private long partialBytes;
 
-    /** True if a frame waits although its address is below its share. */
+    /** True if a frame waits although its address is below its share, or while no memory is free. */
     private boolean isShort;
 
     /** Orders the beginnings of waits and of reservations. */
@@ -281,6 +281,9 @@ public final class RequestMemory {
                 grant(connection, length);
                 resumed.add(connection);
             });
+            // Without free memory, no address is below its share.
+            isShort |=
+                    activeBytes >= limit && !waiting.keySet().stream().allMatch(LimitedConnection::isPausedByReplica);
         }
         resumed.forEach(connection -> connection.waitForMemory(false));
     }
@@ -294,16 +297,32 @@ public final class RequestMemory {
         add(connection, length);
     }
 
-    /** Returns the lengths of the oldest medium frames that fit into {@link #floorBytes}, if long reservations do not count. */
+    /**
+     * Returns the lengths of the oldest medium frames that fit into {@link #floorBytes}, if long reservations do not count. An address
+     * gets about one medium frame of that, so that it keeps out neither other addresses nor its own long frames.
+     */
     private Map<LimitedConnection, Integer> overtakers() {
         long room = floorBytes - activeBytes;
-        for (Reservation each : reserved.values()) {
-            room += each.length > mediumBytes ? each.length : 0;
+        Map<AddressMemory, Long> credit = new LinkedHashMap<>();
+        for (Map.Entry<LimitedConnection, Reservation> each : reserved.entrySet()) {
+            long length = each.getValue().length;
+            if (length > mediumBytes) {
+                room += length;
+                credit.merge(each.getKey().addressMemory, length, Long::sum);
+            }
         }
+        // A compressed block may turn out to begin a long frame, which then waits with those bytes.
+        room = Math.min(room, lastLimit - floorBytes - bytes());
         Map<LimitedConnection, Integer> lengths = new LinkedHashMap<>();
         for (Map.Entry<LimitedConnection, Wait> each : waiting.entrySet()) {
+            AddressMemory address = each.getKey().addressMemory;
             int length = each.getValue().length;
-            if (length <= mediumBytes && !each.getKey().isPausedByReplica()) {
+            if (length > mediumBytes || each.getKey().isPausedByReplica()) {
+                continue;
+            }
+            // A frame that does not fit is charged too, so the later ones of its address stay behind it.
+            long own = address.requestBytes - credit.merge(address, (long) -length, Long::sum);
+            if (own <= mediumBytes + smallBytes) {
                 room -= length;
                 if (room < 0) {
                     break;
@@ -381,7 +400,7 @@ public final class RequestMemory {
     private void reportLongWaits() {
         checks++;
         waiting.forEach((connection, wait) -> {
-            if (checks - wait.checksBefore == STALLED_CHECKS && !connection.isPausedByReplica()) {
+            if ((checks - wait.checksBefore) % STALLED_CHECKS == 0 && !connection.isPausedByReplica()) {
                 host.reportWaitForMemory(connection.number(), wait.length);
             }
         });

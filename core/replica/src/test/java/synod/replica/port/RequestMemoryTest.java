@@ -91,6 +91,46 @@ final class RequestMemoryTest {
     }
 
     @Test
+    void oneAddressLeavesRoomForTheOvertakersOfAnother() {
+        limit(800_000);
+        begin(UPLOAD);
+        AddressMemory greedy = new AddressMemory();
+        for (int i = 0; i < 20; i++) {
+            begin(greedy, 50_000);
+        }
+
+        assertThat(begin(50_000).waits).isFalse();
+    }
+
+    @Test
+    void overtakersDoNotHideAStalledUpload() {
+        limit(1_000_000);
+        Sender stalled = begin(UPLOAD);
+        begin(120_000);
+        Sender healthy = begin(UPLOAD);
+        for (int check = 1; check <= 4; check++) {
+            timers.remove().run();
+        }
+
+        assertThat(stalled.isClosed).isTrue();
+        assertThat(healthy.waits).isFalse();
+    }
+
+    @Test
+    void compressedStartsOfLongFramesDoNotReachTheLastLimit() {
+        limit(800_000);
+        begin(UPLOAD);
+        for (int i = 0; i < 40; i++) {
+            Sender block = begin(120_000);
+            if (!block.waits) {
+                memory.onBlock(block, UPLOAD, 120_000, 0);
+            }
+        }
+
+        assertThat(senders).noneMatch(sender -> sender.isClosed);
+    }
+
+    @Test
     void reportsAWaitOfASecond() {
         limit(800_000);
         Sender upload = begin(UPLOAD);
@@ -107,6 +147,7 @@ final class RequestMemoryTest {
     private final class Sender extends LimitedConnection {
         final int length;
         boolean waits;
+        boolean isClosed;
 
         Sender(AddressMemory address, int length) {
             super(address);
@@ -177,7 +218,9 @@ final class RequestMemoryTest {
 
         @Override
         public void closeForMemory(long connection, String reason) {
-            throw new AssertionError(reason);
+            Sender sender = senders.get((int) connection);
+            sender.isClosed = true;
+            memory.forget(sender);
         }
 
         @Override
