@@ -200,7 +200,6 @@ final class EnsembleVerb implements Callable<Integer> {
 
     private void printSummary(PrintWriter out) throws IOException {
         Path home = folder.toAbsolutePath().normalize();
-        String launcher = quoted(Path.of(System.getenv().getOrDefault("SYNOD_LAUNCHER", "bin/synod")));
         Path last = home.resolve(Integer.toString(servers));
         List<String> summary = new ArrayList<>(List.of(
                 "",
@@ -212,7 +211,7 @@ final class EnsembleVerb implements Callable<Integer> {
             String link = new LoginLinks(tokenFile())
                     .create("http://" + admin, "ensemble" + LoginVerb.SUFFIX, AdminRole.ADMIN, Instant.now());
             summary.add("  web console      " + link);
-            summary.add("  log in again     " + launcher + " login --data-dir " + quoted(home) + " --admin " + admin);
+            summary.add("  log in again     " + launcher() + " login --data-dir " + quoted(home) + " --admin " + admin);
         }
         if (listen.isAnyLocalAddress()) {
             summary.add("  other machines   can use the same ports at every address of this machine");
@@ -222,7 +221,7 @@ final class EnsembleVerb implements Callable<Integer> {
                 "  logs             in this terminal, after the server's number",
                 "  kill server " + servers + "    kill -9 $(cat "
                         + quoted(last.resolve("synod").resolve("lock")) + ")",
-                "  start it again   " + launcher + " server " + quoted(last.resolve("zoo.cfg")),
+                "  start it again   " + launcher() + " server " + quoted(last.resolve("zoo.cfg")),
                 "  stop all         Ctrl-C",
                 ""));
         synchronized (out) {
@@ -234,6 +233,11 @@ final class EnsembleVerb implements Callable<Integer> {
     /** Returns the token file, which all servers share. */
     private Path tokenFile() {
         return folder.toAbsolutePath().resolve(TokenFile.NAME);
+    }
+
+    /** Returns the start script, as the user's shell has found it. */
+    private static String launcher() {
+        return quoted(Path.of(System.getenv().getOrDefault("SYNOD_LAUNCHER", "bin/synod")));
     }
 
     /** Quotes a path for a shell. */
@@ -368,7 +372,8 @@ final class EnsembleVerb implements Callable<Integer> {
                 print(
                         out,
                         number,
-                        "this server has stopped with exit code " + code + "; start it again: bin/synod server "
+                        "this server has stopped with exit code " + code + "; start it again: " + launcher()
+                                + " server "
                                 + quoted(folder.toAbsolutePath().normalize().resolve(number + "/zoo.cfg")));
             }
         } catch (IOException e) {

@@ -86,9 +86,10 @@ final class FreshClone {
         run("env", "SYNOD_OPTS=-Xshare:off", "bin/synod", "--version");
         int base = Ports.rows(0, 100, 200, 1000);
         Path log = folder.resolve("ensemble.log");
-        Process ensemble = start(log, "bin/synod", "ensemble", "--base-port", Integer.toString(base));
+        Process ensemble = start(log, "./bin/synod", "ensemble", "--base-port", Integer.toString(base));
         try {
             Await.text(() -> read(log), "stop all");
+            assertThat(read(log)).contains("start it again   ./bin/synod server ");
             run("bin/synod", "create", "--server", "127.0.0.1:" + base, "/greeting", "hello");
             for (int port = base; port < base + 3; port++) {
                 ZooKeeper zk = Clients.connect("127.0.0.1:" + port);
