@@ -62,12 +62,13 @@ final class FreshClone {
         Path log = folder.resolve("command.log");
         Process process = start(log, command);
         try {
-            boolean hasPassed = process.waitFor(MAX_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
+            boolean hasEnded = process.waitFor(MAX_MINUTES, TimeUnit.MINUTES);
             String output = read(log);
-            assertThat(hasPassed)
+            assertThat(hasEnded && process.exitValue() == 0)
                     .withFailMessage(
-                            "%s has failed:%n%s",
+                            "%s has %s:%n%s",
                             String.join(" ", command),
+                            hasEnded ? "failed" : "not ended in " + MAX_MINUTES + " minutes",
                             output.substring(Math.max(0, output.length() - SHOWN_CHARACTERS)))
                     .isTrue();
             return output;
