@@ -20,10 +20,10 @@ final class RequestMemoryTest {
     private final List<Sender> senders = new ArrayList<>();
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final List<Long> reported = new ArrayList<>();
-    private RequestMemory memory;
+    private RequestMemory memory = withLimit(800_000);
 
-    private void limit(long bytes) {
-        memory = new RequestMemory(RequestMemory.Sizes.of(bytes, MAX_FRAME), new Host());
+    private RequestMemory withLimit(long bytes) {
+        return new RequestMemory(RequestMemory.Sizes.of(bytes, MAX_FRAME), new Host());
     }
 
     private Sender begin(AddressMemory address, int length) {
@@ -52,7 +52,7 @@ final class RequestMemoryTest {
         "13000000, 30, false, 131072"
     })
     void shortRequestsOvertakeUploads(long limit, int uploads, boolean sharesAddress, int length) {
-        limit(limit);
+        memory = withLimit(limit);
         AddressMemory shared = new AddressMemory();
         for (int i = 0; i < uploads; i++) {
             begin(sharesAddress ? shared : new AddressMemory(), UPLOAD);
@@ -63,7 +63,6 @@ final class RequestMemoryTest {
 
     @Test
     void overtakersShareAQuarterOfTheLimitInOrder() {
-        limit(800_000);
         begin(UPLOAD);
         Sender first = begin(120_000);
         Sender second = begin(120_000);
@@ -77,7 +76,6 @@ final class RequestMemoryTest {
 
     @Test
     void overtakersDoNotKeepTheNextUploadOut() {
-        limit(800_000);
         Sender first = begin(UPLOAD);
         Sender second = begin(UPLOAD);
         for (int i = 0; i < 20; i++) {
@@ -92,7 +90,6 @@ final class RequestMemoryTest {
 
     @Test
     void oneAddressLeavesRoomForTheOvertakersOfAnother() {
-        limit(800_000);
         begin(UPLOAD);
         AddressMemory greedy = new AddressMemory();
         for (int i = 0; i < 20; i++) {
@@ -104,7 +101,7 @@ final class RequestMemoryTest {
 
     @Test
     void overtakersDoNotHideAStalledUpload() {
-        limit(1_000_000);
+        memory = withLimit(1_000_000);
         Sender stalled = begin(UPLOAD);
         begin(120_000);
         Sender healthy = begin(UPLOAD);
@@ -118,7 +115,6 @@ final class RequestMemoryTest {
 
     @Test
     void compressedStartsOfLongFramesDoNotReachTheLastLimit() {
-        limit(800_000);
         begin(UPLOAD);
         for (int i = 0; i < 40; i++) {
             Sender block = begin(120_000);
@@ -132,7 +128,6 @@ final class RequestMemoryTest {
 
     @Test
     void reportsAWaitOfASecond() {
-        limit(800_000);
         Sender upload = begin(UPLOAD);
         Sender delayed = begin(UPLOAD);
         for (int check = 1; check <= 4; check++) {
