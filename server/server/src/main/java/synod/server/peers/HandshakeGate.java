@@ -66,6 +66,10 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
     }
 
     private void pass(ChannelHandlerContext context) {
+        DeferredClose deferred = context.pipeline().get(DeferredClose.class);
+        if (deferred != null) {
+            deferred.end(context.channel());
+        }
         context.pipeline().remove(this);
         context.fireChannelActive();
     }

@@ -68,6 +68,7 @@ public final class PeerGuard {
         }
         if (tls != null) {
             Supplier<SslHandler> handler = () -> tls.tls().accept(channel.alloc(), channel.remoteAddress());
+            channel.pipeline().addLast(new DeferredClose());
             channel.pipeline().addLast(tls.acceptsPlain() ? new TlsOrPlain(handler) : handler.get());
             channel.pipeline()
                     .addLast(new HandshakeGate(false, tls.tls().settings().handshakeMillis()));

@@ -6,6 +6,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,13 +16,19 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
@@ -112,8 +121,12 @@ class ElectionLinksTest {
 
     private ElectionLinks linksWithTls(long handshakeMillis) throws Exception {
         Tls tls = Tls.open(SelfMade.of("CN=server").settings(folder, ClientCertificate.NEED, handshakeMillis), names);
-        return links(
-                new PeerSecurity(new PeerTls(tls, true, false, null), null, new ServerHosts(List.of()), names, names));
+        return links(tls, false);
+    }
+
+    private ElectionLinks links(Tls tls, boolean acceptsPlain) {
+        return links(new PeerSecurity(
+                new PeerTls(tls, true, acceptsPlain, null), null, new ServerHosts(List.of()), names, names));
     }
 
     private void send(ElectionLinks links, NodeId to) {
@@ -135,6 +148,55 @@ class ElectionLinksTest {
         // The messages have waited for the next attempt.
         try (Socket second = other.accept()) {
             assertThat(second.getInputStream().read()).isEqualTo(0x16);
+        }
+    }
+
+    /** ZooKeeper asks for a connection in this way, and without one it cannot join the ensemble. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void helloCountsIfItsConnectionEndsDuringTheCertificateCheck(boolean acceptsPlain) throws Exception {
+        SelfMade made = SelfMade.of("CN=server");
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Executor slowChecks = task -> {
+            if (isFirst.getAndSet(false)) {
+                names.execute(task);
+            } else {
+                names.execute(() -> {
+                    closed.join();
+                    awaitReads();
+                    task.run();
+                });
+            }
+        };
+        links(Tls.open(made.settings(folder, ClientCertificate.NEED, 120_000), slowChecks), acceptsPlain)
+                .start();
+        var client = (JdkSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .keyManager(made.key(), made.certificate())
+                .trustManager(made.certificate())
+                .build();
+
+        try (Socket asking = client.context()
+                .getSocketFactory()
+                .createSocket("127.0.0.1", own.electionAddress().port())) {
+            asking.getOutputStream()
+                    .write(new ElectionHello(LOWER.value(), "127.0.0.1:" + other.getLocalPort())
+                            .encoded()
+                            .toArray());
+        } finally {
+            closed.complete(null);
+        }
+
+        try (Socket answer = other.accept()) {
+            assertThat(answer.getInputStream().read()).as("a handshake record").isEqualTo(0x16);
+        }
+    }
+
+    /** The event loop polls its sockets between two timers. */
+    private void awaitReads() {
+        for (int i = 0; i < 3; i++) {
+            sockets.loop().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).syncUninterruptibly();
         }
     }
 
