@@ -685,9 +685,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onPreVote(long now, NodeId from, Message.PreVote message, Effects<Message, Record, Value> out) {
         if (prepareHandler.isFromOwner(message.ballot(), from, out)
-                && prepareHandler.onPreVote(now, from, message, leader != null, preVoting.ballot(), out)) {
-            // On long links, two questions cross. The lower ballot gives way, or its leader would be deposed at once.
-            preVoting.end();
+                && prepareHandler.onPreVote(now, from, message, leader != null || candidate != null, out)) {
+            preVoting.onAgreed(now, from, message.ballot());
         }
     }
 

@@ -19,6 +19,12 @@ final class PreVoteRound {
     /** Time at which all voters that agreed may promise the ballot. */
     private long readyAt;
 
+    /** The voters that have asked for a lower ballot during this round. */
+    private long rivals;
+
+    /** End of the wait for the agreement of the rivals. One that has failed or hears nothing must not prevent the election. */
+    private final long rivalsDueAt;
+
     /** @param roundNanos the measured time in which a quorum answers */
     PreVoteRound(
             MembershipIndex members,
@@ -33,7 +39,8 @@ final class PreVoteRound {
         this.granted = members.bit(members.self());
         this.readyAt = now + ownWaitNanos;
         this.nextAskAt = now;
-        this.endAt = now + 2 * settings.electionTimeoutNanos() + roundNanos;
+        this.rivalsDueAt = now + settings.electionTimeoutNanos() + roundNanos;
+        this.endAt = rivalsDueAt + settings.electionTimeoutNanos();
     }
 
     Ballot ballot() {
@@ -41,11 +48,25 @@ final class PreVoteRound {
     }
 
     long deadline() {
-        return Math.min(isGranted() ? readyAt : nextAskAt, endAt);
+        long due = isGranted() ? Math.min(electionAt(), endAt) : endAt;
+        return lacksAnswers() ? Math.min(nextAskAt, due) : due;
     }
 
     boolean isReady(long now) {
-        return isGranted() && now >= readyAt;
+        return isGranted() && now >= electionAt();
+    }
+
+    private long electionAt() {
+        return lacksAnswers() ? Math.max(readyAt, rivalsDueAt) : readyAt;
+    }
+
+    /** A rival that has not agreed may be a candidate already, whose {@code Prepare} is still waiting for its disk. */
+    private boolean lacksAnswers() {
+        return !isGranted() || (rivals & ~granted) != 0;
+    }
+
+    void onRival(NodeId rival) {
+        rivals |= members.bit(rival);
     }
 
     boolean isOver(long now) {
@@ -57,7 +78,7 @@ final class PreVoteRound {
     }
 
     void onTick(long now, long chosenUpTo, Effects<Message, Record, Value> out) {
-        if (!isGranted() && now >= nextAskAt) {
+        if (lacksAnswers() && now >= nextAskAt) {
             nextAskAt = now + settings.retransmitNanos();
             for (NodeId voter : members.otherVoters()) {
                 if ((granted & members.bit(voter)) == 0) {

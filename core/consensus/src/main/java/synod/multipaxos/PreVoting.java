@@ -91,6 +91,18 @@ final class PreVoting {
         return onTick(now, out);
     }
 
+    /**
+     * Handles the pre-vote of another voter, to which this node has agreed. On long links two pre-votes cross, and both can get a quorum.
+     * The second election would depose the winner of the first, so the lower ballot gives way, and the higher one waits for that.
+     */
+    void onAgreed(long now, NodeId rival, Ballot asked) {
+        if (round != null && !asked.isAbove(round.ballot())) {
+            round.onRival(rival);
+        } else if (detector.onOtherCandidate(now, acceptor.waitNanos(now, rival, Ballot.ZERO))) {
+            round = null;
+        }
+    }
+
     /** Returns the time until this node may promise its own ballot. */
     private long waitNanos(long now) {
         return acceptor.waitNanos(now, members.self(), Ballot.ZERO);

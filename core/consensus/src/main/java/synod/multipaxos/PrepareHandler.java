@@ -75,16 +75,11 @@ final class PrepareHandler {
     /**
      * Answers whether this replica would promise the ballot. Changes no durable state.
      *
-     * @param own the ballot for which this replica is asking; {@link Ballot#ZERO} for none
-     * @return true if this replica has agreed, and delays its own election for the sender
+     * @param isProposer true if this replica is a leader or a candidate
+     * @return true if this replica has agreed
      */
     boolean onPreVote(
-            long now,
-            NodeId from,
-            Message.PreVote message,
-            boolean isLeader,
-            Ballot own,
-            Effects<Message, Record, Value> out) {
+            long now, NodeId from, Message.PreVote message, boolean isProposer, Effects<Message, Record, Value> out) {
         // The sender may know a newer membership, or lack it.
         learner.onKnownChosen(message.chosenUpTo());
         if (message.chosenUpTo() < members.slot()) {
@@ -92,7 +87,7 @@ final class PrepareHandler {
         }
         if (!votingStatus.isVoting() || disk.isStalled()) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
-        } else if (isLeader || !detector.isLeaderMissing(now, from)) {
+        } else if (isProposer || !detector.isLeaderMissing(now, from)) {
             out.note(Ignored.of(IgnoreReason.LEADER_ALIVE));
         } else if (!message.ballot().isAbove(acceptor.promised())) {
             refuse(from, message.ballot(), acceptor.promised(), out);
@@ -102,8 +97,7 @@ final class PrepareHandler {
             long waitNanos = acceptor.waitNanos(now, from, Ballot.ZERO);
             // Safe before the disk: the answer is not a promise.
             out.sendAhead(from, new Message.PreVoteReply(message.ballot(), waitNanos));
-            // This replica gives way only once, so it saves that for a higher ballot.
-            return message.ballot().isAbove(own) && detector.onOtherCandidate(now, waitNanos);
+            return true;
         }
         return false;
     }
