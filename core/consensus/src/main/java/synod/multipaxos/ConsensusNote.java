@@ -90,7 +90,7 @@ public sealed interface ConsensusNote extends Note {
         NOT_A_VOTER,
         /** This replica may not vote: it is an observer, or has not finished its bootstrap or recovery. */
         NOT_VOTING,
-        /** This replica still hears its leader. */
+        /** This replica is a leader or a candidate, or still hears one. */
         LEADER_ALIVE,
         /** A log is too old to continue without a snapshot. */
         LOG_TOO_OLD,
