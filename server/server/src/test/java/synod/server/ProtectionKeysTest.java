@@ -124,7 +124,7 @@ final class ProtectionKeysTest {
     @ParameterizedTest
     @CsvSource({
         "Server, fips-mode=true",
-        "Server, synod.defaults=3.10",
+        "Server, synod.defaults=3.10;fips-mode=true",
         "QuorumServer, fips-mode=true;quorum.auth.enableSasl=true",
         "QuorumLearner, fips-mode=true;quorum.auth.enableSasl=true"
     })
@@ -140,5 +140,20 @@ final class ProtectionKeysTest {
 
         Files.writeString(jaas, section + " { " + kerberos + " required; };");
         assertThat(parse(lines).sasl()).isNotNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Server, false", "QuorumServer, true", "QuorumLearner, true"})
+    void newDefaultsOnlyWarnOfPasswords(String section, boolean hasQuorumSasl, @TempDir Path folder)
+            throws IOException {
+        Path jaas = Files.writeString(
+                folder.resolve("jaas.conf"), section + " { a.DigestLoginModule required user_a=\"b\"; };");
+        String lines = "quorum.auth.enableSasl=" + hasQuorumSasl + ";java.security.auth.login.config=" + jaas;
+
+        assertThat(parse(lines + ";synod.defaults=3.10").warnings())
+                .anyMatch(warning -> warning.contains("DIGEST-MD5, which section " + section + " "));
+        for (String quiet : List.of("", ";synod.defaults=3.10;fips-mode=false")) {
+            assertThat(parse(lines + quiet).warnings()).noneMatch(warning -> warning.contains("DIGEST-MD5"));
+        }
     }
 }

@@ -91,7 +91,7 @@ record ApacheProcess(
             SortedMap<String, String> environment = environment(processes.text(pid, "environ"));
             JavaOptions options = options(command.subList(1, main), environment, directory);
             if (ReleaseDefaults.areNewIn(ApacheJar.version(processes, pid))) {
-                options = options.withProperty("-D" + ReleaseDefaults.NAME + "=" + ReleaseDefaults.NEW);
+                options = options.withDefaults(ReleaseDefaults.OPTIONS);
             }
             environment.keySet().removeIf(NEEDED_VARIABLE.asMatchPredicate().negate());
             Matcher unit = UNIT.matcher(processes.text(pid, "cgroup"));

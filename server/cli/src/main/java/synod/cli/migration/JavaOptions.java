@@ -47,7 +47,7 @@ record JavaOptions(List<String> memory, List<String> properties, List<String> mo
         List<String> dropped = new ArrayList<>();
         boolean hasJmxPort = words.stream().anyMatch(JMX_PORT.asMatchPredicate());
         for (String word : words) {
-            String name = word.replaceFirst("(?s)=.*", "");
+            String name = name(word);
             if (HEAP.matcher(word).matches() || DIRECT.matcher(word).matches()) {
                 memory.add(word);
             } else if (word.startsWith(AGENT)
@@ -65,23 +65,27 @@ record JavaOptions(List<String> memory, List<String> properties, List<String> mo
         return new JavaOptions(memory, List.copyOf(properties.values()), monitors, dropped);
     }
 
+    private static String name(String option) {
+        return option.replaceFirst("(?s)=.*", "");
+    }
+
     /** Returns these options with another heap, such as {@code 4g}. */
     JavaOptions withHeap(String size) {
         return new JavaOptions(List.of("-Xmx" + size), properties, monitors, dropped);
     }
 
-    /** Returns these options with a further option {@code -D}. */
-    JavaOptions withProperty(String word) {
+    /** Returns these options with further options {@code -D}, except for the properties that are set already. */
+    JavaOptions withDefaults(List<String> words) {
+        List<String> given = properties.stream().map(JavaOptions::name).toList();
         List<String> more = new ArrayList<>(properties);
-        more.add(word);
+        words.stream().filter(word -> !given.contains(name(word))).forEach(more::add);
         return new JavaOptions(memory, List.copyOf(more), monitors, dropped);
     }
 
     /** Returns the options that Synod gets, without the values of the properties. */
     String keptNames() {
         List<String> names = new ArrayList<>(memory);
-        Stream.concat(properties.stream(), monitors.stream())
-                .forEach(option -> names.add(option.replaceFirst("(?s)=.*", "")));
+        Stream.concat(properties.stream(), monitors.stream()).forEach(option -> names.add(name(option)));
         return String.join(" ", names);
     }
 

@@ -154,9 +154,9 @@ final class TakeoverCheck {
                             + apache.config());
         }
         if (ReleaseDefaults.areNewIn(own.version()) && !facts.flag("names_defaults")) {
-            throw new StoppedException(own.product() + " has no admin port by default, and the jars of process "
-                    + apache.pid() + " do not show this release. Add " + ReleaseDefaults.NAME + "="
-                    + ReleaseDefaults.NEW + " to " + apache.config());
+            throw new StoppedException(
+                    own.product() + " has no admin port by default, and the jars of process " + apache.pid()
+                            + " do not show this release. In " + apache.config() + ", add " + ReleaseDefaults.SETTINGS);
         }
         checkRoom(replacement, member);
         if (own.role().equals("leader") && member.others().stream().anyMatch(other -> !other.isSynod())) {

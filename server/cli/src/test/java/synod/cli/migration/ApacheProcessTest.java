@@ -139,7 +139,17 @@ class ApacheProcessTest {
                 descriptors.resolve("4"), jar("z.jar", version, "org/apache/zookeeper/server/ZooKeeperServer.class"));
 
         assertThat(ApacheProcess.read(new ProcessTable(root), 5).options().properties())
-                .isEqualTo(areNew ? List.of("-Dsynod.defaults=3.10") : List.of());
+                .isEqualTo(areNew ? List.of("-Dsynod.defaults=3.10", "-Dzookeeper.fips-mode=true") : List.of());
+    }
+
+    @Test
+    void fipsModeOfTheProcessOverridesTheDefaultOfItsRelease() throws IOException {
+        process(5, "/", "", "java", "-Dzookeeper.fips-mode=false", MAIN, "zoo.cfg");
+        Files.createSymbolicLink(
+                root.resolve("5/fd/1"), jar("z.jar", "3.10.0", "org/apache/zookeeper/server/ZooKeeperServer.class"));
+
+        assertThat(ApacheProcess.read(new ProcessTable(root), 5).options().properties())
+                .containsExactly("-Dzookeeper.fips-mode=false", "-Dsynod.defaults=3.10");
     }
 
     private Path jar(String name, String version, String entry) throws IOException {

@@ -8,25 +8,35 @@ import synod.server.security.SaslLogins;
 
 /** ZooKeeper's FIPS mode, in which nobody can authenticate with DIGEST-MD5. Synod does not start with users that it would lock out. */
 final class FipsMode {
+    static final String NAME = "fips-mode";
+
     private static final Key<Boolean> KEY = Key.flag(
-            "fips-mode",
-            false,
-            "`true`: the server does not start if clients or servers could authenticate with DIGEST-MD5");
+            NAME, false, "`true`: the server does not start if clients or servers could authenticate with DIGEST-MD5");
 
     static final List<Key<?>> KEYS = List.of(KEY);
 
     private FipsMode() {}
 
-    /** Reports a problem if the mode is on, and this section of a JAAS configuration accepts passwords. */
+    /**
+     * Reports a problem if the mode is on, and this section of a JAAS configuration accepts passwords. The defaults of ZooKeeper 3.10
+     * only cause a warning, because running ensembles combine them with passwords, and must start after an upgrade.
+     */
     static void check(ConfigurationValues values, String file, String section) {
-        if (!values.get(KEY, ReleaseDefaults.areNew(values))) {
+        boolean isOn = values.get(KEY);
+        if (!isOn && (values.isGiven(KEY) || !ReleaseDefaults.areNew(values))) {
             return;
         }
         try {
             AppConfigurationEntry[] entries = JaasFile.read(file).getAppConfigurationEntry(section);
-            if (entries != null && SaslLogins.mayUsePasswords(List.of(entries))) {
-                values.problem(KEY + " forbids DIGEST-MD5, which section " + section + " of " + file
-                        + " allows: require Kerberos there, or set " + KEY + "=false");
+            if (entries == null || !SaslLogins.mayUsePasswords(List.of(entries))) {
+                return;
+            }
+            String conflict = " forbids DIGEST-MD5, which section " + section + " of " + file + " allows";
+            if (isOn) {
+                values.problem(KEY + conflict + ": require Kerberos there, or set " + KEY + "=false");
+            } else {
+                values.warn("by default, ZooKeeper " + ReleaseDefaults.NEW + conflict + ". Synod accepts it: set " + KEY
+                        + "=false to confirm that, or require Kerberos there and set " + KEY + "=true");
             }
         } catch (SaslConfigurationException e) {
             // A command may run on another machine. The server itself does not start without the file.

@@ -10,6 +10,13 @@ public final class ReleaseDefaults {
     /** The value for ZooKeeper 3.10. */
     public static final String NEW = "3.10";
 
+    /** The Java options that give Synod the defaults of 3.10. A setting in the file overrides each. */
+    public static final List<String> OPTIONS =
+            List.of("-D" + NAME + "=" + NEW, "-Dzookeeper." + FipsMode.NAME + "=true");
+
+    /** The same for an operator who edits the file. */
+    public static final String SETTINGS = NAME + "=" + NEW + " and, unless you have set it, " + FipsMode.NAME + "=true";
+
     private static final String OLD = "3.9";
     private static final Key<String> KEY = Key.text(
             NAME,
