@@ -123,12 +123,16 @@ public final class ConfigurationValues {
 
     /**
      * Reports an unknown key. ZooKeeper ignores it. A likely misspelling stops the start, because the operator relies
-     * on the key.
+     * on the key, unless the key would have no effect anyway.
      */
     private void reportUnknown(Entry entry) {
         String name = entry.key();
         String nearest = known.nearest(name);
-        if (nearest != null) {
+        Known meant = nearest == null ? null : known.find(nearest);
+        if (meant != null && !meant.isSupported()) {
+            warnings.add(name + " (" + entry.origin() + ") has no effect, and neither would " + nearest + ": "
+                    + meant.reason());
+        } else if (nearest != null) {
             problems.add(entry.origin() + ": unknown key " + name + "; did you mean " + nearest + "?");
         } else if (name.startsWith(SYSTEM_PREFIX) && known.find(name.substring(SYSTEM_PREFIX.length())) != null) {
             warnings.add(name + " (" + entry.origin() + ") has no effect, as in ZooKeeper: in the file this key is "

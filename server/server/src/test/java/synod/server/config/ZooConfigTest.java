@@ -177,7 +177,7 @@ final class ZooConfigTest {
             snapcount=5                  | did you mean snapCount?
             synod.read=lease             | did you mean synod.reads?
             servers.1=a:1:2              | did you mean server.N?
-            autopurge.purgeIntreval=1    | did you mean autopurge.purgeInterval?
+            maxSessionTimeuot=1          | did you mean maxSessionTimeout?
             tickTime=fast                | line 3: tickTime must be a whole number from 1 to 107374182, not "fast"
             tickTime=0                   | tickTime must be a whole number
             maxClientCnxns=many          | maxClientCnxns must be a whole number, not "many"
@@ -215,6 +215,11 @@ final class ZooConfigTest {
             noValue                      | noValue (line 3) has no effect: neither
             zookeeper.snapCount=5        | has no effect, as in ZooKeeper: in the file this key is snapCount
             requireClientAuthScheme=sasl | ZooKeeper does not read it either; sessionRequireClientSASLAuth=true
+            follower.noDelay=true        | has no effect, and neither would follower.nodelay
+            ipReachableTimeOut=1000      | has no effect, and neither would ipReachableTimeout
+            saslClient=false             | has no effect, and neither would sasl.client
+            autopurge.purgeIntreval=1    | has no effect, and neither would autopurge.purgeInterval
+            forcesync=no                 | neither would forceSync: only synod.durability=replicas
             client.secure=true           | only clients read it
             requestThrottleLimit=5       | no server reads this name; use request_throttle_max_requests
             leaderServes=no              | every server serves clients, including the leader
