@@ -3,6 +3,7 @@ package synod.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Moves from Debian's package of ZooKeeper to Synod's, under systemd, and then purges the old one. */
@@ -65,6 +66,30 @@ final class DebianMoveIT extends PodTestCase {
         awaitServing(machine);
         assertThat(machine.succeed("synod get /kept --auth sasl:bob:secret")).contains("value");
         machine.succeed("grep -z -e -Xmx200m /proc/$(systemctl show --value -p MainPID synod)/cmdline");
+    }
+
+    @Test
+    void settingsThatSynodRefusesLeaveZooKeeperRunning() throws Exception {
+        Pod machine = machineWithZooKeeper("machine");
+        machine.succeed(PREPARE + "cp zoo.cfg /root/zoo.cfg; systemctl start zookeeper");
+        awaitServing(machine);
+        String process = "systemctl show --value -p MainPID zookeeper";
+        String before = machine.succeed(process);
+
+        Map<String, String> refusals = Map.of(
+                "snapcount=5", "did you mean snapCount?",
+                "fips-mode=true", "forbids DIGEST-MD5",
+                "authProvider.1=com.example.Own", "asks for a protection",
+                "secureClientPort=2281 ssl.keyStore.location=/missing.p12 ssl.clientAuth=none", "/missing.p12");
+        for (Map.Entry<String, String> refusal : refusals.entrySet()) {
+            machine.succeed(
+                    "(cat /root/zoo.cfg; printf '\\n%s' " + refusal.getKey() + ") >/etc/zookeeper/conf/zoo.cfg");
+
+            assertThat(machine.succeed("synod migrate adopt 2>&1 && exit 1; true"))
+                    .contains(refusal.getValue());
+            assertThat(machine.succeed(process)).isEqualTo(before);
+        }
+        machine.succeed("test -d /var/lib/zookeeper/version-2 -a ! -e /etc/synod-adoption.json");
     }
 
     @Test

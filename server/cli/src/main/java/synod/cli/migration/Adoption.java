@@ -123,7 +123,7 @@ final class Adoption {
     }
 
     /** Plans for a standalone Apache ZooKeeper, or for a {@code synod.service} that still uses its files. */
-    private AdoptionPlan withoutTakeover() throws IOException {
+    private AdoptionPlan withoutTakeover() throws IOException, InterruptedException {
         List<Long> pids = ApacheProcess.search(ProcessTable.OF_MACHINE);
         if (pids.size() > 1) {
             throw new StoppedException("several servers of Apache ZooKeeper run here, as the processes " + pids);
@@ -152,7 +152,11 @@ final class Adoption {
                 new AdoptionPlan.Start(options, environment, maxFiles.matches("[0-9]+") ? Long.parseLong(maxFiles) : 0);
         String unit = apache.unit();
         // A unit with any other name may be a supervisor, or cron.
-        return plan(apache.config(), unit != null && unit.matches("(?i).*(zookeeper|zk).*") ? unit : null, start, true);
+        AdoptionPlan plan = plan(
+                apache.config(), unit != null && unit.matches("(?i).*(zookeeper|zk).*") ? unit : null, start, true);
+        // Synod has never run with these settings, and an adoption has no rollback.
+        Preparation.tryStandalone(apache, seconds).forEach(warning -> out.println("Warning: " + warning));
+        return plan;
     }
 
     private static StoppedException withoutUnit(Path config) {

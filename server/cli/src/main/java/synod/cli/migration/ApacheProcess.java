@@ -89,10 +89,8 @@ record ApacheProcess(
                         + " runs in a container. Replace its image (docs/install/replace-an-image.md)");
             }
             SortedMap<String, String> environment = environment(processes.text(pid, "environ"));
-            JavaOptions options = options(command.subList(1, main), environment, directory);
-            if (ReleaseDefaults.areNewIn(ApacheJar.version(processes, pid))) {
-                options = options.withDefaults(ReleaseDefaults.OPTIONS);
-            }
+            JavaOptions options = options(command.subList(1, main), environment, directory)
+                    .withDefaults(ReleaseDefaults.optionsOf(ApacheJar.version(processes, pid)));
             environment.keySet().removeIf(NEEDED_VARIABLE.asMatchPredicate().negate());
             Matcher unit = UNIT.matcher(processes.text(pid, "cgroup"));
             return new ApacheProcess(

@@ -204,13 +204,16 @@ public final class MigrateVerb {
     @Command(
             name = "prepare",
             hidden = true,
-            description = "Internal step of takeover, run as the server's user.",
+            description = "Internal step of takeover and adopt, run as the server's user.",
             mixinStandardHelpOptions = true)
     int prepare(
             @Option(names = "--dry-run", description = "Does not mark the data directory.") boolean isDryRun,
+            @Option(names = "--standalone", description = "Only checks the settings of a standalone server.")
+                    boolean isStandalone,
             @Parameters(paramLabel = "FILE", description = "The zoo.cfg of the server.") Path file)
             throws InterruptedException {
-        return run(() -> out().println(Json.line(Preparation.run(file, isDryRun))));
+        return run(() -> out().println(
+                        Json.line(isStandalone ? Preparation.runStandalone(file) : Preparation.run(file, isDryRun))));
     }
 
     @Command(

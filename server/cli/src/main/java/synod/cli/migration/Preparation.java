@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,9 @@ import synod.server.config.Ensemble;
 import synod.server.config.PropertiesText;
 import synod.server.config.ReleaseDefaults;
 import synod.server.config.ServerConfiguration;
+import synod.server.config.ZooConfig;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
 import synod.server.files.MigrationMark;
 import synod.server.files.TransferException;
 import synod.server.security.ClientPortTls;
@@ -36,16 +40,47 @@ import synod.server.security.SaslConfigurationException;
 import synod.service.zookeeper.ClientLimits;
 
 /**
- * The part of a takeover that runs in a process of its own, with the user, the working directory and the Java options of the
+ * The part of a takeover or an adoption that runs in a process of its own, with the user, the working directory and the Java options of the
  * future server. Only there do relative paths, the rights of files, key stores and logins behave as they will for the server.
  */
 final class Preparation {
     private Preparation() {}
 
-    /** Runs {@link #run} in such a process, and returns its result. */
-    static JsonPart through(TakeoverFolder folder, Path config, boolean isDryRun, int seconds)
+    /** Runs {@link #run} in such a process, and marks the data folder. */
+    static void mark(TakeoverFolder folder, Path config, int seconds) throws IOException, InterruptedException {
+        through(folder, config, "--dry-run=false", seconds);
+    }
+
+    /** Runs {@link #run} in such a process without any change, and returns its result. */
+    static JsonPart tryMember(ApacheProcess apache, JavaOptions options, int seconds)
             throws IOException, InterruptedException {
-        List<String> command = folder.command("migrate", "prepare", "--dry-run=" + isDryRun, config.toString());
+        return trial(apache, options, "--dry-run", seconds);
+    }
+
+    /** Runs {@link #runStandalone} in such a process, and returns its warnings. */
+    static List<String> tryStandalone(ApacheProcess apache, int seconds) throws IOException, InterruptedException {
+        return trial(apache, apache.options(), "--standalone", seconds)
+                .at("warnings")
+                .texts();
+    }
+
+    private static JsonPart trial(ApacheProcess apache, JavaOptions options, String mode, int seconds)
+            throws IOException, InterruptedException {
+        Path temporary = Files.createTempDirectory("synod-takeover");
+        TakeoverFolder trial = new TakeoverFolder(temporary);
+        try {
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
+            trial.install(apache, options, System.getenv());
+            return through(trial, apache.config(), mode, seconds);
+        } finally {
+            trial.clear();
+            Files.delete(temporary);
+        }
+    }
+
+    private static JsonPart through(TakeoverFolder folder, Path config, String mode, int seconds)
+            throws IOException, InterruptedException {
+        List<String> command = folder.command("migrate", "prepare", mode, config.toString());
         return ProgramRun.output("the trial start of Synod", new ProcessBuilder(command), seconds)
                 .lines()
                 .filter(line -> line.startsWith("{"))
@@ -80,6 +115,7 @@ final class Preparation {
         HostPort plain = configuration.gateway().address();
         facts.put("id", ensemble.self().value());
         facts.put("names_defaults", configuration.givenKeys().contains(ReleaseDefaults.NAME));
+        facts.put("names_fips_mode", configuration.givenKeys().contains(ReleaseDefaults.FIPS_MODE));
         facts.put("data_dir", data.toString());
         facts.put("servers", servers(ensemble, plain, true));
         boolean hasSecurePort = tls != null && tls.address() != null;
@@ -98,6 +134,26 @@ final class Preparation {
             MigrationMark.write(data);
         }
         return facts;
+    }
+
+    /** Checks that Synod accepts the settings of a standalone Apache ZooKeeper, and returns its warnings about them. */
+    static Map<String, @Nullable Object> runStandalone(Path config) throws IOException, TransferException {
+        try {
+            ServerConfiguration configuration = Features.ALL
+                    .parser()
+                    .parse(
+                            PropertiesText.read(config),
+                            config.toString(),
+                            ZooConfig.systemProperties(),
+                            DataFolder::readMyId);
+            Server.rehearse(configuration);
+            return Map.of("warnings", configuration.warnings());
+        } catch (ConfigurationException
+                | DataFolderException
+                | TlsConfigurationException
+                | SaslConfigurationException e) {
+            throw new TransferException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static Map<String, Long> fields(ClientLimits limits) {

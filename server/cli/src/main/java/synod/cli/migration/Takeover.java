@@ -109,7 +109,7 @@ final class Takeover {
         ReplacementStep step = new ReplacementStep(access(record), out, limits);
         try {
             if (!ApacheBlock.isIn(record.dataDirectory())) {
-                Preparation.through(folder, record.config(), false, limits.waitSeconds());
+                Preparation.mark(folder, record.config(), limits.waitSeconds());
             }
             if (apache != null) {
                 out.println("Stopping Apache ZooKeeper.");

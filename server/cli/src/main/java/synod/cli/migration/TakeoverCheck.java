@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +63,7 @@ final class TakeoverCheck {
             }
             control.put(MachineOptions.UNIT, apache.unit());
         }
-        JsonPart facts = rehearse(apache, options, seconds);
+        JsonPart facts = Preparation.tryMember(apache, options, seconds);
         ServiceControl service = MachineOptions.service(
                 control, machine.folder(), Path.of(facts.at("data_dir").text()), seconds);
         if (service instanceof SystemdService systemd) {
@@ -99,20 +98,6 @@ final class TakeoverCheck {
         boolean isAudited = "true".equalsIgnoreCase(keys.get("audit.enable"))
                 || options.properties().stream().anyMatch("-Dzookeeper.audit.enable=true"::equalsIgnoreCase);
         return isAudited && keys.getOrDefault("synod.audit.file", "").isEmpty();
-    }
-
-    private static JsonPart rehearse(ApacheProcess apache, JavaOptions options, int seconds)
-            throws IOException, InterruptedException {
-        Path temporary = Files.createTempDirectory("synod-takeover");
-        TakeoverFolder trial = new TakeoverFolder(temporary);
-        try {
-            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
-            trial.install(apache, options, System.getenv());
-            return Preparation.through(trial, apache.config(), true, seconds);
-        } finally {
-            trial.clear();
-            Files.delete(temporary);
-        }
     }
 
     /** Returns the client ports of all members. */
@@ -153,11 +138,7 @@ final class TakeoverCheck {
                             + " sessions. Name the JAAS file with java.security.auth.login.config in "
                             + apache.config());
         }
-        if (ReleaseDefaults.areNewIn(own.version()) && !facts.flag("names_defaults")) {
-            throw new StoppedException(
-                    own.product() + " has no admin port by default, and the jars of process " + apache.pid()
-                            + " do not show this release. In " + apache.config() + ", add " + ReleaseDefaults.SETTINGS);
-        }
+        checkDefaults(own);
         checkRoom(replacement, member);
         if (own.role().equals("leader") && member.others().stream().anyMatch(other -> !other.isSynod())) {
             out.println("Warning: this server leads. If you take it last, the ensemble needs only one election");
@@ -171,6 +152,21 @@ final class TakeoverCheck {
                 new TakeoverRecord.Needs(connection.usesTls(), member.offersSasl()),
                 control,
                 false);
+    }
+
+    /** The options lack the defaults of a release that the jars do not show, so the operator has to set them. */
+    private void checkDefaults(LiveServer own) {
+        String unknown = ", and the jars of process " + apache.pid() + " do not show this release. Add ";
+        if (ReleaseDefaults.areNewIn(own.version()) && !facts.flag("names_defaults")) {
+            throw new StoppedException(own.product() + " has no admin port by default" + unknown + ReleaseDefaults.NAME
+                    + "=" + ReleaseDefaults.NEW + " to " + apache.config());
+        }
+        if (ReleaseDefaults.refusesDigestIn(own.version())
+                && facts.flag("has_sasl")
+                && !facts.flag("names_fips_mode")) {
+            throw new StoppedException(own.product() + " refuses DIGEST-MD5 by default" + unknown
+                    + ReleaseDefaults.FIPS_MODE + "=true to " + apache.config() + ", or =false to allow it");
+        }
     }
 
     /** Checks the room for the switch too, which needs a second copy of the data. */

@@ -128,8 +128,16 @@ class ApacheProcessTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.9.6, false", "3.10.0, true", "3.10.1-SNAPSHOT, true", "3.1.0, false"})
-    void releaseInTheOpenJarSelectsTheDefaults(String version, boolean areNew) throws IOException {
+    @CsvSource({
+        "3.1.0, ''",
+        "3.8.6, ''",
+        "3.9.5, ''",
+        "3.9.6, -Dzookeeper.fips-mode=true",
+        "3.9.10, -Dzookeeper.fips-mode=true",
+        "3.10.0, -Dsynod.defaults=3.10 -Dzookeeper.fips-mode=true",
+        "3.10.1-SNAPSHOT, -Dsynod.defaults=3.10 -Dzookeeper.fips-mode=true"
+    })
+    void releaseInTheOpenJarSelectsTheDefaults(String version, String expected) throws IOException {
         process(5, "/", "", "java", MAIN, "zoo.cfg");
         Path descriptors = root.resolve("5/fd");
         Files.createSymbolicLink(descriptors.resolve("1"), Path.of("socket:[7]"));
@@ -138,8 +146,10 @@ class ApacheProcessTest {
         Files.createSymbolicLink(
                 descriptors.resolve("4"), jar("z.jar", version, "org/apache/zookeeper/server/ZooKeeperServer.class"));
 
-        assertThat(ApacheProcess.read(new ProcessTable(root), 5).options().properties())
-                .isEqualTo(areNew ? List.of("-Dsynod.defaults=3.10", "-Dzookeeper.fips-mode=true") : List.of());
+        List<String> properties =
+                ApacheProcess.read(new ProcessTable(root), 5).options().properties();
+
+        assertThat(String.join(" ", properties)).isEqualTo(expected);
     }
 
     @Test

@@ -52,7 +52,8 @@ final class MigrationPlan {
         } else if (!server.isSynod() && ReleaseDefaults.areNewIn(server.version())) {
             warnings.add(
                     server.product() + " has other defaults, such as no admin port. synod migrate takeover keeps them."
-                            + " If you start Synod yourself, its zoo.cfg needs " + ReleaseDefaults.SETTINGS);
+                            + " If you start Synod yourself, add " + ReleaseDefaults.NAME + "=" + ReleaseDefaults.NEW
+                            + " to zoo.cfg");
         }
     }
 

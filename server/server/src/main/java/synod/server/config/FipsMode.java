@@ -8,10 +8,10 @@ import synod.server.security.SaslLogins;
 
 /** ZooKeeper's FIPS mode, in which nobody can authenticate with DIGEST-MD5. Synod does not start with users that it would lock out. */
 final class FipsMode {
-    static final String NAME = "fips-mode";
-
     private static final Key<Boolean> KEY = Key.flag(
-            NAME, false, "`true`: the server does not start if clients or servers could authenticate with DIGEST-MD5");
+            ReleaseDefaults.FIPS_MODE,
+            false,
+            "`true`: the server does not start if clients or servers could authenticate with DIGEST-MD5");
 
     static final List<Key<?>> KEYS = List.of(KEY);
 

@@ -1,5 +1,6 @@
 package synod.server.config;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** The key that selects the defaults of ZooKeeper 3.10, where they differ from those of 3.9. A file does not show its release. */
@@ -10,12 +11,8 @@ public final class ReleaseDefaults {
     /** The value for ZooKeeper 3.10. */
     public static final String NEW = "3.10";
 
-    /** The Java options that give Synod the defaults of 3.10. A setting in the file overrides each. */
-    public static final List<String> OPTIONS =
-            List.of("-D" + NAME + "=" + NEW, "-Dzookeeper." + FipsMode.NAME + "=true");
-
-    /** The same for an operator who edits the file. */
-    public static final String SETTINGS = NAME + "=" + NEW + " and, unless you have set it, " + FipsMode.NAME + "=true";
+    /** The name of ZooKeeper's key for its FIPS mode, whose default {@link #NAME} does not change. */
+    public static final String FIPS_MODE = "fips-mode";
 
     private static final String OLD = "3.9";
     private static final Key<String> KEY = Key.text(
@@ -30,6 +27,23 @@ public final class ReleaseDefaults {
     /** Returns true if a version of ZooKeeper, such as {@code 3.10.0}, has the new defaults. */
     public static boolean areNewIn(String version) {
         return version.matches("3\\.[1-9][0-9]\\b.*");
+    }
+
+    /** Returns true if the servers of a version of ZooKeeper refuse DIGEST-MD5 by default, as they do from 3.9.6 on. */
+    public static boolean refusesDigestIn(String version) {
+        return areNewIn(version) || version.matches("3\\.9\\.([6-9]|[1-9][0-9])\\b.*");
+    }
+
+    /** Returns the Java options that give Synod the defaults of a version of ZooKeeper. A setting in the file overrides each. */
+    public static List<String> optionsOf(String version) {
+        List<String> options = new ArrayList<>();
+        if (areNewIn(version)) {
+            options.add("-D" + NAME + "=" + NEW);
+        }
+        if (refusesDigestIn(version)) {
+            options.add("-Dzookeeper." + FIPS_MODE + "=true");
+        }
+        return options;
     }
 
     /** Returns true if a server runs with the new defaults. */
