@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,19 @@ final class ProtectionKeysTest {
 
         Files.writeString(jaas, section + " { " + kerberos + " required; };");
         assertThat(parse(lines).sasl()).isNotNull();
+    }
+
+    @Test
+    void refusalNamesTheOriginOfTheFipsMode(@TempDir Path folder) throws IOException {
+        Path jaas = Files.writeString(folder.resolve("jaas.conf"), "Server { a.DigestLoginModule required; };");
+        String text = "dataDir=/d\nclientPort=2181\njava.security.auth.login.config=" + jaas;
+        TreeMap<String, String> options = new TreeMap<>(Map.of("zookeeper.fips-mode", "true"));
+
+        assertThatThrownBy(() -> Features.ALL.parser().parse(text, "zoo.cfg", options, data -> null))
+                .hasMessageContaining("set by -Dzookeeper.fips-mode, which takeover and adopt add");
+        assertThatThrownBy(
+                        () -> Features.ALL.parser().parse(text + "\nfips-mode=true", "zoo.cfg", options, data -> null))
+                .hasMessageContaining("set by line 4. Remove that section");
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package synod.server.config;
 
 import java.util.List;
+import java.util.Objects;
 import javax.security.auth.login.AppConfigurationEntry;
 import synod.server.security.JaasFile;
 import synod.server.security.SaslConfigurationException;
@@ -33,7 +34,9 @@ final class FipsMode {
             }
             String conflict = " forbids DIGEST-MD5, which section " + section + " of " + file + " allows";
             if (isOn) {
-                values.problem(KEY + conflict + ": require Kerberos there, or set " + KEY + "=false");
+                values.problem(KEY + conflict + ". " + origin(values)
+                        + ". Remove that section, require Kerberos there, or set " + KEY
+                        + "=false to make its passwords work");
             } else {
                 values.warn("by default, ZooKeeper " + ReleaseDefaults.NEW + conflict + ". Synod accepts it: set " + KEY
                         + "=false to confirm that, or require Kerberos there and set " + KEY + "=true");
@@ -42,5 +45,14 @@ final class FipsMode {
             // A command may run on another machine. The server itself does not start without the file.
             values.warn(KEY + " cannot be checked: " + e.getMessage());
         }
+    }
+
+    /** An operator who has never set the mode needs to know where it comes from. */
+    private static String origin(ConfigurationValues values) {
+        String origin = Objects.requireNonNull(values.find(KEY)).origin();
+        return "It is set by " + origin
+                + (origin.startsWith("-D")
+                        ? ", which takeover and adopt add for ZooKeeper 3.9.6 and later, because it refuses these passwords by default"
+                        : "");
     }
 }
