@@ -28,12 +28,20 @@ public final class JavaCommand {
             File.pathSeparator,
             Stream.concat(JARS.stream(), ENTRIES.stream()).distinct().toList());
 
-    /** Creates the archive at its first use, so that tests with another class path do not. */
+    /** Creates the archive at its first use, so that tests that start no process do not. */
     private static final class Archive {
         static final String OPTION = createArchive();
+
+        /** Does nothing but initialize this class. */
+        static void load() {}
     }
 
     private JavaCommand() {}
+
+    /** Creates the class archive unless it exists. That can take longer than a session lasts. */
+    static void prepare() {
+        Archive.load();
+    }
 
     /** Returns a command to which the caller may add. The arguments are options for Java, a main class, and its arguments. */
     public static List<String> of(String... arguments) {

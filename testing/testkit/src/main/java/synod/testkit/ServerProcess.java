@@ -138,6 +138,8 @@ public final class ServerProcess {
         if (isAlive()) {
             throw new IllegalStateException("server " + id + " runs already");
         }
+        // Otherwise the restart that upgrades this server would create the archive, while its clients wait.
+        JavaCommand.prepare();
         String other = product == Product.APACHE && apacheClasspath != null ? apacheClasspath : classpath;
         List<String> command = other == null ? JavaCommand.of() : JavaCommand.withClasspath(other);
         command.addAll(0, launcher);
