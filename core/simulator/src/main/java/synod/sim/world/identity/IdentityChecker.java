@@ -15,7 +15,6 @@ import synod.kernel.Note;
 import synod.multipaxos.LineageNote;
 import synod.replica.StoppedServer;
 import synod.replica.identity.StartStep;
-import synod.replica.log.Durability;
 import synod.replica.log.PossibleLoss;
 import synod.replica.members.list.ServerLine;
 import synod.replica.paxos.PaxosReplica;
@@ -50,11 +49,11 @@ final class IdentityChecker {
     /** Those that have restarted since. Their directories lack the start and the promises of the copy. */
     private final Set<NodeId> outdated = new TreeSet<>();
 
-    /** True once a disk may have forgotten a vote, so that an ensemble may have lost an acknowledged write. */
-    private boolean isAnyVoteForgotten;
+    private final AllowedLosses losses;
 
     IdentityChecker(IdentityWorld world) {
         this.world = world;
+        this.losses = new AllowedLosses(world);
     }
 
     int acknowledged() {
@@ -72,6 +71,7 @@ final class IdentityChecker {
         OneWrite.send(host, SimRequests.create("/w" + write, valueOf(write), CreateMode.PERSISTENT), zxid -> {
             world.trace(host + " has acknowledged write " + write);
             acknowledged.add(new Acknowledged(write, host, host.ensembleId(), zxid));
+            losses.onCommitted(write, host);
             host.files.data.shown.set(write);
         });
     }
@@ -93,12 +93,8 @@ final class IdentityChecker {
 
     // ---- events
 
-    void onCopyUsed() {
-        isAnyVoteForgotten = true;
-    }
-
-    void onPowerLoss() {
-        isAnyVoteForgotten |= world.durability == Durability.Mode.REPLICAS;
+    void onReplacing(SimHost host, SimDirectory next) {
+        losses.onReplacing(host, next);
     }
 
     /** A disk of the same cluster at the address of a member is that member, not an outsider. Nothing tells that it has run in a clone. */
@@ -144,12 +140,20 @@ final class IdentityChecker {
 
     /** After a rollback, a server may take its last writes for failed proposals. After a power loss, it may lose early ones. It must say so. */
     void onNote(SimHost host, SimDirectory data, Note note) {
-        if (note instanceof LineageNote.Superseded && isAnyVoteForgotten) {
-            data.shown.clear();
+        losses.onNote(host, note);
+        if (note instanceof LineageNote.Superseded) {
+            data.shown.stream()
+                    .filter(write -> losses.of(write, data.ensembleId) == AllowedLosses.Reason.DISK_ROLLBACK)
+                    .boxed()
+                    .toList()
+                    .forEach(data.shown::clear);
         } else if (note instanceof PossibleLoss loss && haveAllLostPower(host)) {
             acknowledged.stream()
                     .filter(each -> each.ensembleId == host.ensembleId() && each.zxid > loss.zxid())
-                    .forEach(each -> data.shown.clear(each.write));
+                    .forEach(each -> {
+                        losses.onUnsynced(each.write);
+                        data.shown.clear(each.write);
+                    });
         }
     }
 
@@ -171,6 +175,7 @@ final class IdentityChecker {
     }
 
     void onQuarantined(SimHost host, StartStep step, SimDirectory moved, String logged) {
+        losses.onDiscarded(moved);
         forgetUnstored(moved);
         if (logged.contains("You can delete the copy") && !moved.shown.isEmpty()) {
             throw new ViolationException(host + " calls data with the writes " + moved.shown + " dispensable");
@@ -203,7 +208,9 @@ final class IdentityChecker {
                     "the new timeline of " + host + " would refuse clients that have seen a later zxid");
         }
 
-        BitSet lost = without(before.shown, writesIn(state.tree()));
+        BitSet kept = writesIn(state.tree());
+        losses.onRecovered(replaced, next.ensembleId(), kept);
+        BitSet lost = without(before.shown, kept);
         if (!lost.isEmpty()) {
             throw new ViolationException("the new timeline of " + host + " lacks its writes " + lost);
         }
@@ -212,6 +219,7 @@ final class IdentityChecker {
     // ---- states
 
     void look() {
+        losses.dateDisks();
         Map<SimHost, BitSet> serving = new LinkedHashMap<>();
         for (SimHost host : world.hosts) {
             PaxosReplica node = host.replica();
@@ -221,6 +229,7 @@ final class IdentityChecker {
                 if (!lost.isEmpty()) {
                     throw new ViolationException(host + " has silently dropped the writes " + lost);
                 }
+                writes.stream().forEach(write -> losses.onCommitted(write, host));
                 host.files.data.shown.or(writes);
                 serving.put(host, writes);
             }
@@ -277,7 +286,7 @@ final class IdentityChecker {
                 && to.address.equals(world.resolve(from, line.peerAddress().host()));
     }
 
-    /** Checks a healthy cluster: it takes writes, all servers have one tree, and that has each write that its ensemble has acknowledged. */
+    /** Checks a healthy cluster: it takes writes, all servers have one tree, and that lacks no acknowledged write without a reason. */
     void checkEnd(Deployment cluster) {
         int first = paths.size();
         world.await("a write to all of " + cluster.name(), 20 * IdentityWorld.SECOND, () -> {
@@ -293,12 +302,13 @@ final class IdentityChecker {
         });
         SimHost host = cluster.host(1);
         for (Acknowledged each : acknowledged) {
-            if (!isAnyVoteForgotten
-                    && each.write < first
-                    && cluster.hosts().contains(each.host)
-                    && each.ensembleId == host.ensembleId()
-                    && !host.files.data.shown.get(each.write)) {
-                throw new ViolationException(host + " has lost the acknowledged write " + each.write);
+            if (each.write < first && cluster.hosts().contains(each.host) && !host.files.data.shown.get(each.write)) {
+                AllowedLosses.Reason reason = losses.of(each.write, host.ensembleId());
+                if (reason == null) {
+                    throw new ViolationException(host + " has lost the acknowledged write " + each.write);
+                }
+                world.trace(cluster.name() + " has lost write " + each.write + ": " + reason.text());
+                world.count("lost write: " + reason.text());
             }
         }
     }

@@ -64,7 +64,6 @@ final class Mistakes {
     }
 
     private SimDirectory backupOf(SimHost host) {
-        world.checker.onCopyUsed();
         return world.pick(backups.getOrDefault(host.name, List.of(host.files.data)))
                 .copy();
     }
@@ -72,6 +71,7 @@ final class Mistakes {
     /** Stops a machine, and starts it with other data. */
     static void replaceData(SimHost host, SimDirectory data) {
         host.stop(CrashStyle.KEPT);
+        host.world.checker.onReplacing(host, data);
         host.files.data = data;
         host.boot += 2;
         host.start();

@@ -220,6 +220,11 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
         if (host.world.isTracing()) {
             host.log(note instanceof ConsensusNote.Elected ? LogLine.info("{}", note) : note.logLine());
         }
+        if (note instanceof ConsensusNote.Elected elected) {
+            host.leaderBallot = elected.ballot();
+        } else if (note instanceof ConsensusNote.LeaderChanged changed) {
+            host.leaderBallot = changed.ballot();
+        }
         host.world.checker.onNote(host, data, note);
         lines.onNote(note);
         if (identity != null) {

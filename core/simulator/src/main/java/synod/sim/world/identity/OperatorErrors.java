@@ -105,7 +105,6 @@ public final class OperatorErrors {
             work(SECOND);
         }
         for (SimHost clone : isCloned ? staging.hosts() : List.<SimHost>of()) {
-            world.checker.onCopyUsed();
             clone.isClone = true;
             Mistakes.replaceData(
                     clone, production.host(clone.number.value()).files.data.copy());

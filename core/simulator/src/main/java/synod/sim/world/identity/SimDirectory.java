@@ -61,6 +61,19 @@ final class SimDirectory {
     /** For the checker: true if the journal has run in a copy of a whole cluster that was not seeded. */
     boolean isOfClone;
 
+    /** For the checker: true if the journal descends from a disk snapshot. */
+    boolean isCopy;
+
+    /** For the checker: the machine that has last had the journal; null for an unused snapshot. */
+    @Nullable
+    SimHost holder;
+
+    /** For the checker: the ensemble in which the journal has last run, or 0. */
+    long ensembleId;
+
+    /** For the checker: the last time at which a machine of each deployment had the journal. */
+    final Map<String, Long> usedAt = new TreeMap<>();
+
     private final SplittableRandom random;
 
     SimDirectory(SplittableRandom random) {
@@ -72,6 +85,8 @@ final class SimDirectory {
     SimDirectory copy() {
         SimDirectory copy = withJournalOf(this);
         copy.shown.or(shown);
+        copy.isCopy = true;
+        copy.holder = null;
         return copy;
     }
 
@@ -91,6 +106,10 @@ final class SimDirectory {
         mix.hasJournalDirectory = other.hasJournalDirectory;
         mix.isOldCopy = other.isOldCopy;
         mix.isOfClone = other.isOfClone;
+        mix.isCopy = other.isCopy;
+        mix.holder = other.holder;
+        mix.ensembleId = other.ensembleId;
+        mix.usedAt.putAll(other.usedAt);
         return mix;
     }
 

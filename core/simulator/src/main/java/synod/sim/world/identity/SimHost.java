@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
+import synod.paxos.Ballot;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.Probe;
 import synod.replica.identity.Renumbering;
@@ -44,6 +45,9 @@ final class SimHost {
     boolean stallsSnapshots;
 
     boolean isClone;
+
+    /** The ballot of the last leader that a process on this machine has known. */
+    Ballot leaderBallot = Ballot.ZERO;
 
     /** The parts of the running process. A standalone server has no links. */
     @Nullable
@@ -207,7 +211,6 @@ final class SimHost {
         if (style != CrashStyle.KEPT) {
             boot += 2;
             files.data.disk.crash(style);
-            world.checker.onPowerLoss();
         }
     }
 

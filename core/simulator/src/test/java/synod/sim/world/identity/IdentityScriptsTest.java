@@ -382,7 +382,6 @@ final class IdentityScriptsTest {
         recoverFromFirst(original);
         Deployment copy = world.deploy("a", 3);
         copy.hosts().forEach(host -> host.isIsolated = true);
-        world.checker.onCopyUsed();
         Mistakes.replaceData(copy.host(1), original.host(1).files.data.copy());
         copy.hosts().forEach(SimHost::start);
         recoverFromFirst(original);

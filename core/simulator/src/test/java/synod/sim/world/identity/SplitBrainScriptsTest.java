@@ -118,7 +118,6 @@ final class SplitBrainScriptsTest {
         List<SimDirectory> backups =
                 cluster.hosts().stream().map(host -> host.files.data.copy()).toList();
         change(before, after);
-        world.checker.onCopyUsed();
         for (SimHost host : hosts(restored)) {
             host.isIsolated = true;
             Mistakes.replaceData(host, backups.get(host.number.value() - 1));
@@ -138,7 +137,6 @@ final class SplitBrainScriptsTest {
         founder.files.lines = cluster.lines();
         cluster.hosts().forEach(SimHost::restart);
         world.await("the growth", 120 * SECOND, cluster::isHealthy);
-        world.checker.onCopyUsed();
         founder.isIsolated = true;
         Mistakes.replaceData(founder, alone);
         world.pass(10 * SECOND);
@@ -346,7 +344,6 @@ final class SplitBrainScriptsTest {
         SimHost restored = cluster.host(1);
         SimDirectory backup = restored.files.data.copy();
         change("1", "23");
-        world.checker.onCopyUsed();
         restored.isIsolated = true;
         Mistakes.replaceData(restored, backup);
         world.await("the old history", 10 * SECOND, restored::isServing);
@@ -425,7 +422,6 @@ final class SplitBrainScriptsTest {
 
     /** Starts a second deployment on snapshots of the running disks. */
     private Deployment stagingCopy() {
-        world.checker.onCopyUsed();
         Deployment staging = world.deploy("b", 3);
         for (SimHost clone : staging.hosts()) {
             clone.isClone = true;
