@@ -29,6 +29,7 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("durability", DurabilityPlantedBugTest.bugs().toList()),
                 new BugList("rollback", RollbackPlantedBugTest.bugs().toList()),
                 new BugList("identity", IdentityPlantedBugTest.bugs().toList()),
+                new BugList("identity", IdentityScriptsPlantedBugTest.bugs().toList()),
                 new BugList("fileCrashes", IdentityPlantedBugTest.fileBugs().toList()),
                 new BugList("loop", LoopPlantedBugTest.bugs().toList()),
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),

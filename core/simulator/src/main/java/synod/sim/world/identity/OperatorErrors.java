@@ -16,12 +16,10 @@ public final class OperatorErrors {
     private final IdentityWorld world;
     private final SplittableRandom random;
     private final Mistakes mistakes;
-    private final List<Mistakes.Kind> kinds;
     private final Deployment production;
     private final Deployment staging;
 
-    private OperatorErrors(IdentityWorld world, int nodes, List<Mistakes.Kind> kinds) {
-        this.kinds = kinds;
+    private OperatorErrors(IdentityWorld world, int nodes) {
         this.world = world;
         this.random = world.random;
         this.mistakes = new Mistakes(world);
@@ -32,25 +30,19 @@ public final class OperatorErrors {
 
     /** @param nodes the size of the first cluster; 0 if the seed decides */
     public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
-        return run(seed, nodes, List.of(Mistakes.Kind.values()), trace);
-    }
-
-    static WorldResult run(long seed, int nodes, List<Mistakes.Kind> kinds, @Nullable Consumer<String> trace) {
         IdentityWorld world = new IdentityWorld(
                 seed,
                 seed % 2 == 0 ? MemberPolicy.STRICT : MemberPolicy.ZOOKEEPER,
                 seed % 5 == 0 ? Durability.Mode.REPLICAS : Durability.Mode.DISK,
                 trace);
         world.hasCertificates = seed % 7 == 5;
-        return world.run(new OperatorErrors(world, nodes, kinds)::play);
+        return world.run(new OperatorErrors(world, nodes)::play);
     }
 
     private void play() {
         bootstrap();
         world.crashPercent = world.pick(List.of(0, 5, 20));
-        if (kinds.contains(Mistakes.Kind.BLOCK_QUARANTINE)) {
-            world.hosts.forEach(this::drawFileCrashes);
-        }
+        world.hosts.forEach(this::drawFileCrashes);
         for (int left = random.nextInt(1, 6); left > 0; left--) {
             work(random.nextLong(world.pick(List.of(SECOND / 20, 2 * SECOND, 8 * SECOND))));
             List<SimHost> targets = world.hosts.stream()
@@ -58,7 +50,7 @@ public final class OperatorErrors {
                     .toList();
             SimHost host = world.pick(targets);
             mistakes.make(
-                    world.pick(kinds),
+                    world.pick(List.of(Mistakes.Kind.values())),
                     production.hosts().contains(host) ? production : staging,
                     host,
                     world.pick(targets));

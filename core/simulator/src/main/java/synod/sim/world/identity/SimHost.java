@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
@@ -20,6 +21,7 @@ import synod.replica.identity.links.IpAddress;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
+import synod.replica.wire.peer.PeerMessage;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
 
@@ -43,6 +45,12 @@ final class SimHost {
 
     /** True while a snapshot for this machine makes no progress, as on a slow link. */
     boolean stallsSnapshots;
+
+    /** The additional latency of the connections that others open to this machine from now on. */
+    long inboundDelayNanos;
+
+    /** Selects the messages to this machine that the network loses. */
+    Predicate<PeerMessage> loses = message -> false;
 
     boolean isClone;
 

@@ -141,7 +141,7 @@ final class SimLinks implements LinkHost, Scheduler {
         } else if (listening == null) {
             after(1, onFailure);
         } else {
-            long delay = world.random.nextLong(5 * IdentityWorld.MILLISECOND);
+            long delay = target.inboundDelayNanos + world.random.nextLong(5 * IdentityWorld.MILLISECOND);
             Wire near = new Wire(target, peer, delay);
             Wire far = listening.new Wire(host, null, delay);
             near.other = far;
@@ -208,6 +208,7 @@ final class SimLinks implements LinkHost, Scheduler {
         public void send(PeerMessage message) {
             carry(() -> {
                 if (other.channel.onBytes()
+                        && !remote.loses.test(message)
                         && !(remote.stallsSnapshots && message instanceof PeerMessage.SnapshotChunk)) {
                     world.checker.onMessage(host, remote);
                     other.channel.onMessage(message);

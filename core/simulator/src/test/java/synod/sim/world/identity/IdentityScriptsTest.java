@@ -62,13 +62,6 @@ final class IdentityScriptsTest {
         world.pass(SECOND);
     }
 
-    private void recoverFromFirst(Deployment cluster) {
-        cluster.hosts().subList(1, 3).forEach(Mistakes::empty);
-        await(cluster.host(1), State.STUCK);
-        recover(cluster.host(1));
-        awaitHealthy(cluster);
-    }
-
     private Deployment withoutThird(boolean isWritten) {
         use(MemberPolicy.ZOOKEEPER, Durability.Mode.DISK);
         Deployment cluster = world.deploy("a", 3);
@@ -372,26 +365,6 @@ final class IdentityScriptsTest {
         assertThat(Objects.requireNonNull(cluster.host(2).identity()).foreignVoters())
                 .containsExactly(NodeId.of(1));
         assertThat(world.spared).allMatch(SimHost::isServing);
-    }
-
-    /** The copy has the members of its original, so two machines answer for each number. */
-    @Test
-    void outrankedServerDoesNotRejoinItsOldTimelineThroughACopy() {
-        Deployment original = running("b", 3);
-        // The first members have no addresses of their own, but those of a new timeline do.
-        recoverFromFirst(original);
-        Deployment copy = world.deploy("a", 3);
-        copy.hosts().forEach(host -> host.isIsolated = true);
-        Mistakes.replaceData(copy.host(1), original.host(1).files.data.copy());
-        copy.hosts().forEach(SimHost::start);
-        recoverFromFirst(original);
-
-        copy.hosts().forEach(host -> host.isIsolated = false);
-        copy.hosts().subList(1, 3).forEach(Mistakes::empty);
-        world.pass(30 * SECOND);
-
-        assertThat(copy.hosts().stream().mapToLong(host -> host.files.copies()).max())
-                .hasValue(1);
     }
 
     @Test

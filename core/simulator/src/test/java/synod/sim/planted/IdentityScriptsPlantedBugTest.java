@@ -1,0 +1,236 @@
+package synod.sim.planted;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.sim.world.identity.IdentityHunt;
+import synod.testkit.planted.BugSearch;
+import synod.testkit.planted.PlantedBug;
+
+/** Removes one identity guard at a time that random runs rarely need. Its script must then fail, and pass with the guard. */
+@Tag("full")
+final class IdentityScriptsPlantedBugTest {
+    private static final BugSearch SEARCH = new BugSearch(IdentityHunt.class);
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(PlantedBug bug) throws Exception {
+        SEARCH.assertFound("identity", bug);
+    }
+
+    static Stream<PlantedBug> bugs() {
+        return Stream.of(ofRestoredDisks(), ofForeignServers(), ofCopies(), ofDiagnoses(), ofMessages())
+                .flatMap(bugs -> bugs);
+    }
+
+    private static Stream<PlantedBug> ofRestoredDisks() {
+        return Stream.of(
+                PlantedBug.of(
+                                "a voter with a lost disk votes at once",
+                                "has lost the acknowledged write",
+                                "VotingStatus",
+                                "bootstrap = null;\n                startRecovery(now);",
+                                "bootstrap = null; isJustFormed = true; identityStore.save(identityStore.identity().withVoting(true), out);")
+                        .inScript("diskLossAfterARestore"),
+                PlantedBug.of(
+                                "only a leader reports a replaced disk",
+                                "the refusal of the replaced disk",
+                                "MultiPaxos",
+                                "votingStatus.reportIfReplaced(from, message.generations(), newest, out);",
+                                "")
+                        .inScript("replacedDiskInAnElection"),
+                PlantedBug.of(
+                                "a snapshot gives a vote to an older journal",
+                                "votes without its promises",
+                                "VotingStatus",
+                                "identity.isVoting() && identity.isFormed()",
+                                "identity.isVoting()")
+                        .inScript("journalFromBeforeTheJoin"),
+                PlantedBug.of(
+                                "a start waits for a slot that was rolled back",
+                                "the end of the catch-up",
+                                "ReadBarriers",
+                                "lowerOpening(token, slot);",
+                                "")
+                        .inScript("rollbackDuringACatchUp"),
+                PlantedBug.of(
+                                "a new timeline begins without a lineage",
+                                "the same ballot",
+                                "NewTimeline",
+                                "records.add(new Record.Adopted(Lineage.EMPTY, List.of()));",
+                                "")
+                        .inScript("timelineRestoredToItsFirstFiles"),
+                PlantedBug.of(
+                                "a diverged non-member keeps its connection",
+                                "fork:",
+                                "PeerChannel",
+                                "admission.makeRoomFor(said);",
+                                "")
+                        .inScript("strayServerInASplitBrain"));
+    }
+
+    private static Stream<PlantedBug> ofForeignServers() {
+        return Stream.of(
+                PlantedBug.of(
+                                "a change that ends at the start outdates the file",
+                                "serves beside the cluster in its file",
+                                "ForeignClusters",
+                                "wasOutnumbered |= isStarting;",
+                                "")
+                        .inScript("changeOpenAtTheStart"),
+                PlantedBug.of(
+                                "a timeline stops only beside the one that it has replaced",
+                                "the stop of one timeline",
+                                "ForeignClusters",
+                                "seen.servesBeside(node)",
+                                "seen.isOutrankedBy(node)")
+                        .inScript("siblingTimelines"),
+                PlantedBug.of(
+                                "the answer of an earlier process counts",
+                                "counts as foreign",
+                                "ServerIdentity",
+                                "!links.isConnected(said.from())",
+                                "true")
+                        .inScript("lateAnswerOfAWipedServer"),
+                PlantedBug.of(
+                                "a later timeline is remembered by server number",
+                                "rejoined its old timeline",
+                                "ReplacedLogs",
+                                "found.get(answer.address())",
+                                "found.get(new HostPort(\"server\", answer.hello().from().value()))")
+                        .and(
+                                "ReplacedLogs",
+                                "found.remove(answer.address())",
+                                "found.remove(new HostPort(\"server\", answer.hello().from().value()))")
+                        .and(
+                                "ReplacedLogs",
+                                "answer.address(),",
+                                "new HostPort(\"server\", answer.hello().from().value()),")
+                        .inScript("outrankedServerBesideItsOldTimeline"),
+                PlantedBug.of(
+                                "a removed server stays unverified",
+                                "was not added",
+                                "LinkTable",
+                                "link.connection.dropLater();",
+                                "")
+                        .inScript("followerAddsAnUnverifiedServer"));
+    }
+
+    private static Stream<PlantedBug> ofCopies() {
+        return Stream.of(
+                PlantedBug.of(
+                                "an outage puts matched data in question again",
+                                "stopped as an old copy",
+                                "StartHistory",
+                                "if (wasMatched) {",
+                                "if (owner.isMatched()) {")
+                        .inScript("witnessOfACopyDuringAnOutage"),
+                PlantedBug.of(
+                                "two serving members get no advice about a start",
+                                "no server names a remedy",
+                                "PeerAdmission",
+                                " If both follow the same leader, do that with either one, while all other voters are up",
+                                "")
+                        .inScript("followersDisagreeAboutAStart"),
+                PlantedBug.of(
+                                "an empty server names the starts of its peers",
+                                "stopped as an old copy",
+                                "PeerAdmission",
+                                "isDoubted || ensembleId() == 0 ?",
+                                "isDoubted ?")
+                        .inScript("emptyWitnessOfACopy"),
+                PlantedBug.of(
+                                "a recovery keeps the addresses of another deployment",
+                                "the own addresses",
+                                "RecoveryPreview",
+                                "own.mayBeAt(member.electionAddress())",
+                                "true")
+                        .inScript("recoveryWithTheAddressesOfAClone"));
+    }
+
+    private static Stream<PlantedBug> ofDiagnoses() {
+        return Stream.of(
+                PlantedBug.of(
+                                "an edit is advised for voters that the file lacks",
+                                "the advice START_OR_RECOVER",
+                                "Diagnosis",
+                                "found.remedy() == Remedy.CORRECT_LINES && listsNoMissingVoter()",
+                                "false")
+                        .inScript("addedVoterLeavesForAnotherCluster"),
+                PlantedBug.of(
+                                "the quorum of an unrelated cluster prevents a recovery",
+                                "the advice START_OR_RECOVER",
+                                "ServerIdentity",
+                                "answer.isIntended() && isRelated",
+                                "answer.isIntended()")
+                        .inScript("addedVoterLeavesForAnotherCluster"),
+                PlantedBug.of(
+                                "a timeline waits for voters that the file lacks",
+                                "the advice RECOVER",
+                                "Diagnosis",
+                                "!missing().isEmpty() && listsNoMissingVoter()",
+                                "false")
+                        .inScript("timelineAwaitsAnUnlistedVoter"),
+                PlantedBug.of(
+                                "a timeline does not notice that it is on another machine",
+                                "the advice REJOIN",
+                                "Diagnosis",
+                                "return ofMisplacedData(new IdentityStatus(",
+                                "return (new IdentityStatus(")
+                        .inScript("timelineOnAnotherMachine"),
+                PlantedBug.of(
+                                "a voter is stuck although it knows a quorum",
+                                "beside a working quorum",
+                                "Diagnosis",
+                                "&& !loss.hasOtherQuorum(now)",
+                                "")
+                        .inScript("voterAmongEmptyStrangers"),
+                PlantedBug.of(
+                                "a server without a cluster is advised to rejoin",
+                                "the advice ADD_MEMBER",
+                                "Diagnosis",
+                                "node.ensembleId() == 0 ? Remedy.ADD_MEMBER : Remedy.REJOIN",
+                                "Remedy.REJOIN")
+                        .inScript("emptyServerOutsideTheMembers"),
+                PlantedBug.of(
+                                "the report of a non-member counts as progress",
+                                "hides the lost quorum",
+                                "QuorumLoss",
+                                "|| node.membership().indexOf(from) < 0",
+                                "")
+                        .inScript("nonMemberRestartsBesideStuckVoters"),
+                PlantedBug.of(
+                                "a member does not name the certificates that it refuses",
+                                "the certificates as the cause",
+                                "Diagnosis",
+                                "!muted.isEmpty()",
+                                "false")
+                        .inScript("memberRefusesTheCertificatesOfItsPeers"));
+    }
+
+    private static Stream<PlantedBug> ofMessages() {
+        return Stream.of(
+                PlantedBug.of(
+                                "a refusal omits the address of the namesake",
+                                "the address of the namesake",
+                                "PeerAdmission",
+                                "+ link.connection.wire()",
+                                "")
+                        .inScript("namesakeOfARemovedServer"),
+                PlantedBug.of(
+                                "a half renumbered server does not name its saved state",
+                                "omits the saved state",
+                                "EmptyPeersProbe",
+                                "+ savedState",
+                                "")
+                        .inScript("halfRenumberedServerMustBeWiped"),
+                PlantedBug.of(
+                                "a restart is advised beside a replaced log without a quorum",
+                                "a futile restart",
+                                "PeerAdmission",
+                                "String remedy = said.standing().hasQuorum()",
+                                "String remedy = true")
+                        .inScript("replacedLogWithoutAQuorum"));
+    }
+}

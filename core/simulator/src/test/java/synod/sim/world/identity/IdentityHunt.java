@@ -1,0 +1,116 @@
+package synod.sim.world.identity;
+
+import static synod.replica.members.MemberPolicy.STRICT;
+import static synod.replica.members.MemberPolicy.ZOOKEEPER;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The identity scripts that mutants name. Each returns its first failure, or null. Tests call them by reflection. */
+public final class IdentityHunt {
+    private IdentityHunt() {}
+
+    private static <S extends IdentityScript> @Nullable String run(S script, Consumer<S> steps) {
+        return script.world.run(() -> steps.accept(script)).failure();
+    }
+
+    public static @Nullable String diskLossAfterARestore(long seed) {
+        return run(new RestoredDiskScripts(seed, STRICT), RestoredDiskScripts::diskLossAfterARestore);
+    }
+
+    public static @Nullable String replacedDiskInAnElection(long seed) {
+        return run(new RestoredDiskScripts(seed, STRICT), RestoredDiskScripts::replacedDiskInAnElection);
+    }
+
+    public static @Nullable String journalFromBeforeTheJoin(long seed) {
+        return run(new RestoredDiskScripts(seed, STRICT), RestoredDiskScripts::journalFromBeforeTheJoin);
+    }
+
+    public static @Nullable String rollbackDuringACatchUp(long seed) {
+        return run(new RestoredDiskScripts(seed, STRICT), RestoredDiskScripts::rollbackDuringACatchUp);
+    }
+
+    public static @Nullable String timelineRestoredToItsFirstFiles(long seed) {
+        return run(new RestoredDiskScripts(seed, STRICT), RestoredDiskScripts::timelineRestoredToItsFirstFiles);
+    }
+
+    public static @Nullable String strayServerInASplitBrain(long seed) {
+        return run(new RestoredDiskScripts(seed, STRICT), RestoredDiskScripts::strayServerInASplitBrain);
+    }
+
+    public static @Nullable String changeOpenAtTheStart(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::changeOpenAtTheStart);
+    }
+
+    public static @Nullable String siblingTimelines(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::siblingTimelines);
+    }
+
+    public static @Nullable String lateAnswerOfAWipedServer(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::lateAnswerOfAWipedServer);
+    }
+
+    public static @Nullable String witnessOfACopyDuringAnOutage(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::witnessOfACopyDuringAnOutage);
+    }
+
+    public static @Nullable String followersDisagreeAboutAStart(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::followersDisagreeAboutAStart);
+    }
+
+    public static @Nullable String emptyWitnessOfACopy(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::emptyWitnessOfACopy);
+    }
+
+    public static @Nullable String outrankedServerBesideItsOldTimeline(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::outrankedServerBesideItsOldTimeline);
+    }
+
+    public static @Nullable String recoveryWithTheAddressesOfAClone(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::recoveryWithTheAddressesOfAClone);
+    }
+
+    public static @Nullable String followerAddsAnUnverifiedServer(long seed) {
+        return run(new ForeignServerScripts(seed, ZOOKEEPER), ForeignServerScripts::followerAddsAnUnverifiedServer);
+    }
+
+    public static @Nullable String addedVoterLeavesForAnotherCluster(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::addedVoterLeavesForAnotherCluster);
+    }
+
+    public static @Nullable String timelineAwaitsAnUnlistedVoter(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::timelineAwaitsAnUnlistedVoter);
+    }
+
+    public static @Nullable String timelineOnAnotherMachine(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::timelineOnAnotherMachine);
+    }
+
+    public static @Nullable String voterAmongEmptyStrangers(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::voterAmongEmptyStrangers);
+    }
+
+    public static @Nullable String emptyServerOutsideTheMembers(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::emptyServerOutsideTheMembers);
+    }
+
+    public static @Nullable String nonMemberRestartsBesideStuckVoters(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::nonMemberRestartsBesideStuckVoters);
+    }
+
+    public static @Nullable String namesakeOfARemovedServer(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::namesakeOfARemovedServer);
+    }
+
+    public static @Nullable String memberRefusesTheCertificatesOfItsPeers(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::memberRefusesTheCertificatesOfItsPeers);
+    }
+
+    public static @Nullable String halfRenumberedServerMustBeWiped(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::halfRenumberedServerMustBeWiped);
+    }
+
+    public static @Nullable String replacedLogWithoutAQuorum(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::replacedLogWithoutAQuorum);
+    }
+}
