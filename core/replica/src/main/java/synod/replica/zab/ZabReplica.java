@@ -375,6 +375,7 @@ public final class ZabReplica implements Node {
 
         @Override
         public void onState(ZooKeeperCommands arrived) {
+            FuzzySnapshot.onReceived(arrived.state().tree(), matching.offered());
             received = arrived;
         }
     }
@@ -557,6 +558,7 @@ public final class ZabReplica implements Node {
         boolean hasLineage = HistoryMatching.beginsSync(message) && !learners.isApache(connection);
         outbox.add(now, hasLineage ? matching.withLineage(packet) : packet);
         if (message.kind() == Message.Kind.SNAP) {
+            FuzzySnapshot.requireAcls(tree(), core);
             outbox.add(
                     new SnapshotStreamWriter(sessions(), tree(), false), SnapshotStreamWriter.approximateBytes(tree()));
         } else if (message.kind() == Message.Kind.NEW_LEADER) {

@@ -165,6 +165,7 @@ final class ZabService {
     }
 
     private void beginServing(Zab core) {
+        FuzzySnapshot.requireAcls(commands.state().tree(), core);
         isServing = true;
         isReadOnly = false;
         leaderlessSince = NEVER;

@@ -29,6 +29,7 @@ import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotInfo;
 import synod.zab.Record;
 import synod.zab.RestoredHistory;
+import synod.zab.Transaction;
 import synod.zab.Zab;
 import synod.zab.ZabMembers;
 import synod.zab.Zxid;
@@ -192,7 +193,13 @@ public final class ZabStart implements DiskReader {
         if (core.newestMembers().version() != settings.membersVersion()) {
             throw new UnusableStateException("the configuration file does not have the newest members" + advice);
         }
-        return new ZabData(state().state(), core.undelivered(), core.acceptedEpoch(), core.epoch());
+        ZooKeeperCommands commands = state();
+        try {
+            List<Transaction> log = FuzzySnapshot.settle(commands, core.undelivered());
+            return new ZabData(commands.state(), log, core.acceptedEpoch(), core.epoch());
+        } catch (MalformedBytesException e) {
+            throw new UnusableStateException(e.getMessage() + advice);
+        }
     }
 
     private ZabMembers members() {
@@ -281,8 +288,12 @@ public final class ZabStart implements DiskReader {
             if (snapshot == null) {
                 return empty();
             }
-            boolean isStream = header != null && header.format() != ZabSnapshotHeader.Format.OWN;
-            return isStream && received != null ? received.finish() : own.finish();
+            if (header == null || received == null || header.format() == ZabSnapshotHeader.Format.OWN) {
+                return own.finish();
+            }
+            ZooKeeperCommands loaded = received.finish();
+            FuzzySnapshot.onReceived(loaded.state().tree(), header.lineage());
+            return loaded;
         } catch (MalformedBytesException e) {
             throw unreadable("the snapshot", e);
         }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
+import synod.replica.zab.FuzzySnapshot;
 import synod.replica.zab.ZabData;
 import synod.server.data.ApacheBlock;
 import synod.server.data.ApacheLeftovers;
@@ -87,6 +88,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                                     + ". Move the directory version-2 away while all other servers run: this one then copies their data");
                 }
             }
+            FuzzySnapshot.resolveAcls(snapshot.state().tree(), log);
             return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
         });
     }

@@ -12,6 +12,7 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Zxid;
 
@@ -74,8 +75,12 @@ final class ZooKeeperFolder {
 
     /** Continues with a snapshot that was read. */
     interface Continuation<T> {
-        /** @param damaged the reasons why newer snapshots cannot be used */
-        T with(ZooKeeperImport.Log state, Path logs, String snapshot, List<String> damaged) throws TransferException;
+        /**
+         * @param damaged the reasons why newer snapshots cannot be used
+         * @throws MalformedBytesException if the log does not complete this snapshot; an older one may still do
+         */
+        T with(ZooKeeperImport.Log state, Path logs, String snapshot, List<String> damaged)
+                throws TransferException, MalformedBytesException;
     }
 
     /** Reads the newest good snapshot, and leaves the log to the caller. */
@@ -137,7 +142,13 @@ final class ZooKeeperFolder {
         ZooKeeperImport state = new ZooKeeperImport(zxid == null ? 0 : zxid);
         try {
             ZooKeeperFiles.readSnapshot(file, state);
-            return new SavedState(state.log().finish(0), file + "");
+            ZooKeeperImport.Log log = state.log();
+            if (UnresolvedAcls.areIn(log.state().tree())) {
+                throw new TransferException(
+                        file
+                                + " has correct checksums, but it is incomplete without the transaction log, which has some of its ACLs: name the dataDir of the server instead");
+            }
+            return new SavedState(log.finish(0), file + "");
         } catch (IOException | MalformedBytesException e) {
             throw new TransferException(file + " cannot be read: " + e.getMessage());
         }
@@ -146,7 +157,7 @@ final class ZooKeeperFolder {
     /** @param newest the zxid of the newest snapshot, which can be a damaged one */
     private static SavedState replay(
             ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged, long newest)
-            throws TransferException {
+            throws TransferException, MalformedBytesException {
         readLogs(logs, log.zxid(), data -> {
             long last = log.zxid();
             long zxid = TransactionCodec.decode(data).zxid();

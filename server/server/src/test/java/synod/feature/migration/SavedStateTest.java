@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPOutputStream;
@@ -28,9 +29,13 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeRows;
+import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.service.zookeeper.tree.Znode;
+import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Txn;
@@ -309,5 +314,54 @@ final class SavedStateTest {
         writeLog(version.resolve("log.2"), List.of(open(2, session), create), 0);
         assertThat(SavedState.read(folder, null).state().tree().ephemerals(session, Bytes.EMPTY))
                 .containsExactly(Paths.of("/live"));
+    }
+
+    @Test
+    void aclThatTheSnapshotLacksMustBeInTheLog() throws Exception {
+        ZooKeeperState fuzzy = state(transactions().subList(0, 1));
+        fuzzy.tree()
+                .apply(
+                        new Txn.Create(
+                                2, 1_002, Paths.of("/a"), bytes("text"), UnresolvedAcls.PLACEHOLDER, 0, 1, false),
+                        new Changes());
+        new SavedState(fuzzy, "test").writeZooKeeper(folder, null);
+        Path log = folder.resolve("version-2/log.1");
+        writeLog(log, transactions().subList(0, 1), 0);
+        assertThatThrownBy(() -> SavedState.read(folder, null)).hasMessageContaining("/a has an unknown ACL");
+        assertThatThrownBy(new VoterFolder(folder, folder)::read).hasMessageContaining("/a has an unknown ACL");
+        assertThatThrownBy(() -> SavedState.read(log.resolveSibling("snapshot.1"), null))
+                .hasMessageContaining("incomplete without the transaction log");
+
+        Txn create = new Txn.Create(2, 1_002, Paths.of("/a"), bytes("text"), Acl.READ_ONLY, 0, 1, false);
+        List<Bytes> whole = List.of(
+                open(1, SESSION),
+                TransactionCodec.encode(new OrderedTransaction(0, 1, 2, 1_002, OpCode.CREATE, 0, create)));
+        writeLog(log, whole, 0);
+        assertThat(differences(SavedState.read(folder, null).state(), state(whole)))
+                .isEmpty();
+        assertThat(differences(
+                        Objects.requireNonNull(
+                                new VoterFolder(folder, folder).read().snapshot()),
+                        state(whole)))
+                .isEmpty();
+    }
+
+    @Test
+    void quotaUsageIsCountedAgainUnlessAnotherQuotaIsBelow() throws Exception {
+        List<Bytes> log = new ArrayList<>(transactions());
+        for (String quota : List.of("/zookeeper/quota/a", "/zookeeper/quota/a/null")) {
+            for (String name : List.of("", "/zookeeper_limits", "/zookeeper_stats")) {
+                log.add(create(log.size() + 1L, quota + name, Bytes.EMPTY, 0));
+            }
+            Txn stale = new Txn.SetData(
+                    log.size() + 1L, 0, Paths.of(quota + "/zookeeper_stats"), bytes("count=9,bytes=9"), 0);
+            log.add(TransactionCodec.encode(new OrderedTransaction(0, 1, stale.zxid(), 0, OpCode.SET_DATA, 0, stale)));
+        }
+        new SavedState(state(log), "test").writeZooKeeper(folder, null);
+        TreeRows rows = SavedState.read(folder, null).state().tree().rows();
+        assertThat(rows.find(Paths.of("/zookeeper/quota/a/null/zookeeper_stats")))
+                .returns(bytes("count=1,bytes=0"), ZnodeRow::data);
+        assertThat(rows.find(Paths.of("/zookeeper/quota/a/zookeeper_stats")))
+                .returns(bytes("count=9,bytes=9"), ZnodeRow::data);
     }
 }

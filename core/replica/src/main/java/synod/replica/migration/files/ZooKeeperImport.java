@@ -10,7 +10,9 @@ import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.StoredZnode;
+import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeImport;
+import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Txn;
@@ -87,7 +89,9 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
             // Releases before 3.5 do not have it.
             tree.add(config());
         }
-        return new Log(new ZooKeeperState(tree.finish(snapshotZxid), sessions, snapshotZxid, 0), hasConfig);
+        Tree loaded = tree.finish(snapshotZxid);
+        TreeImport.recountQuotas(loaded);
+        return new Log(new ZooKeeperState(loaded, sessions, snapshotZxid, 0), hasConfig);
     }
 
     /** Receiver of the transactions of a log, in its order. */
@@ -153,8 +157,9 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
          * Returns the state. Ephemeral znodes without a session are deleted, as ZooKeeper's leader does at its start.
          *
          * @param timeMillis the time of the import, in milliseconds since 1970
+         * @throws MalformedBytesException if the log has ended without an ACL that the snapshot lacks
          */
-        public ZooKeeperState finish(long timeMillis) {
+        public ZooKeeperState finish(long timeMillis) throws MalformedBytesException {
             if (state.tree().newestZxid() > state.tree().lastZxid()) {
                 // The snapshot has changes that the log lacks. New changes must have higher zxids than those.
                 long zxid = Math.max(state.tree().newestZxid(), state.zxid() + 1);
@@ -169,6 +174,7 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
                             new OrderedTransaction(owner, 0, zxid, timeMillis, OpCode.CLOSE_SESSION, 0, end));
                 }
             }
+            UnresolvedAcls.refuse(state.tree());
             return state;
         }
     }

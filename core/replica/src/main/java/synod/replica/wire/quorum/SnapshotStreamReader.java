@@ -2,11 +2,13 @@ package synod.replica.wire.quorum;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.service.zookeeper.tree.StoredZnode;
+import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.tree.Acl;
 
 /**
@@ -28,7 +30,7 @@ public final class SnapshotStreamReader {
         /** Receives a session. */
         void onSession(long id, int timeoutMillis) throws MalformedBytesException;
 
-        /** Receives a znode. Its parent came before. */
+        /** Receives a znode. Its parent came before. Its ACL can be {@link UnresolvedAcls#PLACEHOLDER}. */
         void onZnode(StoredZnode node) throws MalformedBytesException;
     }
 
@@ -190,9 +192,10 @@ public final class SnapshotStreamReader {
         if (in.isShort()) {
             return;
         }
-        List<Acl> acl = key == OPEN_KEY ? Acl.OPEN : lists.find(key);
-        if (path == null || acl == null) {
-            throw new MalformedBytesException("a znode has no path, or an unknown ACL " + key);
+        List<Acl> acl =
+                key == OPEN_KEY ? Acl.OPEN : Objects.requireNonNullElse(lists.find(key), UnresolvedAcls.PLACEHOLDER);
+        if (path == null) {
+            throw new MalformedBytesException("a znode has no path");
         }
         sink.onZnode(new StoredZnode(
                 path, data, acl, czxid, mzxid, ctime, mtime, version, creates, aversion, lifetime, pzxid));

@@ -135,6 +135,21 @@ final class Quotas {
         }
     }
 
+    /**
+     * Counts the usage of all subtrees again, except those with a quota further down. A change counts only for the inner one, so a new
+     * count of the outer one would differ from that of the other servers.
+     */
+    void recountAll() {
+        TreeSet<Bytes> innermost = new TreeSet<>(limited);
+        for (Bytes subject : limited) {
+            Bytes outer = subjectOf(Paths.parent(subject));
+            if (outer != null) {
+                innermost.remove(outer);
+            }
+        }
+        innermost.forEach(subject -> recount(subject, path(subject, STATS)));
+    }
+
     /** Counts the znodes at and below {@code subject} and writes the result into the znode {@code stats}. */
     private void recount(Bytes subject, Bytes stats) {
         long count = 0;

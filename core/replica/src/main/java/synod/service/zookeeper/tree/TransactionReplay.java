@@ -48,7 +48,7 @@ public final class TransactionReplay {
             case CREATE -> create((Txn.Create) txn, changes);
             case DELETE -> delete((Txn.Delete) txn, changes);
             case SET_DATA -> walk.to(((Txn.SetData) txn).path()) ? tree.applyPart(txn, changes) : misfit();
-            case SET_ACL -> walk.to(((Txn.SetAcl) txn).path()) ? tree.applyPart(txn, changes) : misfit();
+            case SET_ACL -> setAcl((Txn.SetAcl) txn, changes);
             case MULTI -> {
                 List<Reply> results = new ArrayList<>();
                 for (Txn part : ((Txn.Multi) txn).parts()) {
@@ -61,6 +61,10 @@ public final class TransactionReplay {
         };
     }
 
+    private Reply setAcl(Txn.SetAcl set, Changes changes) {
+        return walk.to(set.path()) && !UnresolvedAcls.isOutdated(tree, set) ? tree.applyPart(set, changes) : misfit();
+    }
+
     private Reply create(Txn.Create create, Changes changes) {
         if (!walk.toParent(create.path())) {
             return misfit();
@@ -70,6 +74,7 @@ public final class TransactionReplay {
         if (walk.toChild(create.path())) {
             touchParent(create.zxid(), creates);
             correctOwner(create);
+            UnresolvedAcls.resolve(tree, create);
             return misfit();
         }
         Txn.Create fitting = new Txn.Create(
@@ -81,7 +86,17 @@ public final class TransactionReplay {
                 create.lifetime(),
                 creates,
                 create.withStat());
-        return tree.applyPart(fitting, changes);
+        return changeChild(fitting, create.path(), changes);
+    }
+
+    /** Keeps a later pzxid of the parent. The replay may not set it again, because ZooKeeper 3.5 logs no paths when a session ends. */
+    private Reply changeChild(Txn txn, Bytes path, Changes changes) {
+        long pzxid = tree.newestZxid() > txn.zxid() && walk.toParent(path) ? ZnodeRecord.pzxid(walk.record()) : 0;
+        Reply reply = tree.applyPart(txn, changes);
+        if (pzxid > txn.zxid() && walk.toParent(path)) {
+            touchParent(pzxid, ZnodeRecord.creates(walk.record()));
+        }
+        return reply;
     }
 
     /** A snapshot can contain an ephemeral without its session. If the owner looks like a time to live, only the create tells. */
@@ -106,7 +121,7 @@ public final class TransactionReplay {
             misfits++;
             deleteChildren(delete, changes);
         }
-        return tree.applyPart(delete, changes);
+        return changeChild(delete, delete.path(), changes);
     }
 
     private void deleteChildren(Txn.Delete parent, Changes changes) {
