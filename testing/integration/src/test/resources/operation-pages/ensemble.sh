@@ -100,7 +100,8 @@ await_service 1 2 3
 expect 2 /app first
 
 step 1 export
-step 1 import
+mkdir -p zookeeper-log/version-2
+step 1 import "s#/mnt/#$PWD/#"
 synod snapshot diff monday.backup zk.backup
 
 for n in 4 5; do

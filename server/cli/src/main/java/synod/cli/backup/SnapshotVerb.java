@@ -2,7 +2,6 @@ package synod.cli.backup;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +18,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
 import synod.feature.backup.TreeDifference;
+import synod.feature.migration.MissingLog;
 import synod.feature.migration.RunningZooKeeper;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
@@ -70,6 +70,10 @@ public final class SnapshotVerb {
         return BackupFiles.choose(given, spec.commandLine().getErr()::println);
     }
 
+    private void warn(String warning) {
+        spec.commandLine().getErr().println("synod: warning: " + warning);
+    }
+
     private int run(Action action) {
         try {
             return action.run(spec.commandLine().getOut());
@@ -104,12 +108,8 @@ public final class SnapshotVerb {
         Path logDirectory = dataLogDirectory != null ? dataLogDirectory : byAlias;
         return run(out -> {
             RunningZooKeeper.refuse(new DataPaths(from, logDirectory == null ? from : logDirectory));
+            MissingLog.check(from, logDirectory, this::warn);
             SavedState saved = SavedState.read(from, logDirectory);
-            if (logDirectory == null && Files.isDirectory(from) && !SavedState.hasLog(from)) {
-                throw new TransferException(from + " has no transaction log, so all changes after its last snapshot"
-                        + " would be lost. Name the dataLogDir of the server with --data-log-dir. If no server has run on this"
-                        + " directory, add --data-log-dir " + from);
-            }
             saved.writeBackup(target);
             out.println("read " + saved.source());
             out.println(target + " contains " + summary(saved));
@@ -138,7 +138,9 @@ public final class SnapshotVerb {
             throw new ParameterException(spec.commandLine(), "--myid must not be negative");
         }
         return run(out -> {
-            SavedState saved = SavedState.read(chosen(from), null);
+            Path source = chosen(from);
+            MissingLog.check(source, null, this::warn);
+            SavedState saved = SavedState.read(source, null);
             saved.writeZooKeeper(target, myid);
             out.println(target + " contains " + summary(saved));
             return 0;
@@ -204,7 +206,7 @@ public final class SnapshotVerb {
                 }
             });
             if (!isFound[0]) {
-                spec.commandLine().getErr().println("synod: warning: " + file + " has no znode " + path);
+                warn(file + " has no znode " + path);
             }
             return 0;
         });

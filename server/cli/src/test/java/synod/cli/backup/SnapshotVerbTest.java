@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,13 +38,29 @@ class SnapshotVerbTest {
     }
 
     @Test
-    void importNeedsTheLog() {
+    void importWithoutALogWarnsWithAndWithoutTheOption() {
         assertThat(run("export --from @backup -o @apache")).isZero();
+        for (String rest :
+                List.of(" -o @1", " --log-dir @apache -o @2", "/version-2 -o @3", "/version-2/snapshot.0 -o @4")) {
+            err.getBuffer().setLength(0);
+            assertThat(run("import --from @apache" + rest)).as(rest).isZero();
+            assertThat(err.toString()).contains("warning", "no transaction log", "ends at zxid 0x0");
+        }
+    }
 
-        assertThat(run("import --from @apache -o @new")).isOne();
-        assertThat(err.toString()).contains("has no transaction log", "--data-log-dir");
+    @Test
+    void importRefusesIfTheConfigurationNamesAnotherLog() throws Exception {
+        assertThat(run("export --from @backup -o @apache")).isZero();
+        Files.writeString(
+                Files.createDirectory(folder.resolve("conf")).resolve("zoo.cfg"),
+                "dataDir=" + folder.resolve("apache") + "\ndataLogDir=" + folder.resolve("logs"));
+        for (String rest : List.of(" --data-log-dir @apache", "", "/version-2 --data-log-dir @apache/.")) {
+            assertThat(run("import --from @apache" + rest + " -o @new"))
+                    .as(rest)
+                    .isOne();
+        }
+        assertThat(err.toString()).contains("zoo.cfg", "--data-log-dir " + folder.resolve("logs"));
         assertThat(folder.resolve("new")).doesNotExist();
-        assertThat(run("import --from @apache --log-dir @apache -o @new")).isZero();
     }
 
     @Test

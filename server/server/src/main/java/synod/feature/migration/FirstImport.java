@@ -44,6 +44,7 @@ final class FirstImport {
             if (!isDue(configuration)) {
                 return;
             }
+            MissingLog.check(data, journal, log::warn);
             Files.deleteIfExists(backup);
             SavedState saved = SavedState.read(data, journal.equals(data) ? null : journal);
             saved.writeBackup(backup);

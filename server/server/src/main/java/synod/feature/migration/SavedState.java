@@ -69,11 +69,6 @@ public record SavedState(ZooKeeperState state, String source) {
                         LoadedSnapshot.read(file, path.toString()).zookeeper(), path.toString()));
     }
 
-    /** Returns true if the folder of a ZooKeeper server has a transaction log. */
-    public static boolean hasLog(Path folder) throws TransferException {
-        return ZooKeeperFolder.hasLog(folder);
-    }
-
     /** Opens a backup for a reader, and turns its failures into advice. */
     static <T> T readBackup(Path path, Function<DiskFile, T> reader) throws TransferException {
         try (DiskFile file = FileDisk.readOnly(path)) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
@@ -69,8 +70,24 @@ final class ZooKeeperFolder {
         }
     }
 
-    static boolean hasLog(Path folder) throws TransferException {
-        return !numbered(files(folder), LOG).isEmpty();
+    /** Returns the zxid of the last transaction in the logs of a folder; 0 if there is none. */
+    static long lastLogged(Path folder) throws TransferException {
+        long[] last = {0};
+        for (Numbered file : numbered(files(folder), LOG)) {
+            // A kill can leave the newest file without a record.
+            if (last[0] == 0) {
+                readLogs(
+                        files(folder),
+                        file.zxid,
+                        data -> last[0] = TransactionCodec.decode(data).zxid());
+            }
+        }
+        return last[0];
+    }
+
+    /** Returns the zxid of a snapshot, unless the file was renamed. */
+    static Optional<Long> zxidInName(Path snapshot) {
+        return Optional.ofNullable(zxid(snapshot.getFileName().toString(), SNAPSHOT));
     }
 
     /** Continues with a snapshot that was read. */
@@ -138,8 +155,7 @@ final class ZooKeeperFolder {
 
     /** Reads one snapshot file without a log. */
     static SavedState readSnapshot(Path file) throws TransferException {
-        Long zxid = zxid(file.getFileName().toString(), SNAPSHOT);
-        ZooKeeperImport state = new ZooKeeperImport(zxid == null ? 0 : zxid);
+        ZooKeeperImport state = new ZooKeeperImport(zxidInName(file).orElse(0L));
         try {
             ZooKeeperFiles.readSnapshot(file, state);
             ZooKeeperImport.Log log = state.log();

@@ -364,4 +364,25 @@ final class SavedStateTest {
         assertThat(rows.find(Paths.of("/zookeeper/quota/a/zookeeper_stats")))
                 .returns(bytes("count=9,bytes=9"), ZnodeRow::data);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "data/txlog", "named"})
+    void laterLogInAnotherDirectoryIsRefusedAndAnOlderOneIsNot(String place) throws Exception {
+        Path data = folder.resolve("data");
+        Path stale = folder.resolve("stale");
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(data, null);
+        Files.writeString(folder.resolve("zoo.cfg"), "dataDir=" + data + "\ndataLogDir=" + folder.resolve("named"));
+        writeLog(stale.resolve("version-2/log.1"), transactions().subList(0, 1), 0);
+        List<String> warnings = new ArrayList<>();
+        MissingLog.check(data, stale, warnings::add);
+
+        writeLog(folder.resolve(place + "/version-2/log.1"), transactions(), 0);
+        writeLog(folder.resolve(place + "/version-2/log.5"), List.of(), 0);
+        assertThatThrownBy(() -> MissingLog.check(data, stale, warnings::add))
+                .hasMessageContainingAll(place + " has a transaction log up to zxid 0x4", "after zxid 0x2");
+
+        writeLog(stale.resolve("version-2/log.2"), transactions().subList(1, 4), 0);
+        MissingLog.check(data, stale, warnings::add);
+        assertThat(warnings).singleElement().asString().contains("ends at zxid 0x2");
+    }
 }
