@@ -115,7 +115,9 @@ final class MirrorClient {
             }
             if (MirrorText.isPromoted(mirror)) {
                 MirrorText.lockDelay(server).forEach(out::println);
-                if (mirror.flag("whole") && !mirror.flag("zookeeper")) {
+                if (mirror.flag("zookeeper")) {
+                    out.println(MirrorText.ZOOKEEPER_NOT_FENCED);
+                } else if (mirror.flag("whole")) {
                     out.println(
                             "To allow a failback, let the old source follow this ensemble: run synod mirror add there.");
                 }
@@ -190,8 +192,8 @@ final class MirrorClient {
     }
 
     /** Refuses to drop a relay log that may have the only copy of its entries. */
-    void checkRemoval(String name) throws InterruptedException {
-        JsonPart mirror = find(status(), name);
+    void checkRemoval(JsonPart mirror) {
+        String name = mirror.shown("name");
         long waiting = mirror.number("entriesToApply");
         if (waiting > 0 && (mirror.is("io", "connecting") || mirror.is("io", "refused")) && mirror.flag("receives")) {
             throw failure("the mirror " + name + " has no link to its source, and has not applied "

@@ -9,6 +9,10 @@ import synod.kernel.JsonPart;
 
 /** The output of {@code synod mirror}, for people. */
 final class MirrorText {
+    /** No phase changes this, although the phases have the same names as for a Synod source. */
+    static final String ZOOKEEPER_NOT_FENCED =
+            "ZooKeeper is NOT FENCED. To avoid split brain, block the client ports of all its servers, or stop them.";
+
     private final List<String> lines = new ArrayList<>();
 
     private MirrorText() {}
@@ -75,6 +79,9 @@ final class MirrorText {
                         + (mirror.flag("zookeeper") ? " (Apache ZooKeeper)" : ""));
         row("content", content(mirror));
         if (isPromoted(mirror)) {
+            if (mirror.flag("zookeeper")) {
+                row("old source", ZOOKEEPER_NOT_FENCED);
+            }
             return;
         }
         row(
@@ -146,9 +153,10 @@ final class MirrorText {
             case "following" -> "follows its source";
             case "comparing" -> "compares all znodes with its source";
             case "pausing" -> "waits for the last writes of its source";
-            case "fencing" -> "fences its source";
+            case "fencing" ->
+                mirror.flag("zookeeper") ? "checks that ZooKeeper has taken no further write" : "fences its source";
             case "draining" -> "applies the relay logs of all its servers";
-            case "promoted" -> "takes writes. The old source is NOT FENCED";
+            case "promoted" -> mirror.flag("zookeeper") ? "takes writes" : "takes writes. The old source is NOT FENCED";
             case "finished" -> mirror.flag("zookeeper") ? "takes writes" : "takes writes. The old source is fenced";
             default -> mirror.shown("phase");
         };
@@ -251,11 +259,19 @@ final class MirrorText {
         } else {
             text.row("ephemerals", "those of the source are deleted");
         }
-        text.row("old source", "NOT FENCED until this ensemble reaches it. Stop it, or run synod mirror fence there");
-        if (!mirror.flag("whole")) {
-            text.row("", "That command stops the writes to all its paths, not only to the mirrored ones");
-        }
+        text.oldSource(mirror);
         return text.lines;
+    }
+
+    private void oldSource(JsonPart mirror) {
+        if (mirror.flag("zookeeper")) {
+            row("old source", ZOOKEEPER_NOT_FENCED);
+            return;
+        }
+        row("old source", "NOT FENCED until this ensemble reaches it. Stop it, or run synod mirror fence there");
+        if (!mirror.flag("whole")) {
+            row("", "That command stops the writes to all its paths, not only to the mirrored ones");
+        }
     }
 
     /** Returns one event of a log. */

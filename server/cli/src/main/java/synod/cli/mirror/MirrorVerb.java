@@ -309,7 +309,7 @@ public final class MirrorVerb {
     @Command(
             name = "switch",
             mixinStandardHelpOptions = true,
-            description = "Planned switchover: fences the source and promotes the mirror without data loss.",
+            description = "Planned switchover: fences a Synod source and promotes the mirror without data loss.",
             footer = {
                 "",
                 "The mirror first compares all znodes, then writes pause briefly. If a step",
@@ -355,9 +355,12 @@ public final class MirrorVerb {
                     spec.commandLine().getErr().println("synod: warning: --cancel ignores --apply and --as-it-is");
                 }
                 client.run("mirror_promote", Map.of("name", name, "step", "cancel"));
+                boolean isZooKeeper = MirrorClient.find(client.status(), name).flag("zookeeper");
                 out().println(
-                                "The mirror " + name
-                                        + " follows its source. If the source was fenced already, it takes no writes until you run synod mirror fence --end there.");
+                                "The mirror " + name + " follows its source. "
+                                        + (isZooKeeper
+                                                ? "If you have blocked the client ports of ZooKeeper, open them again."
+                                                : "If the source was fenced already, it takes no writes until you run synod mirror fence --end there."));
             } else if (position == null) {
                 client.plan(name, asItIs);
             } else {
@@ -399,15 +402,20 @@ public final class MirrorVerb {
             name = "remove",
             mixinStandardHelpOptions = true,
             description = "Removes a mirror. Its znodes remain, and become writable unless fenced.",
-            footer = {"", "The source is not fenced, and keeps its change log until synod mirror forget."})
+            footer = {"", "The source is not fenced. A Synod source keeps its change log until synod", "mirror forget."
+            })
     int remove(
             @Parameters(index = "0", paramLabel = "NAME", description = "Name of the mirror.") String name,
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
-            client.checkRemoval(name);
+            JsonPart mirror = MirrorClient.find(client.status(), name);
+            client.checkRemoval(mirror);
             client.run("mirror_remove", Map.of("name", name));
-            out().println("Removed " + name + ". To free the change log of its source, run synod mirror forget there.");
+            out().println("Removed " + name + ". "
+                    + (mirror.flag("zookeeper")
+                            ? MirrorText.ZOOKEEPER_NOT_FENCED
+                            : "To free the change log of its source, run synod mirror forget there."));
             if (!client.status().at("fences").list().isEmpty()) {
                 out().println(
                                 "This ensemble is still fenced, see synod mirror status. To end that: synod mirror fence --end");

@@ -182,4 +182,30 @@ class MirrorVerbTest {
         mirror.putAll(Map.of("io", "stopped", "receives", false));
         assertThat(run("remove main")).isZero();
     }
+
+    @Test
+    void promotionEndsWithTheWarningThatZooKeeperIsNotFenced() {
+        for (String phase : List.of("promoted", "finished")) {
+            mirror.putAll(Map.of("zookeeper", true, "phase", phase));
+            for (String words : List.of("switch main", "promote main --apply 00000001:0x9", "status", "remove main")) {
+                out.getBuffer().setLength(0);
+                assertThat(run(words)).isZero();
+                assertThat(out.toString().lines().toList())
+                        .as(words)
+                        .last()
+                        .asString()
+                        .contains("ZooKeeper is NOT FENCED", "client ports");
+            }
+        }
+    }
+
+    @Test
+    void noCommandTreatsZooKeeperAsASynodSource() {
+        mirror.putAll(Map.of("zookeeper", true, "phase", "fencing", "whole", false));
+        for (String words : List.of("status", "promote main", "promote main --cancel", "remove main")) {
+            assertThat(run(words)).isZero();
+        }
+        assertThat(out.toString())
+                .doesNotContain("fences its", "mirror fence", "mirror forget", "until this ensemble", "That command");
+    }
 }

@@ -40,8 +40,10 @@ function Mirror({mirror}) {
         ['Comparison', mirror.equalAt ? `Equal at ${mirror.equalAt}` : 'None is complete'],
         mirror.lastIoError && ['Last I/O error', [h(Time, {at: mirror.lastIoErrorMillis}), ' ', sentence(mirror.lastIoError)]],
     ];
-    return h(Card, {title: `Mirror ${mirror.name}`, tools: h(Badge, mirror.phase)},
-        mirror.phase === 'promoted' && h(Notice, {level: 'critical'}, 'This ensemble accepts writes, and the old source is not fenced. Stop it, or run bin/synod mirror fence there.'),
+    return h(Card, {title: `Mirror ${mirror.name}`, tools: h(Badge, mirror.zookeeper && ['pausing', 'fencing'].includes(mirror.phase) ? 'switching' : mirror.phase)},
+        mirror.zookeeper && mirror.phase !== 'following' && h(Notice, {level: 'warning'},
+            'ZooKeeper is not fenced. To avoid split brain, block the client ports of all its servers, or stop them.'),
+        !mirror.zookeeper && mirror.phase === 'promoted' && h(Notice, {level: 'critical'}, 'This ensemble accepts writes, and the old source is not fenced. Stop it, or run bin/synod mirror fence there.'),
         mirror.lastApplyError && h(Notice, {level: 'critical'}, sentence(mirror.lastApplyError), ' Run bin/synod mirror diff, then bin/synod mirror repair.'),
         mirror.branchedAt && h(Notice, {level: 'critical'}, `The source has branched after ${mirror.branchedAt}. bin/synod mirror log lists the branch.`),
         !isPromoted && h(Path, {mirror}),

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import synod.kernel.Bytes;
 import synod.service.mirror.state.ChangeBatch;
+import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.PathRange;
 import synod.service.mirror.state.PendingCopy;
@@ -116,11 +117,11 @@ final class RunningMirror {
                         ? "copies its source"
                         : mirror.control().applies() ? "applies the changes of its source" : "is stopped";
             case COMPARING, PAUSING, FENCING, DRAINING -> "is being promoted";
-            case PROMOTED -> "takes writes, and its old source is not fenced yet";
-            case FINISHED ->
+            case PROMOTED, FINISHED ->
                 mirror.config().isApache()
-                        ? "takes writes: keep the client ports of Apache ZooKeeper closed"
-                        : "takes writes, and its old source is fenced";
+                        ? "takes writes, and Apache ZooKeeper is not fenced: keep its client ports closed"
+                        : "takes writes, and its old source is "
+                                + (mirror.phase() == MirrorPhase.FINISHED ? "fenced" : "not fenced yet");
         };
         boolean hasFailed = !mirror.failure().isEmpty() && !mirror.phase().isWritable();
         if (!reported.equals(hasFailed ? mirror.failure() : state)) {
