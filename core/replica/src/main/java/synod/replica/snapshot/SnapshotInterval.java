@@ -7,7 +7,7 @@ package synod.replica.snapshot;
  * its size. So the log must also have a fair share of the last snapshot's length, and some time must have passed. This does not
  * apply if the operator has lowered the number of requests.
  */
-final class SnapshotInterval {
+public final class SnapshotInterval {
     /** A byte of the log takes about this many times as long to replay as a byte of a snapshot takes to load. */
     private static final int SNAPSHOT_TO_LOG = 8;
 
@@ -35,18 +35,20 @@ final class SnapshotInterval {
      * @param requests the number of applied requests
      * @param coin spreads the times at which the servers of an ensemble take their snapshots
      */
-    SnapshotInterval(SnapshotSettings settings, long requests, long coin) {
+    public SnapshotInterval(SnapshotSettings settings, long requests, long coin) {
         this.settings = settings;
         int half = Math.max(1, settings.requests() / 2);
         this.requestsBetween = half + (int) Long.remainderUnsigned(coin, half);
         this.requestsAtLast = requests;
     }
 
-    void onApplied(int commandBytes) {
+    /** Counts the bytes of an applied command. */
+    public void onApplied(int commandBytes) {
         logBytes += commandBytes;
     }
 
-    void onBegun(long now, long requests) {
+    /** Notes the start of a snapshot, after this number of applied requests. */
+    public void onBegun(long now, long requests) {
         requestsAtLast = requests;
         logBytes = 0;
         snapshotBytes = 0;
@@ -55,16 +57,17 @@ final class SnapshotInterval {
     }
 
     /** Notes that the last snapshot is still being written. */
-    void onRunning(long now) {
+    public void onRunning(long now) {
         notBefore = Math.max(notBefore, now + PAUSE_TO_SNAPSHOT * (now - begunAt));
     }
 
-    void onWritten(int blockBytes) {
+    /** Counts a block of the running snapshot. */
+    public void onWritten(int blockBytes) {
         snapshotBytes += blockBytes;
     }
 
     /** @param isDelayed true if the number of requests alone is no reason for a snapshot now */
-    boolean isOver(long now, long requests, boolean isDelayed) {
+    public boolean isOver(long now, long requests, boolean isDelayed) {
         boolean isLowered = settings.requests() < SnapshotSettings.DEFAULTS.requests();
         boolean isWorthIt = isLowered || (now >= notBefore && logBytes >= snapshotBytes / SNAPSHOT_TO_LOG);
         boolean hasManyRequests = requests - requestsAtLast >= requestsBetween;

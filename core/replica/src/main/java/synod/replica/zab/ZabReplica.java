@@ -603,10 +603,13 @@ public final class ZabReplica implements Node {
         if (leadership != null && !switcher.hasLeft()) {
             leadership.confirm();
         }
-        if (service.isServing() && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
-            storage.begin(front.state().zxid(), matching.applied(), service.snapshot());
+        if (service.isServing()
+                && storage.isDue(now)
+                && !switcher.hasLeft()
+                && tree().newestZxid() == tree().lastZxid()) {
+            storage.begin(now, front.state().zxid(), matching.applied(), service.snapshot());
         }
-        storage.advance();
+        storage.advance(now);
         limits.paceLearners(now, leadership);
         limits.endOfBatch(stream);
         front.clients().endOfBatch();

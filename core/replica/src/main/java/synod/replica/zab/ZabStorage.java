@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.SnapshotSection;
+import synod.replica.snapshot.SnapshotInterval;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.snapshot.SnapshotInfo;
@@ -31,7 +32,7 @@ final class ZabStorage {
     private final ZabPorts ports;
     private final SnapshotSettings settings;
     private final ZabMemory memory;
-    private final int transactionsBetween;
+    private final SnapshotInterval interval;
 
     private final ZabJournal journal;
 
@@ -60,7 +61,7 @@ final class ZabStorage {
     private long snapshotSlot;
     private long snapshotZxid;
 
-    private int transactionsSince;
+    private long transactions;
     private long bytesSince;
 
     /**
@@ -71,8 +72,7 @@ final class ZabStorage {
         this.memory = memory;
         this.ports = ports;
         this.settings = settings;
-        int half = Math.max(1, settings.requests() / 2);
-        this.transactionsBetween = half + (int) Long.remainderUnsigned(coin, half);
+        this.interval = new SnapshotInterval(settings, 0, coin);
         this.journal = new ZabJournal(ports, position);
     }
 
@@ -223,21 +223,23 @@ final class ZabStorage {
 
     /** A transaction was applied. */
     void onApplied(int bytes) {
-        transactionsSince++;
+        transactions++;
+        interval.onApplied(bytes);
         bytesSince += ZabMemory.cost(bytes);
     }
 
     /** Returns true if it is time for a snapshot and none is being written. */
-    boolean isDue() {
+    boolean isDue(long now) {
         boolean isIdle = !isRunning() && !isReceiving && !mustWait();
-        long bytesBetween = Math.min(settings.logBytes(), memory.replayBytes() / 2);
-        return isIdle && (isWanted || transactionsSince >= transactionsBetween || bytesSince >= bytesBetween);
+        // A restart loads all transactions after the snapshot, so their memory limits the interval for any tree.
+        return isIdle
+                && (isWanted || interval.isOver(now, transactions, false) || bytesSince >= memory.replayBytes() / 2);
     }
 
     /** Begins a snapshot of the state after this transaction. */
-    void begin(long zxid, EpochLineage lineage, SnapshotSection state) {
+    void begin(long now, long zxid, EpochLineage lineage, SnapshotSection state) {
         isWanted = false;
-        transactionsSince = 0;
+        interval.onBegun(now, transactions);
         unsavedBytes = bytesSince;
         bytesSince = 0;
         ports.beginSnapshot(
@@ -247,10 +249,16 @@ final class ZabStorage {
     }
 
     /** Writes the next slice of the snapshot. */
-    void advance() {
+    void advance(long now) {
+        if (isRunning()) {
+            interval.onRunning(now);
+        }
         SnapshotSection current = section;
         if (current != null && canAdvance()) {
-            boolean isComplete = current.write(settings.sliceItems(), this::write);
+            boolean isComplete = current.write(settings.sliceItems(), block -> {
+                interval.onWritten(block.length());
+                write(block);
+            });
             if (isComplete) {
                 section = null;
                 isSaving = true;
