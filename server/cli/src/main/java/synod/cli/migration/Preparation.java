@@ -18,6 +18,7 @@ import synod.client.Servers;
 import synod.client.tls.TlsConfigurationException;
 import synod.feature.migration.ServerReplacement;
 import synod.feature.migration.StoppedException;
+import synod.feature.migration.TrialLoad;
 import synod.feature.migration.VoterFolder;
 import synod.kernel.HostPort;
 import synod.kernel.JsonPart;
@@ -130,7 +131,11 @@ final class Preparation {
                 Math.min(data.toFile().getUsableSpace(), journal.toFile().getUsableSpace()));
         facts.put("snapshot_bytes", newestSnapshotBytes(data));
         facts.put("warnings", ServerReplacement.check(Features.ALL.parser(), config, ensemble.self()));
-        if (!isDryRun) {
+        if (isDryRun) {
+            TrialLoad load = TrialLoad.of(new VoterFolder(data, journal), SpareMemory.bytes());
+            facts.put("is_loaded", load.isLoaded());
+            facts.put("load_findings", load.lines());
+        } else {
             MigrationMark.write(data);
         }
         return facts;

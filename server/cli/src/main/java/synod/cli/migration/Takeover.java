@@ -91,7 +91,9 @@ final class Takeover {
             throws IOException, InterruptedException, TransferException {
         TakeoverCheck check = TakeoverCheck.ofMachine(apache, machine, connection, limits.waitSeconds(), out);
         if (isDryRun) {
-            out.println("Synod can take over server " + check.ofEnsemble().id() + ". Nothing was changed.");
+            out.println("Synod can take over server " + check.ofEnsemble().id()
+                    + (check.hasLoadedFiles() ? "" : " if its files are intact, which was not checked")
+                    + ". Nothing was changed.");
             out.println("Take a backup now: Synod takes none while it uses ZAB.");
             return;
         }

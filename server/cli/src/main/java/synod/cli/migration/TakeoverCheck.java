@@ -70,6 +70,7 @@ final class TakeoverCheck {
             systemd.check(apache, isUnitNamed);
         }
         out.println(service.plan());
+        facts.at("load_findings").texts().forEach(out::println);
         facts.at("warnings").texts().forEach(warning -> out.println("Warning: " + warning));
         if (options.dropsAgents()) {
             out.println("Warning: Synod gets only the agents in -javaagent, not those in -agentlib and -agentpath");
@@ -98,6 +99,11 @@ final class TakeoverCheck {
         boolean isAudited = "true".equalsIgnoreCase(keys.get("audit.enable"))
                 || options.properties().stream().anyMatch("-Dzookeeper.audit.enable=true"::equalsIgnoreCase);
         return isAudited && keys.getOrDefault("synod.audit.file", "").isEmpty();
+    }
+
+    /** Returns false if the memory was too small to load the files of the server. */
+    boolean hasLoadedFiles() {
+        return facts.flag("is_loaded");
     }
 
     /** Returns the client ports of all members. */

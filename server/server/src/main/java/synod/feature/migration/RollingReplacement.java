@@ -64,8 +64,8 @@ public final class RollingReplacement {
                 out.println(POLICY);
                 checkUse(ensemble.servers(), maxFrameBytes);
                 heapMiB.ifPresent(planned -> checkHeap(LiveServer.useOf(ensemble.servers()), planned));
-                out.println("Warning: this check does not see the Java options of the servers. Run synod migrate check"
-                        + " without --config on each machine");
+                out.println("Warning: this check does not see the Java options of the servers, and has not read their"
+                        + " snapshots and logs. Run synod migrate check without --config on each machine");
                 out.println("Take a backup now: Synod takes none while it uses ZAB.");
             }
             String steps = plan.steps(isBack).stream()

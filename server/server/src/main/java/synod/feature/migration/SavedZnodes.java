@@ -20,6 +20,8 @@ import synod.tree.Stat;
 
 /** Reader for the znodes of a file, in the order of the file. */
 public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.Sink {
+    static final SnapshotStreamReader.Sink IGNORED = new SavedZnodes(znode -> {});
+
     private final Consumer<StoredZnode> visitor;
     private final Map<Long, List<Acl>> lists = new HashMap<>(Map.of(TreeExport.OPEN_LIST, Acl.OPEN));
 
@@ -45,7 +47,7 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
         }
         try {
             // The checksum is at the end, so the first pass only checks it.
-            ZooKeeperFiles.readSnapshot(file, new SavedZnodes(znode -> {}));
+            ZooKeeperFiles.readSnapshot(file, IGNORED);
             ZooKeeperFiles.readSnapshot(file, new SavedZnodes(visitor));
         } catch (IOException e) {
             throw new TransferException(file + " cannot be read: " + e.getMessage());

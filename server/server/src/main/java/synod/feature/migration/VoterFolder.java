@@ -63,6 +63,8 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
         if (!hasSnapshots()) {
             throw ofOldRelease("there is no snapshot, as in a young directory of ZooKeeper 3.4");
         }
+        // During a trial load, the server can begin further snapshots.
+        List<Long> snapshots = ZooKeeperFolder.snapshots(dataDirectory);
         return ZooKeeperFolder.read(dataDirectory, logDirectory, (snapshot, logs, name, damaged) -> {
             if (snapshot.isOfOldRelease()) {
                 throw ofOldRelease("ZooKeeper 3.4 or older has written " + name);
@@ -80,7 +82,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                             "transactions are missing between " + Zxid.text(last) + " and " + Zxid.text(zxid));
                 }
             });
-            for (long skipped : ZooKeeperFolder.snapshots(dataDirectory)) {
+            for (long skipped : snapshots) {
                 // A damaged snapshot may have come from a leader. Then no log has its transactions.
                 if (skipped > snapshot.zxid() && log.stream().noneMatch(logged -> logged.zxid() == skipped)) {
                     throw new TransferException(

@@ -57,11 +57,11 @@ final class ZooKeeperFiles {
     }
 
     /**
-     * Reads a snapshot.
+     * Reads a snapshot, and returns its uncompressed length without the checksums.
      *
      * @throws IOException if the file cannot be read, or is damaged; the message says where
      */
-    static void readSnapshot(Path file, SnapshotStreamReader.Sink to) throws IOException {
+    static long readSnapshot(Path file, SnapshotStreamReader.Sink to) throws IOException {
         try (InputStream in = open(file)) {
             Adler32 checksum = new Adler32();
             byte[] header = in.readNBytes(HEADER_BYTES);
@@ -91,6 +91,7 @@ final class ZooKeeperFiles {
                 update(checksum, end, DIGEST_BYTES);
                 checkSeal(end, checksum, position);
             }
+            return position;
         } catch (MalformedBytesException e) {
             throw new IOException("it is damaged: " + e.getMessage(), e);
         }

@@ -90,6 +90,24 @@ final class ZooKeeperFolder {
         return Optional.ofNullable(zxid(snapshot.getFileName().toString(), SNAPSHOT));
     }
 
+    /** Returns the uncompressed length of the newest good snapshot and of the transactions after it. It keeps neither in memory. */
+    static long bytesToLoad(Path dataDirectory, Path logDirectory) throws TransferException {
+        long[] bytes = {0};
+        long after = 0;
+        for (Numbered snapshot : numbered(files(dataDirectory), SNAPSHOT)) {
+            try {
+                bytes[0] = ZooKeeperFiles.readSnapshot(snapshot.path, SavedZnodes.IGNORED);
+                after = snapshot.zxid;
+                break;
+            } catch (IOException e) {
+                // The loader reads it too, and reports the damage if that matters.
+                bytes[0] = Math.max(bytes[0], snapshot.path.toFile().length());
+            }
+        }
+        readLogs(files(logDirectory), after, data -> bytes[0] += data.length());
+        return bytes[0];
+    }
+
     /** Continues with a snapshot that was read. */
     interface Continuation<T> {
         /**

@@ -124,4 +124,19 @@ class VoterFolderTest {
         assertThat(imported.contentDigest()).isEqualTo(tree.contentDigest());
         assertThat(imported.beginSnapshot().zxid()).isEqualTo(Zxid.of(1, 3));
     }
+
+    @Test
+    void trialLoadReportsOnlyWhatItHasRead(@TempDir Path root) throws Exception {
+        VoterFolder good = write(root.resolve("good"), log(Zxid.of(1, 1), Zxid.of(1, 2)));
+        TrialLoad loaded = TrialLoad.of(good, 1 << 20);
+        assertThat(loaded.isLoaded()).isTrue();
+        assertThat(loaded.lines()).singleElement().asString().endsWith("5 znodes at zxid 0x100000002.");
+
+        VoterFolder withGap = write(root.resolve("gap"), log(Zxid.of(1, 1), Zxid.of(1, 3)));
+        assertThatThrownBy(() -> TrialLoad.of(withGap, 1 << 20))
+                .hasMessageContainingAll("cannot load", "missing between");
+        TrialLoad skipped = TrialLoad.of(withGap, 1_000);
+        assertThat(skipped.isLoaded()).isFalse();
+        assertThat(skipped.lines()).singleElement().asString().contains("NOT CHECKED");
+    }
 }
