@@ -31,6 +31,7 @@ import synod.feature.migration.ReplacementStep;
 import synod.feature.migration.RollingReplacement;
 import synod.feature.migration.ServerReplacement;
 import synod.feature.migration.StoppedException;
+import synod.feature.migration.SwitchPause;
 import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.Features;
@@ -275,6 +276,7 @@ public final class MigrateVerb {
             mixinStandardHelpOptions = true)
     int status(@Mixin SwitchOptions servers) throws InterruptedException {
         List<String> addresses = new ArrayList<>();
+        List<SwitchOptions.Report> leaders = new ArrayList<>();
         int code = run(() -> addresses.addAll(servers.addresses()));
         for (String address : addresses) {
             code = Math.max(code, run(() -> {
@@ -295,9 +297,13 @@ public final class MigrateVerb {
                                 report.fields().shown("id"),
                                 report.fields().shown("protocol"),
                                 state);
+                if (report.isLeader()) {
+                    leaders.add(report);
+                }
                 report.requireRoom();
             }));
         }
+        leaders.forEach(this::printPause);
         return code;
     }
 
@@ -308,7 +314,8 @@ public final class MigrateVerb {
             footer = {
                 "",
                 "Writes pause while each server saves and reloads a snapshot. This needs memory",
-                "and disk space for a second copy of the data.",
+                "and disk space for a second copy of the data. synod migrate status shows the",
+                "expected pause.",
                 NEEDS_ADMIN
             })
     int switchProtocol(
@@ -335,6 +342,7 @@ public final class MigrateVerb {
             Map<String, String> request = Map.of("to", to, "drop", drop);
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
+                printPause(leaderOf(all));
                 JsonPart answer = leaderOf(all).run("migration_switch", request);
                 String obstacle = answer.textOrNull("obstacle");
                 if (answer.flag("is_obstacle_brief")) {
@@ -411,6 +419,17 @@ public final class MigrateVerb {
             throws InterruptedException {
         return run(() -> out().println("Wrote " + ServerReplacement.export(Features.ALL.parser(), file)
                 + ". Start Apache ZooKeeper now."));
+    }
+
+    private void printPause(SwitchOptions.Report leader) {
+        JsonPart fields = leader.fields();
+        if (fields.has("expected_pause_ms")) {
+            new SwitchPause(fields.number("expected_pause_ms"))
+                    .against(fields.number("shortest_session_ms"))
+                    .forEach(out()::println);
+        } else if (leader.commands() != null && !fields.flag("is_finished")) {
+            out().println("The pause of a switch is unknown, because the leader runs an older release.");
+        }
     }
 
     /** Describes the sessions for which a switch to ZAB waits; null if there are none. */

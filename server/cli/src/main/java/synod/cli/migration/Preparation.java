@@ -135,6 +135,8 @@ final class Preparation {
             TrialLoad load = TrialLoad.of(new VoterFolder(data, journal), SpareMemory.bytes());
             facts.put("is_loaded", load.isLoaded());
             facts.put("load_findings", load.lines());
+            facts.put("shortest_session_ms", load.shortestSessionMillis());
+            facts.put("min_session_ms", configuration.timing().minSessionMillis());
         } else {
             MigrationMark.write(data);
         }

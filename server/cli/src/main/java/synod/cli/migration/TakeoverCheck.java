@@ -16,6 +16,7 @@ import synod.client.Servers;
 import synod.feature.migration.LiveServer;
 import synod.feature.migration.RollingReplacement;
 import synod.feature.migration.StoppedException;
+import synod.feature.migration.SwitchPause;
 import synod.journal.JournalSettings;
 import synod.kernel.JsonPart;
 import synod.server.Features;
@@ -185,6 +186,11 @@ final class TakeoverCheck {
         all.add(member.server().withFigures(figures));
         int frameBytes = (int) facts.number("frame_bytes");
         replacement.checkUse(all, frameBytes);
+        SwitchPause pause = SwitchPause.of(all);
+        List<String> lines = hasLoadedFiles()
+                ? pause.against(facts.number("shortest_session_ms"))
+                : pause.againstMinimum(facts.number("min_session_ms"));
+        lines.forEach(out::println);
 
         EnsembleUse use = LiveServer.useOf(all);
         long tree = use.treeBytes();

@@ -28,6 +28,7 @@ import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.server.loop.notes.SessionEnd;
 import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Tree;
 
 /** Commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
 final class MigrationCommands {
@@ -82,6 +83,13 @@ final class MigrationCommands {
         fields.put(
                 "random_passwords",
                 replica == null || isFinished() ? 0 : replica.sessions().hashCount());
+        if (replica != null && node.isServing() && !isFinished()) {
+            Tree tree = replica.tree();
+            fields.put(
+                    "expected_pause_ms",
+                    SwitchPause.of(tree.nodeCount(), tree.approximateDataSize()).millis());
+            fields.put("shortest_session_ms", replica.sessions().shortestTimeoutMillis());
+        }
         node.migrate(switcher -> fields.put("obstacle", switcher.obstacle(dropped)));
         List<NodeId> learners = learners();
         Status status = node.status();

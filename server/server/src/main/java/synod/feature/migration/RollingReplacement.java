@@ -45,6 +45,9 @@ public final class RollingReplacement {
     /** The largest {@code jute.maxbuffer} of the checked files. */
     private int maxFrameBytes;
 
+    /** Their smallest {@code minSessionTimeout}. */
+    private int minSessionMillis = Integer.MAX_VALUE;
+
     /** @param parser knows the keys of all features */
     public RollingReplacement(LiveEnsemble.Access access, ZooConfig parser, PrintWriter out) {
         this.access = access;
@@ -63,6 +66,9 @@ public final class RollingReplacement {
             if (!isBack) {
                 out.println(POLICY);
                 checkUse(ensemble.servers(), maxFrameBytes);
+                SwitchPause.of(ensemble.servers())
+                        .againstMinimum(minSessionMillis)
+                        .forEach(out::println);
                 heapMiB.ifPresent(planned -> checkHeap(LiveServer.useOf(ensemble.servers()), planned));
                 out.println("Warning: this check does not see the Java options of the servers, and has not read their"
                         + " snapshots and logs. Run synod migrate check without --config on each machine");
@@ -148,6 +154,7 @@ public final class RollingReplacement {
                             + " their sessions. Put -Djava.security.auth.login.config into SYNOD_OPTS, here and for the new servers");
         }
         maxFrameBytes = Math.max(maxFrameBytes, configuration.gateway().maxFrameBytes());
+        minSessionMillis = Math.min(minSessionMillis, configuration.timing().minSessionMillis());
         List<String> warnings = new ArrayList<>(ServerReplacement.check(parser, file, id));
         if (configuration.admin() == null) {
             warnings.add("the servers have no admin port. Run synod migrate switch and finish on the machine of the"

@@ -16,9 +16,10 @@ import synod.zab.Transaction;
  * The result of reading the files of a running ZooKeeper with the loader that will take them over. Nothing is changed.
  *
  * @param isLoaded false if the memory was too small for it
+ * @param shortestSessionMillis 0 if no session was loaded
  * @param lines the findings, for the operator
  */
-public record TrialLoad(boolean isLoaded, List<String> lines) {
+public record TrialLoad(boolean isLoaded, int shortestSessionMillis, List<String> lines) {
     /** The server can roll or purge a file while it is read. Damage shows in each attempt. */
     private static final int ATTEMPTS = 3;
 
@@ -53,12 +54,12 @@ public record TrialLoad(boolean isLoaded, List<String> lines) {
                     "Warning: the snapshot and the log were NOT CHECKED. Loading them needs " + (needed / MIB + 1)
                             + " MiB, and " + spareBytes / MIB
                             + " MiB are spare while ZooKeeper runs. To check them, run synod snapshot import on a copy on another machine");
-            return new TrialLoad(false, lines);
+            return new TrialLoad(false, 0, lines);
         }
         ZooKeeperState state = replay(folder.read());
         lines.add("Synod has loaded the snapshot and the log: " + state.tree().nodeCount() + " znodes at zxid 0x"
                 + Long.toHexString(state.zxid()) + ".");
-        return new TrialLoad(true, lines);
+        return new TrialLoad(true, state.sessions().shortestTimeoutMillis(), lines);
     }
 
     /** Applies the log, as a member does when its leader has confirmed it. */

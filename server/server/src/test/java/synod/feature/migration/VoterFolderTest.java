@@ -130,6 +130,7 @@ class VoterFolderTest {
         VoterFolder good = write(root.resolve("good"), log(Zxid.of(1, 1), Zxid.of(1, 2)));
         TrialLoad loaded = TrialLoad.of(good, 1 << 20);
         assertThat(loaded.isLoaded()).isTrue();
+        assertThat(loaded.shortestSessionMillis()).isEqualTo(4_000);
         assertThat(loaded.lines()).singleElement().asString().endsWith("5 znodes at zxid 0x100000002.");
 
         VoterFolder withGap = write(root.resolve("gap"), log(Zxid.of(1, 1), Zxid.of(1, 3)));

@@ -151,7 +151,10 @@ class TakeoverIT {
                     .contains("Problem: the servers offer SASL, and Synod would not");
             shown("check", machines.replace(first, "check"));
             assertThat(machines.replace(second, "check").out())
-                    .contains("-Xmx256m -Djava.security.auth.login.config ", "Synod can take over server 2");
+                    .contains(
+                            "-Xmx256m -Djava.security.auth.login.config ",
+                            "will pause writes for about",
+                            "Synod can take over server 2");
             assertThat(second.folder().resolve("data/synod")).doesNotExist();
 
             failsWithWrongLogins(machines, second);

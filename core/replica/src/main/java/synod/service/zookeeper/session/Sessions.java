@@ -348,6 +348,17 @@ public final class Sessions {
         return ids;
     }
 
+    /** Returns the shortest timeout of all sessions; 0 if there is none. */
+    public int shortestTimeoutMillis() {
+        int shortest = size() == 0 ? 0 : Integer.MAX_VALUE;
+        for (int slot = 0; slot < slots.bound(); slot++) {
+            if (slots.id(slot) != 0) {
+                shortest = Math.min(shortest, timeoutMillis(slots.id(slot)));
+            }
+        }
+        return shortest;
+    }
+
     /**
      * Returns 64 bits that depend on every create, attach and close so far, on refused ones too, and on their order.
      */
