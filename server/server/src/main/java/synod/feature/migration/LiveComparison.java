@@ -27,6 +27,10 @@ final class LiveComparison {
     private static final int WINDOW = 400;
 
     private static final int ATTEMPTS = 5;
+
+    /** Quota usage has no version, so it can change and return between two equal answers. Only a lasting difference counts. */
+    private static final int USAGE_CONFIRMATIONS = 50;
+
     private static final int SHOWN_DIFFERENCES = 20;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -163,7 +167,10 @@ final class LiveComparison {
 
     private void compareAgain(String path) throws InterruptedException {
         String first = sources.keySet().iterator().next();
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        boolean isUsage = path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_stats");
+        int needed = isUsage ? USAGE_CONFIRMATIONS : 1;
+        int confirmed = 0;
+        for (int attempt = 0; attempt < ATTEMPTS + confirmed; attempt++) {
             View before = newest(first, path);
             List<String> others = new ArrayList<>();
             for (String server : sources.keySet()) {
@@ -177,6 +184,9 @@ final class LiveComparison {
             }
             // A missing znode may have existed between the two answers. Its parent shows a real difference.
             if (newest(first, path).equals(before) && !before.equals(View.of(ServerError.NO_NODE))) {
+                confirmed++;
+            }
+            if (confirmed == needed) {
                 differences.add(path + " differs between " + first + " and " + String.join(", ", others));
                 return;
             }
