@@ -664,14 +664,18 @@ public final class Tree {
      */
     void countLoaded(int prefixLength, SiblingRun run) {
         for (int i = 0; i < run.length(); i++) {
-            byte[] record = run.record(i);
-            int nameLength = ZnodeRecord.nameLength(record);
-            int dataLength = ZnodeRecord.dataLength(record);
-            acls.acquire(ZnodeRecord.acl(record));
-            dataSize += (long) prefixLength + nameLength + dataLength;
-            memory.addPersistent(prefixLength + nameLength, nameLength, dataLength);
+            countLoaded(prefixLength, run.record(i));
         }
-        nodes += run.length();
+    }
+
+    /** Counts one such znode. */
+    void countLoaded(int prefixLength, byte[] record) {
+        int nameLength = ZnodeRecord.nameLength(record);
+        int dataLength = ZnodeRecord.dataLength(record);
+        acls.acquire(ZnodeRecord.acl(record));
+        dataSize += (long) prefixLength + nameLength + dataLength;
+        memory.addPersistent(prefixLength + nameLength, nameLength, dataLength);
+        nodes++;
     }
 
     /** Removes a znode from the counters and indexes, except those of quotas. */

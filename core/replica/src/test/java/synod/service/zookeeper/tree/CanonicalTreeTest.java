@@ -14,7 +14,7 @@ class CanonicalTreeTest {
         return new StoredZnode(Paths.of(path), Paths.of(path), acl, 1, 2, 3, 4, 5, 6, 7, owner, 8);
     }
 
-    /** Returns a tree in which each of these znodes has an access list of its own, and 600 ephemeral children. */
+    /** Returns a tree in which each of these znodes has an access list of its own, and 600 children of each lifetime. */
     private static Tree tree(String... paths) throws MalformedBytesException {
         TreeImport tree = new TreeImport();
         for (String reserved : List.of("", "/zookeeper", "/zookeeper/quota", "/zookeeper/config")) {
@@ -25,6 +25,7 @@ class CanonicalTreeTest {
             tree.add(znode(path, own, 0));
             for (int i = 0; i < 600; i++) {
                 tree.add(znode(path + "/" + i, own, 9));
+                tree.add(znode(path + "/stays" + i, i % 2 == 0 ? own : Acl.OPEN, 0));
             }
         }
         return tree.finish(8);
@@ -53,6 +54,8 @@ class CanonicalTreeTest {
             assertThat(found.version()).isEqualTo(5);
             assertThat(copy.ephemeralCount()).isEqualTo(1_200);
             assertThat(copy.nodeCount()).isEqualTo(source.nodeCount());
+            assertThat(copy.memoryBytes()).isEqualTo(source.memoryBytes());
+            assertThat(copy.digest()).isEqualTo(copy.contentDigest());
         }
     }
 }

@@ -123,7 +123,7 @@ public final class Directory {
     }
 
     /** Adds an entry without a search, if it belongs at the end and the last page has room. Returns false otherwise. */
-    boolean append(int hash, Object entry) {
+    public boolean append(int hash, Object entry) {
         Page last = page(pageCount - 1);
         if (last.used == 0 || last.isFull() || last.hashes[last.used - 1] >= hash) {
             return false;
