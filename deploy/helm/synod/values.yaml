@@ -48,7 +48,7 @@ backup:
   schedule: ""
   # An rclone destination, for example offsite:my-bucket/synod.
   destination: ""
-  # A Secret whose entry rclone.conf defines that remote.
+  # A Secret whose entry rclone.conf defines that remote. For S3, it must set the bucket's region.
   secret: ""
   rcloneImage: rclone/rclone:1.73
   timeoutSeconds: 3600

@@ -37,6 +37,7 @@ import synod.testkit.Shape;
 final class OffSiteBackupIT {
     private static final Path PROGRAMS = Path.of("target/s3/bin").toAbsolutePath();
     private static final Path PAGE = Path.of("../../docs/operate/backup.md");
+    private static final String REGION = "eu-central-1";
 
     @TempDir
     Path folder;
@@ -75,7 +76,13 @@ final class OffSiteBackupIT {
                 .start();
         Files.writeString(
                 folder.resolve("rclone.conf"),
-                block("ini", "[offsite]").replaceFirst("endpoint = .*", "endpoint = http://127.0.0.1:" + port));
+                block("ini", "[offsite]")
+                        .replaceFirst("endpoint = .*", "endpoint = http://127.0.0.1:" + port)
+                        .replace("REGION", REGION));
+        assertThat(folder.resolve("rclone.conf"))
+                .as("rclone would otherwise call AWS")
+                .content()
+                .contains("127.0.0.1");
         Path synod = Files.writeString(
                 folder.resolve("synod"),
                 "#!/bin/sh\nexec '" + String.join("' '", JavaCommand.ofSynod()) + "' \"$@\"\n");
@@ -102,9 +109,10 @@ final class OffSiteBackupIT {
             Await.until(() -> servers.first().countInLog("saved the backup") > 0);
         }
         Files.writeString(backups.resolve("half.backup.unfinished"), "not yet");
-        String upload = block("cron", "rclone copy").split(" synod ", 2)[1].replace("/var/backups/synod", "backups");
+        String upload = cronCommand();
+        uploadAndCheckRequests(upload);
         // A replaced server has an empty directory, and must not delete the uploads.
-        shell(upload + upload + "rm backups/*\n" + upload);
+        shell(upload + "rm backups/*\n" + upload);
         restoreAndCheck();
     }
 
@@ -124,8 +132,33 @@ final class OffSiteBackupIT {
             shell("! " + save);
             shell(save + " " + admin);
         }
-        shell(commandOf(pod.at("/containers/0")));
+        uploadAndCheckRequests(commandOf(pod.at("/containers/0")));
         restoreAndCheck();
+    }
+
+    @Test
+    void expiredBackupOfAFormerLeaderIsNotUploadedAgain() throws Exception {
+        shell("mkdir backups; echo old >backups/old.backup\n" + cronCommand());
+        // This is the effect of the shortest lifecycle rule, which is one day.
+        shell(
+                "touch -d '25 hours ago' backups/old.backup; rclone deletefile offsite:my-bucket/synod/old.backup --config rclone.conf");
+        shell("echo late >backups/late.backup; touch -d '23 hours ago' backups/late.backup\n" + cronCommand());
+
+        assertThat(shell("rclone lsf offsite:my-bucket/synod --config rclone.conf"))
+                .isEqualTo("late.backup\n");
+    }
+
+    private static String cronCommand() throws IOException {
+        return block("cron", "rclone copy").split(" synod ", 2)[1].replace("/var/backups/synod", "backups");
+    }
+
+    /** SeaweedFS accepts two things that AWS rejects: a signature for another region, and CreateBucket without a location. */
+    private void uploadAndCheckRequests(String command) throws IOException, InterruptedException {
+        String requests = shell(command.strip() + " -vv --dump auth 2>&1");
+        assertThat(requests.lines().filter(line -> line.startsWith("Authorization:")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("/" + REGION + "/s3/"));
+        assertThat(requests).contains("PUT /my-bucket/synod/").doesNotContain("PUT /my-bucket HTTP");
     }
 
     private ConsoleServers startWithData() throws Exception {
