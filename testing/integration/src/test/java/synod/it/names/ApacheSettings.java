@@ -63,7 +63,7 @@ final class ApacheSettings {
         return found.names;
     }
 
-    private static List<Path> jars(String release) throws IOException {
+    static List<Path> jars(String release) throws IOException {
         try (Stream<Path> files = Files.list(THIRD_PARTY.resolve("zookeeper-" + release + "/target/lib"))) {
             return files.toList();
         }
