@@ -46,7 +46,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - if: matrix.part == 'kubernetes' || matrix.part == 'javas'
+      - if: matrix.part == 'kubernetes' || matrix.part == 'javas' || matrix.part == 'transactions'
         uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
