@@ -18,6 +18,8 @@ public record Metric(String name, Type type, String help) {
          * such names, and dashboards ask for exactly these, so it is of an unknown type there.
          */
         ZOOKEEPER_COUNTER("counter", "unknown"),
+        /** A value that parsers pass on under exactly its name. */
+        UNTYPED("untyped", "unknown"),
         /** A number, a sum and quantiles. */
         SUMMARY("summary", "summary"),
         /** Durations in buckets. */

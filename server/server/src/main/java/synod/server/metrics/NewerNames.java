@@ -27,9 +27,10 @@ public final class NewerNames implements MetricsSink {
 
     @Override
     public void begin(Metric metric) {
-        sink.begin(metric);
-        String name =
-                metric.type() == Metric.Type.ZOOKEEPER_COUNTER ? metric.name() + "_total" : OF_JAVA.get(metric.name());
+        boolean isCounter = metric.type() == Metric.Type.ZOOKEEPER_COUNTER;
+        // Prometheus's Python parser appends _total to a counter, and would then have the newer name twice.
+        sink.begin(isCounter ? new Metric(metric.name(), Metric.Type.UNTYPED, metric.help()) : metric);
+        String name = isCounter ? metric.name() + "_total" : OF_JAVA.get(metric.name());
         isRenamed = name != null;
         if (name != null) {
             // The type stays: in OpenMetrics, a true counter would also claim the name without the suffix.
