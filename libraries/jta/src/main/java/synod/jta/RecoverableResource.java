@@ -53,6 +53,7 @@ public final class RecoverableResource implements XaSource {
         return new RecoverableResource(name, kind, () -> {
             XAConnection connection = source.call();
             try {
+                kind.checkSeesBranches(connection);
                 return new Link(kind, connection.getXAResource(), connection::close, connection);
             } catch (SQLException | RuntimeException e) {
                 close(connection::close);

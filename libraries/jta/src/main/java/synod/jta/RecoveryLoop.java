@@ -1,9 +1,11 @@
 package synod.jta;
 
 import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +68,17 @@ final class RecoveryLoop {
         return last;
     }
 
+    Map<String, RecoveryStatus> status() {
+        boolean isConnected = closing.getCount() > 0 && runtime.isConnected();
+        Map<String, RecoveryStatus> status = new TreeMap<>();
+        resources.forEach((name, resource) -> {
+            if (resource.markers() == null) {
+                status.put(name, runtime.scans.status(name, isConnected, System.nanoTime()));
+            }
+        });
+        return Collections.unmodifiableMap(status);
+    }
+
     private void run() {
         long interval = runtime.settings.recoveryInterval().toMillis();
         long retry = FIRST_RETRY_MILLIS;
@@ -120,6 +133,7 @@ final class RecoveryLoop {
                     summary.oldestMillis(),
                     Map.of());
         }
+        summary.listed().keySet().forEach(name -> runtime.scans.onScanned(name, System.nanoTime()));
         return summary;
     }
 

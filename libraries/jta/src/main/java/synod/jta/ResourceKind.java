@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -64,6 +65,18 @@ public enum ResourceKind {
     /** Runs a query on a connection of PostgreSQL of which the manager has only the XA interface. */
     static void query(XAResource connection) throws XAException {
         connection.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
+    }
+
+    /** Fails if a scan would omit branches, which would then count as finished. H2 lists them only for an administrator. */
+    void checkSeesBranches(XAConnection connection) throws SQLException {
+        if (this == H2 || connection.getClass().getName().startsWith(H2.prefix)) {
+            try (Connection sql = connection.getConnection();
+                    PreparedStatement call = sql.prepareStatement("CALL CANCEL_SESSION(?)")) {
+                // No session has this id, so the call only checks the admin rights.
+                call.setInt(1, -1);
+                call.execute();
+            }
+        }
     }
 
     boolean joinsAndSuspends() {

@@ -208,6 +208,14 @@ public final class SynodTransactions
         return summary.isComplete() && summary.unfinished() == 0 && summary.damaged() == 0;
     }
 
+    /**
+     * Returns the result of the last recovery scan of each XA resource, by name, without waiting for one. Recovery scans a resource in
+     * the background as soon as it is registered, so a missing privilege shows at startup rather than after a crash.
+     */
+    public Map<String, RecoveryStatus> recoveryStatus() {
+        return recovery.status();
+    }
+
     /** Returns the present figures. */
     public TransactionMetrics metrics() {
         XaRecovery.Summary last = recovery.last();

@@ -37,6 +37,7 @@ import synod.registry.Ruling;
 import synod.transactions.xa.XaBranch;
 import synod.transactions.xa.XaEvent;
 import synod.transactions.xa.XaHost;
+import synod.transactions.xa.XaSource;
 
 /** The shared state of one manager: its epoch, its running transactions, its threads and its unsent reports. Thread-safe. */
 final class TransactionRuntime implements XaHost {
@@ -48,6 +49,7 @@ final class TransactionRuntime implements XaHost {
     private static final int LINES_PER_PAUSE = 20;
 
     final TransactionSettings settings;
+    final ScanResults scans;
     final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, threads("timer"));
 
     /** Runs rollbacks after timeouts, which can block. The limit of running transactions also limits its threads. */
@@ -71,6 +73,7 @@ final class TransactionRuntime implements XaHost {
 
     TransactionRuntime(TransactionSettings settings, RegistryConnection registry) {
         this.settings = settings;
+        this.scans = new ScanResults(settings.recoveryInterval());
         this.registry = registry;
         this.instance = settings.instance();
         this.callers = new ThreadPoolExecutor(
@@ -261,6 +264,13 @@ final class TransactionRuntime implements XaHost {
                     "realm " + realm() + ": "
                             + event.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + detail);
         }
+    }
+
+    @Override
+    public String onScanFailed(XaSource source, Exception cause) {
+        ScanFailure failure = ScanFailure.of(cause);
+        scans.onFailed(source.name(), failure.forStatus(), System.nanoTime());
+        return failure.forLog();
     }
 
     private boolean isRepeated(XaEvent event) {

@@ -4,6 +4,7 @@ import jakarta.transaction.SystemException;
 import java.util.List;
 import javax.sql.XADataSource;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
@@ -16,6 +17,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -132,6 +134,51 @@ public final class SynodTransactionsAutoConfiguration {
         @Bean
         static Listeners synodListeners(ConfigurableListableBeanFactory beans) {
             return new Listeners(beans);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @Conditional(IsHealthEnabled.class)
+    static final class WithActuator3 {
+        @Bean
+        @ConditionalOnMissingBean(name = "synodRecoveryHealthIndicator")
+        org.springframework.boot.actuate.health.HealthIndicator synodRecoveryHealthIndicator(
+                ObjectProvider<SynodTransactions> managers) {
+            return () -> {
+                RecoveryHealth health = RecoveryHealth.of(managers);
+                return org.springframework.boot.actuate.health.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    @Conditional(IsHealthEnabled.class)
+    static final class WithActuator4 {
+        @Bean
+        @ConditionalOnMissingBean(name = "synodRecoveryHealthIndicator")
+        org.springframework.boot.health.contributor.HealthIndicator synodRecoveryHealthIndicator(
+                ObjectProvider<SynodTransactions> managers) {
+            return () -> {
+                RecoveryHealth health = RecoveryHealth.of(managers);
+                return org.springframework.boot.health.contributor.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
+    }
+
+    /** Actuator's own condition has another package in each major version. */
+    static final class IsHealthEnabled implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Binder binder = Binder.get(context.getEnvironment());
+            return binder.bind("management.health.synod-recovery.enabled", Boolean.class)
+                    .orElseGet(() -> binder.bind("management.health.defaults.enabled", Boolean.class)
+                            .orElse(true));
         }
     }
 

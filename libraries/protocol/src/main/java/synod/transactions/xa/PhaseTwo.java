@@ -100,9 +100,11 @@ final class PhaseTwo {
     }
 
     static void noteFailedScan(XaHost host, XaSource source, Exception cause) {
+        String reason = host.onScanFailed(source, cause);
         host.note(
                 XaEvent.SCAN_FAILED,
-                "cannot scan " + source.name() + ": " + cause + ". Its branches stay in doubt until it answers");
+                "cannot scan " + source.name() + ": " + reason
+                        + ". Until a scan succeeds, its in-doubt branches keep their locks");
     }
 
     static void noteDamage(XaHost host, BranchXid xid, BranchRecord branch) {

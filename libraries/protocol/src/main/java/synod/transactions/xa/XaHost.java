@@ -26,4 +26,9 @@ public interface XaHost {
 
     /** Counts an event. The detail names the transaction and the next step for an operator. */
     void note(XaEvent event, String detail);
+
+    /** Learns that a resource has not listed its branches. Returns the reason for the log, with the fix if one is known. */
+    default String onScanFailed(XaSource source, Exception cause) {
+        return cause.toString();
+    }
 }

@@ -1,5 +1,6 @@
 package synod.it.jta;
 
+import com.mysql.cj.jdbc.MysqlXADataSource;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -224,6 +225,11 @@ final class Machines {
     static XADataSource xa(String url) throws SQLException {
         if (url.startsWith("jdbc:mariadb")) {
             return new MariaDbDataSource(url);
+        }
+        if (url.startsWith("jdbc:mysql")) {
+            MysqlXADataSource mysql = new MysqlXADataSource();
+            mysql.setUrl(url);
+            return mysql;
         }
         PGXADataSource source = new PGXADataSource();
         source.setUrl(url);

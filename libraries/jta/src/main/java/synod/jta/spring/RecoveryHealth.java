@@ -1,0 +1,41 @@
+package synod.jta.spring;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import synod.jta.RecoveryStatus;
+import synod.jta.RecoveryStatus.State;
+import synod.jta.SynodTransactions;
+import synod.jta.TransactionMetrics;
+
+/**
+ * The content of the health indicator, without the types of Actuator, which differ between Spring Boot 3 and 4.
+ *
+ * @param status a status code of Actuator
+ */
+record RecoveryHealth(String status, Map<String, Object> details) {
+    /** Reads the results of the last pass, so a health check never waits for a resource. */
+    static RecoveryHealth of(Iterable<SynodTransactions> managers) {
+        Set<State> states = EnumSet.of(State.UP);
+        Map<String, String> resources = new TreeMap<>();
+        int unfinished = 0;
+        for (SynodTransactions manager : managers) {
+            for (Map.Entry<String, RecoveryStatus> each :
+                    manager.recoveryStatus().entrySet()) {
+                states.add(each.getValue().state());
+                resources.merge(each.getKey(), each.getValue().detail(), (first, second) -> first + "; " + second);
+            }
+            TransactionMetrics metrics = manager.metrics();
+            unfinished += metrics.inDoubt() + metrics.damaged();
+        }
+        if (unfinished > 0) {
+            // An account may list a branch that it cannot finish. DOWN would let one branch take a whole realm out of
+            // service.
+            states.add(State.UNKNOWN);
+        }
+        return new RecoveryHealth(
+                Collections.max(states).name(), Map.of("resources", resources, "unfinishedBranches", unfinished));
+    }
+}
