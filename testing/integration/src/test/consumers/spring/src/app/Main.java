@@ -10,9 +10,12 @@ import org.springframework.cloud.context.properties.ConfigurationPropertiesRebin
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import synod.jta.ResourceKind;
+import synod.jta.SynodTransactions;
 
 /** Commits in two pools before and after a refresh of Spring Cloud, without and with its own list of exempt beans. */
 @SpringBootApplication(proxyBeanMethods = false)
@@ -33,6 +36,7 @@ public class Main {
         try (ConfigurableApplicationContext context = SpringApplication.run(
                 Main.class,
                 setting,
+                "--spring.jmx.enabled=true",
                 "--synod.transactions.servers=" + servers,
                 "--spring.datasource.url=jdbc:h2:mem:orders",
                 "--stock.jdbc-url=jdbc:h2:mem:stock")) {
@@ -50,7 +54,20 @@ public class Main {
                     .map(database -> database.queryForObject("SELECT count(*) FROM item", Integer.class))
                     .toList();
             ConfigurationPropertiesRebinder rebinder = context.getBean(ConfigurationPropertiesRebinder.class);
-            return "rows " + rows + ", exempt " + rebinder.getNeverRefreshable().contains("own");
+            String before = health(context);
+            context.getBean(SynodTransactions.class).register("broken", ResourceKind.OTHER, () -> {
+                throw new IllegalStateException("no connection");
+            });
+            return "rows " + rows + ", exempt " + rebinder.getNeverRefreshable().contains("own") + ", " + before
+                    + " then " + health(context);
         }
+    }
+
+    /** Uses an expression, because the endpoint's package differs between Spring Boot 3 and 4. */
+    private static String health(ConfigurableApplicationContext context) {
+        context.getBean(SynodTransactions.class).recover();
+        return new SpelExpressionParser()
+                .parseExpression("healthForPath('synodRecovery').status.code")
+                .getValue(context.getBean("healthEndpoint"), String.class);
     }
 }

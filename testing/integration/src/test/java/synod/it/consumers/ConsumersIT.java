@@ -34,14 +34,14 @@ import synod.testkit.Shape;
 final class ConsumersIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String VERSION = System.getProperty("synod.version", "");
-    private static final Set<String> WITH_SPRING = Set.of("oldest", "boot-3", "boot-4");
+    private static final Set<String> WITH_SPRING = Set.of("oldest", "boot-3", "boot-4", "boot-current");
     private static final Map<String, String> RESULTS = Map.of(
             "client", "read 42",
             "embedded", "read 42 after a failover",
             "jta", "sums 42 and 42",
             "locks", "app leads, verified true",
             "resilience", "OPEN after 42 fallbacks",
-            "spring", "rows [2, 2], exempt false; rows [2, 2], exempt true");
+            "spring", "rows [2, 2], exempt false, UP then DOWN; rows [2, 2], exempt true, UP then DOWN");
 
     @TempDir
     private Path folder;
@@ -52,7 +52,9 @@ final class ConsumersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"newest", "boot-3", "boot-4", "quarkus", "google-cloud", "fat-jar", "module-path"})
+    @ValueSource(
+            strings = {"newest", "boot-3", "boot-4", "boot-current", "quarkus", "google-cloud", "fat-jar", "module-path"
+            })
     void librariesWorkWith(String profile) throws Exception {
         build(profile);
         int lockPort = Ports.free();

@@ -18,11 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import synod.testkit.Ports;
 
-/** Builds {@code examples/spring-boot} with two versions of Spring Boot, runs its tests, and kills it in the middle of commits. */
+/** Builds {@code examples/spring-boot} with three versions of Spring Boot, runs its tests, and kills it in the middle of commits. */
 @Tag("full")
 @ExtendWith(Machines.Removal.class)
 final class ShopExampleIT {
-    static final List<String> VERSIONS = List.of("3.5.16", "4.0.7");
+    static final List<String> VERSIONS = List.of("3.5.16", "4.0.7", "4.2.1");
 
     private static final Pattern OWN_LIBRARY =
             Pattern.compile(".*/libraries/(jta|client|protocol|resilience)/target/.*");
