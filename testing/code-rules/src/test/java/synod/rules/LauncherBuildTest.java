@@ -27,7 +27,9 @@ class LauncherBuildTest {
     @BeforeEach
     void writeCheckout() throws IOException {
         Files.writeString(home.resolve("pom.xml"), "");
-        script("bin/synod", Files.readString(Path.of("..", "..", "bin", "synod")));
+        for (String name : List.of("bin/synod", "bin/build-checkout.sh")) {
+            script(name, Files.readString(Path.of("..", "..", name)));
+        }
         script("tools/bin/java", "#!/bin/sh\necho java ran\n");
         Files.writeString(home.resolve("tools/release"), "JAVA_VERSION=\"17.0.1\"\n");
         // The build lasts until the test closes its input.
