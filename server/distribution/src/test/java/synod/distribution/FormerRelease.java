@@ -27,7 +27,7 @@ record FormerRelease(Path files, String version) {
             """;
 
     static FormerRelease last() throws IOException {
-        return of("7965713f9d760c107c8ef1a5c50ce63bccb8cebd", "0.2.0");
+        return of("1ed9c057070baada84b8626acf905ff774f30fbf", "0.3.0");
     }
 
     /** Returns the last release whose servers do not follow the replicas of the chart. */

@@ -29,7 +29,7 @@ import synod.testkit.Shape;
 import synod.testkit.Waiting;
 
 /**
- * Rolling upgrades from 0.2.0 and their rollback under the faults and clients of {@link GuaranteesIT}, with the same options. A {@link
+ * Rolling upgrades from 0.3.0 and their rollback under the faults and clients of {@link GuaranteesIT}, with the same options. A {@link
  * Ledger} judges guarantees 6 and 7 across all stages.
  */
 @Tag("full")
@@ -46,11 +46,11 @@ class UpgradeGuaranteesIT {
     Path folder;
 
     Release release() {
-        return Release.LEVEL_FOUR;
+        return Release.LEVEL_FIVE;
     }
 
     int level() {
-        return FeatureLevel.FOURTH;
+        return FeatureLevel.FIFTH;
     }
 
     /** Judges a stage in which servers of the old release run. */

@@ -30,7 +30,9 @@ public enum Release {
     /** Version 0.1.0. It supports the feature levels 1 to 3, and its history is an undo log. */
     LEVEL_THREE("18bc6bc38a36a09742f9535ab4becadde3aca7c8"),
     /** Version 0.2.0. It supports the feature levels 1 to 4, and has no log matching. */
-    LEVEL_FOUR("7965713f9d760c107c8ef1a5c50ce63bccb8cebd");
+    LEVEL_FOUR("7965713f9d760c107c8ef1a5c50ce63bccb8cebd"),
+    /** Version 0.3.0. It supports the feature levels 1 to 5. */
+    LEVEL_FIVE("1ed9c057070baada84b8626acf905ff774f30fbf");
 
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES = List.of(
