@@ -17,10 +17,29 @@ public enum Part {
     CONSENSUS(List.of("synod.paxos", "synod.multipaxos", "synod.zab"), Set.of("KERNEL")),
     /** Journal and snapshot files behind the disk port. */
     STORAGE(List.of("synod.journal", "synod.snapshot"), Set.of("KERNEL", "CONSENSUS")),
-    /** The services that the log carries. They do not depend on a protocol. */
-    SERVICES(List.of("synod.service"), Set.of("KERNEL", "PROTOCOL", "STORAGE", "REPLICA")),
+    /**
+     * The state of the services, which knows neither the log nor the protocol that orders it. The history needs the disk port of
+     * {@link #STORAGE}. The first match counts, so this comes before the services.
+     */
+    STATE_MACHINES(
+            List.of(
+                    "synod.service.zookeeper.tree",
+                    "synod.service.zookeeper.session",
+                    "synod.service.zookeeper.watch",
+                    "synod.service.zookeeper.access",
+                    "synod.service.zookeeper.history",
+                    "synod.service.zookeeper.restore",
+                    "synod.service.locks.state",
+                    "synod.service.outcomes.state",
+                    "synod.service.mirror.state",
+                    "synod.service.work"),
+            Set.of("KERNEL", "PROTOCOL", "STORAGE")),
+    /** The code that connects each state machine to the log and to its clients. It does not depend on a protocol. */
+    SERVICES(List.of("synod.service"), Set.of("KERNEL", "PROTOCOL", "STORAGE", "STATE_MACHINES", "REPLICA")),
     /** Complete deterministic server. */
-    REPLICA(List.of("synod.replica"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES")),
+    REPLICA(
+            List.of("synod.replica"),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "STATE_MACHINES", "SERVICES")),
     /** Commit protocols and transactional stores. */
     COMMIT(List.of("synod.commit", "synod.transactions"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE")),
     /** Simulations of the commit protocols. The first match counts, so it comes before the simulator. */
@@ -30,7 +49,15 @@ public enum Part {
     /** Simulated clusters and their checkers. */
     SIMULATOR(
             List.of("synod.sim", "synod.check"),
-            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "RESILIENCE")),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "CONSENSUS",
+                    "STORAGE",
+                    "STATE_MACHINES",
+                    "SERVICES",
+                    "REPLICA",
+                    "RESILIENCE")),
     /** The lab, which draws runs of the protocols. */
     LAB(
             List.of("synod.lab"),
@@ -39,6 +66,7 @@ public enum Part {
                     "PROTOCOL",
                     "CONSENSUS",
                     "STORAGE",
+                    "STATE_MACHINES",
                     "SERVICES",
                     "REPLICA",
                     "COMMIT",
@@ -59,13 +87,23 @@ public enum Part {
     /** Threads, sockets, disks and clocks. */
     SERVER(
             List.of("synod.server", "synod.feature"),
-            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "CLIENT")),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "STATE_MACHINES", "SERVICES", "REPLICA", "CLIENT")),
     /** The gRPC port of the lock service, in an optional library. */
     LOCK_GATEWAY(
             List.of("synod.lockgateway"),
-            Set.of("KERNEL", "PROTOCOL", "SERVICES", "REPLICA", "SERVER", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "STATE_MACHINES",
+                    "SERVICES",
+                    "REPLICA",
+                    "SERVER",
+                    "LOCK_PROTOCOL",
+                    "LOCK_VERIFIER")),
     /** Servers that run in the tests of applications. */
-    EMBEDDED(List.of("synod.embedded"), Set.of("KERNEL", "PROTOCOL", "STORAGE", "SERVICES", "REPLICA", "SERVER")),
+    EMBEDDED(
+            List.of("synod.embedded"),
+            Set.of("KERNEL", "PROTOCOL", "STORAGE", "STATE_MACHINES", "SERVICES", "REPLICA", "SERVER")),
     /** Benchmarks. */
     BENCHMARKS(
             List.of("synod.bench"),
@@ -74,6 +112,7 @@ public enum Part {
                     "PROTOCOL",
                     "CONSENSUS",
                     "STORAGE",
+                    "STATE_MACHINES",
                     "SERVICES",
                     "REPLICA",
                     "SERVER",
@@ -89,6 +128,7 @@ public enum Part {
                     "PROTOCOL",
                     "CONSENSUS",
                     "STORAGE",
+                    "STATE_MACHINES",
                     "SERVICES",
                     "REPLICA",
                     "SERVER",
