@@ -40,30 +40,48 @@
   </dependencies>
 
   <build>
-    <extensions>
-      <!-- Sets os.detected.classifier, which selects the executables of protoc. -->
-      <extension>
-        <groupId>kr.motd.maven</groupId>
-        <artifactId>os-maven-plugin</artifactId>
-        <version>1.7.1</version>
-      </extension>
-    </extensions>
+    <!-- The jar and the sources jar contain the schema. This list replaces that of the parent. -->
+    <resources>
+      <resource>
+        <directory>src/main/proto</directory>
+      </resource>
+      <resource>
+        <directory>${project.basedir}/../..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>0.6.1</version>
+        <!-- Version 4 needs Maven 3.9. -->
+        <version>3.10.3</version>
+        <!-- It runs only if the schema has changed, and deletes no class. After a new generator version or a renamed message, run mvn clean. -->
         <configuration>
-          <protocArtifact>com.google.protobuf:protoc:${library.protoc.version}:exe:${os.detected.classifier}</protocArtifact>
-          <pluginId>grpc-java</pluginId>
-          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.generator.version}:exe:${os.detected.classifier}</pluginArtifact>
-          <pluginParameter>@generated=omit</pluginParameter>
+          <protocVersion>${library.protoc.version}</protocVersion>
+          <sourceDirectories>
+            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+          </sourceDirectories>
+          <!-- In a checkout that has built an older commit, the default directory has a second copy of each class. -->
+          <outputDirectory>${project.build.directory}/generated-sources/protoc</outputDirectory>
+          <!-- The schema imports nothing. -->
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <binaryMavenPlugins>
+            <binaryMavenPlugin>
+              <groupId>io.grpc</groupId>
+              <artifactId>protoc-gen-grpc-java</artifactId>
+              <version>${grpc.generator.version}</version>
+              <options>@generated=omit</options>
+            </binaryMavenPlugin>
+          </binaryMavenPlugins>
         </configuration>
         <executions>
           <execution>
             <goals>
-              <goal>compile</goal>
-              <goal>compile-custom</goal>
+              <goal>generate</goal>
             </goals>
           </execution>
         </executions>
