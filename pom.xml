@@ -121,7 +121,7 @@
     <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
     <test.compilerLevel>1</test.compilerLevel>
     <coverage.agent></coverage.agent>
-    <!-- The test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->
+    <!-- The test levels: see docs/internals/testing.md. The profile "full" changes these values. -->
     <test.excluded>full</test.excluded>
     <test.groups></test.groups>
     <synod.worlds>100</synod.worlds>
@@ -224,6 +224,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- mvn -Pedit -pl MODULE -am -Dtest=CLASS test: compiles only the changed files. See docs/internals/testing.md. -->
+    <profile>
+      <id>edit</id>
+      <properties>
+        <!-- Callers of a changed class are not recompiled, so no other build may use these classes. -->
+        <build.folder>target/edit</build.folder>
+        <!-- Despite its name, true recompiles the whole module after any change. -->
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <enforcer.skip>true</enforcer.skip>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <test.excluded></test.excluded>
+      </properties>
     </profile>
     <!-- mvn -Pcoverage verify: writes target/site/jacoco in each module. -->
     <profile>
