@@ -9,7 +9,7 @@ import synod.kernel.NodeId;
  *
  * <p>A durable record announces the last slot that may get such a vote, and names the present boot of the machine. A replica that starts in
  * another boot is in doubt until it has learnt all slots up to that one. Here a <i>boot</i> lasts as long as the host can prove that
- * the kernel has kept all writes. The reasons are in {@code docs/decisions/0080-all-kernels-count-as-a-quorum-of-disks.md}.
+ * the kernel has kept all writes. The reasons are in {@code docs/internals/decisions/0080-all-kernels-count-as-a-quorum-of-disks.md}.
  */
 final class EarlyVotes {
     /** A record announces this many slots. So many can be without an fsync, and a leader may have to fill them after a loss of power. */

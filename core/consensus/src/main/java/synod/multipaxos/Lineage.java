@@ -6,7 +6,7 @@ import synod.paxos.Ballot;
 
 /**
  * The chain of leaderships that have shaped a log. Two replicas with the same lineage have the same value in each slot in which both have
- * one. {@code docs/decisions/0081-servers-match-their-logs.md} has the rules and the proof.
+ * one. {@code docs/internals/decisions/0081-servers-match-their-logs.md} has the rules and the proof.
  *
  * @param leaderships oldest first
  * @param isTruncated true if older leaderships have left the list

@@ -14,7 +14,7 @@ import synod.paxos.Ballot;
 
 /**
  * Lets only the messages of peers with the same {@link Lineage} through. It exchanges lineages with all other peers, until one of the two
- * has adopted that of the other, or has to yield to a quorum. The rules are in {@code docs/decisions/0081-servers-match-their-logs.md}.
+ * has adopted that of the other, or has to yield to a quorum. The rules are in {@code docs/internals/decisions/0081-servers-match-their-logs.md}.
  *
  * <p>The host sends {@link #lineageId} with each message, as it was when the core ordered that message.
  */

@@ -4,7 +4,7 @@ import synod.kernel.NodeId;
 
 /**
  * Decides when an ensemble may be founded without all its voters. A voter that this node has reached may have data, so the founding waits
- * for it, also after the end of the connection. {@code docs/decisions/0079-a-policy-lets-service-precede-membership.md} has the reasons.
+ * for it, also after the end of the connection. {@code docs/internals/decisions/0079-a-policy-lets-service-precede-membership.md} has the reasons.
  */
 final class QuorumFounding {
     /** The voters get this many requests to show up. A clock would also count the time in which this node does not run. */

@@ -9,7 +9,7 @@ import synod.paxos.Ballot;
 /**
  * Recovery of a voter that has lost its promises. It chooses a new generation, which a set of other voters writes down.
  * They report what this voter may have promised and accepted. The voter votes again after it has learnt all of that.
- * The proof is in {@code docs/decisions/0003-voters-recover-before-they-vote.md}.
+ * The proof is in {@code docs/internals/decisions/0003-voters-recover-before-they-vote.md}.
  *
  * <p>If the other voters are no quorum, they cannot decide the open slots. This voter then runs for leader and decides them itself, from
  * the reports of the others alone. It still votes for no other proposer.

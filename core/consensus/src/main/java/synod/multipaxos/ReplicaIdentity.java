@@ -8,7 +8,7 @@ import synod.kernel.Quorums;
 
 /**
  * Identity of a replica, as far as its own disk knows. It is written to the journal as a whole after each change.
- * {@code docs/decisions/0003-voters-recover-before-they-vote.md} explains the need for it.
+ * {@code docs/internals/decisions/0003-voters-recover-before-they-vote.md} explains the need for it.
  *
  * @param diskId random number of this data folder, never 0
  * @param founderDiskIds disk ids of the founder that this replica answered before the ensemble was formed, oldest

@@ -7,7 +7,7 @@ import synod.kernel.NodeId;
  * own. A vote does not count if another vote knows a newer generation of its voter. If no voter has ever lost its
  * promises, the generations are empty and the check costs one comparison.
  *
- * <p>The proof is in {@code docs/decisions/0003-voters-recover-before-they-vote.md}.
+ * <p>The proof is in {@code docs/internals/decisions/0003-voters-recover-before-they-vote.md}.
  */
 final class VoteFilter {
     private final MembershipIndex members;

@@ -62,7 +62,7 @@ final class ReplayTest {
             Files.write(folder.resolve(DIGESTS), replay(read(folder)));
         }
         assertThat(replay(read(folder)))
-                .as("state after each slot; see \"A change of results\" in CONTRIBUTING.md")
+                .as("state after each slot; see \"A change of results\" in docs/internals/extending.md")
                 .isEqualTo(Files.readAllLines(folder.resolve(DIGESTS)));
     }
 

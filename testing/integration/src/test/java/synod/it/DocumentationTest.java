@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the links between the pages of the documentation, and the form of the decision records. */
 class DocumentationTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Path DECISIONS = ROOT.resolve("docs/decisions");
+    private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
     private static final Path UPGRADE = ROOT.resolve("docs/operate/upgrade.md");
     private static final Path EARLIER_BUILDS = ROOT.resolve("docs/operate/earlier-builds.md");
 

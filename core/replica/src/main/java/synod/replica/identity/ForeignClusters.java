@@ -25,7 +25,7 @@ import synod.replica.wire.peer.PeerHello;
 /**
  * Keeps several clusters from serving under the same server lines. A voter in the file of this server is <i>foreign</i> if it answers at its
  * address with another ensemble. So only the own file can stop a server, and the lines of a copy cannot.
- * {@code docs/decisions/0079-a-policy-lets-service-precede-membership.md} has the reasons.
+ * {@code docs/internals/decisions/0079-a-policy-lets-service-precede-membership.md} has the reasons.
  */
 final class ForeignClusters {
     private static final long SECOND = 1_000_000_000L;

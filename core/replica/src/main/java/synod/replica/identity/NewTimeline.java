@@ -32,7 +32,7 @@ import synod.snapshot.SnapshotStore;
 /**
  * The first files of a timeline that a forced recovery starts. The survivor is the only voter of a new log, and all other members are its
  * observers, so empty servers copy the data as any new member does. The server lines already have the final roles. Until the voters agree
- * with them, no server has clients. {@code docs/decisions/0082-a-recovery-starts-a-timeline.md} has the reasons.
+ * with them, no server has clients. {@code docs/internals/decisions/0082-a-recovery-starts-a-timeline.md} has the reasons.
  */
 public final class NewTimeline {
     private final ClusterId cluster;

@@ -17,7 +17,7 @@ import synod.replica.log.UnusableStateException;
 
 /**
  * Decides what happens to the data of a server while its node is stopped. One object serves all starts of a process.
- * {@code docs/decisions/0077-data-is-bound-and-peers-have-places.md} has the reasons for the conditions.
+ * {@code docs/internals/decisions/0077-data-is-bound-and-peers-have-places.md} has the reasons for the conditions.
  */
 public final class Startup {
     /** The steps to read quarantined data, without a last full stop. */

@@ -1,6 +1,6 @@
 package synod.replica.members;
 
-/** The order of membership and service. {@code docs/decisions/0079-a-policy-lets-service-precede-membership.md} has the reasons. */
+/** The order of membership and service. {@code docs/internals/decisions/0079-a-policy-lets-service-precede-membership.md} has the reasons. */
 public enum MemberPolicy {
     /** Only members serve, and a new ensemble needs all its voters. */
     STRICT,

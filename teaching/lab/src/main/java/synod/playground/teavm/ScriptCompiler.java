@@ -63,7 +63,7 @@ public final class ScriptCompiler {
             TeaVMProblemRenderer.describeProblems(
                     tool.getDependencyInfo().getCallGraph(), tool.getProblemProvider(), log);
             throw new TeaVMToolException(
-                    "the playground reaches code that TeaVM lacks: see \"Code that the playground reaches\" in CONTRIBUTING.md");
+                    "the playground reaches code that TeaVM lacks: see \"Code that the playground reaches\" in docs/internals/extending.md");
         }
     }
 

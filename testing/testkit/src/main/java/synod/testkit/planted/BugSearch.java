@@ -82,7 +82,7 @@ public final class BugSearch {
         } else if (!HUNTS) {
             System.err.println("planted-bug-seeds.txt has " + (known.isPresent() ? "a stale" : "no") + " seed for '"
                     + key + "'; seed " + seed
-                    + " finds it. CONTRIBUTING.md has the command that records all seeds again.");
+                    + " finds it. docs/internals/testing.md has the command that records all seeds again.");
         }
     }
 

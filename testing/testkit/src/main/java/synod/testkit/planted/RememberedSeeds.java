@@ -17,7 +17,7 @@ final class RememberedSeeds {
     static final int HIGHEST_SEED = 150;
 
     static final String ADVICE =
-            "write a script that builds its situation, and name it with inScript (see \"Golden files\" in CONTRIBUTING.md)";
+            "write a script that builds its situation, and name it with inScript (see \"Golden files\" in docs/internals/testing.md)";
 
     private static final Path FILE = Path.of("src/test/resources/planted-bug-seeds.txt");
     private static final String SEPARATOR = " | ";

@@ -16,7 +16,7 @@ import synod.replica.wire.peer.PeerHello.Start;
  * that it has seen. If a peer knows a start that the list lacks, the folder has also lost promises, and the server stops.
  *
  * <p>Each number is higher than the previous one by a random step. So an old copy cannot catch up by starting several times.
- * {@code docs/decisions/0003-voters-recover-before-they-vote.md} lists the cases that this does not detect.
+ * {@code docs/internals/decisions/0003-voters-recover-before-they-vote.md} lists the cases that this does not detect.
  *
  * <p>If most disks were rolled back, a late peer knows starts that the working quorum has forgotten, and must not stop it. So a server
  * that serves with a quorum under log matching drops its earlier starts, and no lower number stops it. From then on its numbers follow
