@@ -124,8 +124,8 @@
     <!-- The test levels: see docs/internals/testing.md. The profile "full" changes these values. -->
     <test.excluded>full</test.excluded>
     <test.groups></test.groups>
-    <synod.worlds>100</synod.worlds>
-    <synod.seeds>100</synod.seeds>
+    <synod.worlds>20</synod.worlds>
+    <synod.seeds>20</synod.seeds>
     <synod.it.archive>false</synod.it.archive>
     <synod.it.kills>1</synod.it.kills>
     <synod.it.processes>1</synod.it.processes>
@@ -235,7 +235,10 @@
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <enforcer.skip>true</enforcer.skip>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <!-- Tagged tests run too, at the size that they have in the gate. -->
         <test.excluded></test.excluded>
+        <synod.worlds>100</synod.worlds>
+        <synod.seeds>100</synod.seeds>
       </properties>
     </profile>
     <!-- mvn -Pcoverage verify: writes target/site/jacoco in each module. -->

@@ -12,8 +12,6 @@
 
   <properties>
     <library.skip>false</library.skip>
-    <!-- Most other modules wait for this one, so its tests use two cores. -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

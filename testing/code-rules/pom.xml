@@ -13,8 +13,6 @@
   <!-- Other modules run ArchitectureTest on their own classes, so it is main code here, and so are its libraries. -->
   <properties>
     <module.name>synod.rules</module.name>
-    <!-- Most other modules wait for this one, so its tests use two cores. -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

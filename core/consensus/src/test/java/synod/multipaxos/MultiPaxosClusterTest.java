@@ -14,6 +14,7 @@ import synod.kernel.NodeId;
  * Runs clusters of cores with random faults and many seeds. No slot has two chosen values, and all nodes agree after
  * the faults end.
  */
+@Tag("full")
 class MultiPaxosClusterTest {
     private static final long SECOND = 1000 * TestCluster.MILLISECOND;
 
@@ -137,7 +138,6 @@ class MultiPaxosClusterTest {
 
     /** Leaders are paused one after the other, and no connection breaks. */
     @Test
-    @Tag("full")
     void aPausedLeaderIsReplacedWithinThreeSeconds() {
         for (long seed = 0; seed < 60; seed++) {
             int[][] ensembles = {{1, 2, 3}, {1, 2, 3, 4, 5}};

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -151,6 +152,7 @@ class QuorumFoundingTest {
     }
 
     @Test
+    @Tag("full")
     void noScheduleGivesTwoFoundingsOrKeepsAVoterOut() {
         for (long seed = 1; seed <= Long.getLong("synod.seeds", 20) * 10; seed++) {
             Site site = new Site(seed % 3 == 0 ? THREE : FIVE, seed);

@@ -9,6 +9,7 @@ import static synod.multipaxos.TestReplica.promise;
 
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,7 @@ class RecoveryElectionTest {
 
     @ParameterizedTest
     @MethodSource("memberships")
+    @Tag("full")
     void emptiedLeaderOrFollowerDecidesTheOpenSlotsDespiteCrashes(Membership members) {
         for (int effects = 0; effects < 60; effects++) {
             TestCluster cluster = ledBy(1 + effects % 2, members, effects);

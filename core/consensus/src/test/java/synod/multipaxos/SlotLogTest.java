@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.paxos.Ballot;
@@ -13,6 +14,7 @@ import synod.paxos.Ballot;
 /** Compares the log with a map. */
 class SlotLogTest {
     @Test
+    @Tag("full")
     void behavesLikeAMap() {
         SplittableRandom random = new SplittableRandom(11);
         for (int run = 0; run < 50; run++) {

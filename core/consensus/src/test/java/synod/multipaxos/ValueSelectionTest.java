@@ -9,6 +9,7 @@ import static synod.multipaxos.TestReplica.entry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MajorityQuorums;
@@ -92,6 +93,7 @@ class ValueSelectionTest {
      * a chosen value.
      */
     @Test
+    @Tag("full")
     void neverContradictsAChosenValueInAnyHistoryOfThreeBallots() {
         int[] checked = new int[1];
         play(new ArrayList<>(), new Entry[3], checked);

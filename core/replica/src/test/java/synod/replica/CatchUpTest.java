@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import synod.replica.snapshot.SnapshotNote;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests servers whose log is much longer than their memory for it, with the sizes of a server with 128 MB. */
+@Tag("full")
 final class CatchUpTest {
     private static final int VALUE_BYTES = 50_000;
 

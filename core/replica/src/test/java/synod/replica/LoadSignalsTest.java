@@ -3,6 +3,7 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.replica.snapshot.SnapshotNote;
 import synod.service.flow.AdmissionNote;
@@ -80,6 +81,7 @@ class LoadSignalsTest extends AdmissionFixture {
     }
 
     @Test
+    @Tag("full")
     void r79_aSnapshotWaitsInStepOneForAtMostFiveMinutes() {
         operator.create("/a", "", 0);
         admission().forceSteps(OverloadStep.STRETCH, OverloadStep.STRETCH, 10 * MINUTE);

@@ -23,6 +23,7 @@ import synod.service.zookeeper.ZooKeeperSettings;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests transfers over long and slow links while clients write, with the sizes of a server with 256 MB. */
+@Tag("full")
 final class LongLinksTest {
     private static final long MILLISECOND = 1_000_000L;
     private static final String VALUE = "v".repeat(20_000);
@@ -82,7 +83,6 @@ final class LongLinksTest {
     }
 
     /** ZooKeeper serves after 18 s in the first case. */
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"150, 1000", "40, 2700"})
     void aFarVoterFetchesSixtyMegabytesUnderLoad(int roundTripMillis, int bytesPerMilli) {

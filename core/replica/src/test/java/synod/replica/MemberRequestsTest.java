@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import synod.tree.Identity;
 import synod.wire.zookeeper.OpCode;
 
 /** Changes that clients, operators and configuration files ask for. */
+@Tag("full")
 final class MemberRequestsTest {
     private static final int TIMEOUT = 2_000;
     private static final String CONFIG = "/zookeeper/config";

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import synod.tree.ErrorCode;
 import synod.wire.zookeeper.OpCode;
 
 /** Fills the memory for data, sessions, watches and identities. The simulator has the clients that do not read. */
+@Tag("full")
 final class MemoryLimitsTest {
     private static final int TIMEOUT = 8_000;
     private static final int FULL = ErrorCode.QUOTA_EXCEEDED.code();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +18,7 @@ import synod.tree.ErrorCode;
 import synod.wire.zookeeper.OpCode;
 
 /** Watches and sessions borrow from the data, and full data leaves a reserve for locks. */
+@Tag("full")
 final class MemoryPoolTest {
     private static final int TIMEOUT = 30_000;
     private static final int FULL = ErrorCode.QUOTA_EXCEEDED.code();

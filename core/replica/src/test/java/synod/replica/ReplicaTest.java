@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.journal.MemoryDisk;
 import synod.kernel.ByteWriter;
@@ -291,6 +292,7 @@ final class ReplicaTest {
 
     /** A session lasts at least its timeout after the last message of its client, even if the connection is lost. */
     @Test
+    @Tag("full")
     void theLastSignOfLifeCountsAlsoWhenTheConnectionIsGoneAtOnce() {
         for (int offset = 0; offset < 500; offset += 10) {
             Ensemble ensemble = three();

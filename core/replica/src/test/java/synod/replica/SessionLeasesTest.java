@@ -18,6 +18,7 @@ import synod.tree.Paths;
 import synod.wire.zookeeper.OpCode;
 
 /** The leases of sessions in whole servers, with ZooKeeper's usual tick. */
+@Tag("full")
 final class SessionLeasesTest {
     private static final int TIMEOUT = 12_000;
     private static final int REPLY_BYTES = 8_000;
@@ -182,7 +183,6 @@ final class SessionLeasesTest {
     }
 
     @Test
-    @Tag("full")
     void attemptsKeepTheSessionForFiveMinutesOfProgress() {
         TestClient owner = sentAway();
         attempt(owner, 290, true);

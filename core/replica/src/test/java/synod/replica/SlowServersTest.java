@@ -2,11 +2,13 @@ package synod.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.multipaxos.ConsensusNote;
 import synod.service.zookeeper.ZooKeeperSettings;
 
 /** Tests that large values, slow links and paused servers cause no repeated work, no elections and no lost connections. */
+@Tag("full")
 final class SlowServersTest {
     private static final long MILLISECOND = 1_000_000L;
     private static final String LARGE = "v".repeat(600_000);

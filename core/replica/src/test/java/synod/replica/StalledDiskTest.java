@@ -3,6 +3,7 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Health;
 import synod.replica.catchup.CatchUpNote;
@@ -10,6 +11,7 @@ import synod.service.zookeeper.ZooKeeperSettings;
 import synod.wire.zookeeper.OpCode;
 
 /** A follower whose disk takes nothing can answer no write once its memory is full. The other servers can. */
+@Tag("full")
 final class StalledDiskTest {
     private static final String LARGE = "x".repeat(500_000);
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import synod.replica.wire.peer.PeerMessage;
 import synod.tree.Identity;
 
 /** A server that is no member gets no data, and learns that it is none. */
+@Tag("full")
 final class StrangersTest {
     private static final int TIMEOUT = 2_000;
 

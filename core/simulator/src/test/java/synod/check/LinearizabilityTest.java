@@ -190,6 +190,7 @@ final class LinearizabilityTest {
 
     /** An undecided check is not a correct one. */
     @Test
+    @Tag("full")
     void isUndecidedIfItRunsOutOfSteps() {
         for (int i = 0; i < 20; i++) {
             history.ask(i, new SetData("/a", "v" + i, ANY));

@@ -32,6 +32,7 @@ class JournalDamageTest {
     }
 
     @Test
+    @Tag("full")
     void noticesEveryFlippedBitOfAHeader() {
         for (String name : scene.segments()) {
             for (int at : scene.headers(name)) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
 
 /** Compares a journal with a map after random operations, each time the journal is opened again. */
+@Tag("full")
 class JournalModelTest {
     private final MemoryDisk disk = new MemoryDisk();
     private final JournalSettings settings = JournalSettings.tiny().withIdentity(77);

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.journal.MemoryDisk;
 import synod.journal.UnusableFormatException;
@@ -45,6 +46,7 @@ class SnapshotDamageTest {
     }
 
     @Test
+    @Tag("full")
     void noticesEveryFlippedBit() {
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
             byte[] flipped = bytes.clone();

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The servers leave the process of the application as they found it. */
@@ -20,6 +21,7 @@ class HostProcessTest extends ClientsTestCase {
     private static final long END_MILLIS = 8_000;
 
     @Test
+    @Tag("full")
     void noThreadOrDirectoryRemainsWhateverTheFaults() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         SynodEnsemble ensemble = SynodEnsemble.start();

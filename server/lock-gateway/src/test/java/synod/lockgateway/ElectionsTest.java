@@ -41,6 +41,7 @@ import synod.testkit.Ports;
 
 /** Elections and observers during outages, and with applications that block, throw or wait for themselves. */
 @Timeout(120)
+@Tag("full")
 class ElectionsTest {
     private static final Duration SHORT_LEASE = Duration.ofSeconds(5);
 
@@ -113,7 +114,6 @@ class ElectionsTest {
     }
 
     @Test
-    @Tag("full")
     void electionsAndObserversSurviveAnExpiryButLocksDoNot() throws Exception {
         ReconnectingLockClient client =
                 reconnecting(server.settings().withLease(SHORT_LEASE).withGrace(Duration.ofSeconds(1)));
@@ -145,7 +145,6 @@ class ElectionsTest {
     }
 
     @Test
-    @Tag("full")
     void leaderKeepsItsLockThroughJeopardyUnlessItsCallbackHangs() throws Exception {
         ReconnectingLockClient client = reconnecting(server.settings().withLease(SHORT_LEASE));
         Candidate healthy = new Candidate();

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import synod.server.data.DataFolder;
 import synod.server.security.SelfMade;
 
 /** Items 127 and 128: each mistake is found, and the proposed steps end the finding. */
+@Tag("full")
 final class DoctorTest {
     private static final String KEYS = "ssl.quorum.keyStore.location";
     private static final String TRUST = "ssl.quorum.trustStore.location";

@@ -51,6 +51,7 @@ final class KeeperExtensionsTest extends ServersTestCase {
     }
 
     @Test
+    @Tag("full")
     void clientUsesAllOperationsBelowItsChroot() throws IOException, InterruptedException {
         Server server = alone("synod.availabilityZone=west\n");
         try (Client outer = connect(server, "");

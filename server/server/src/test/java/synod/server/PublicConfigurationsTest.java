@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import synod.testkit.Ports;
  * content of the file that {@code dynamicConfigFile} names.
  */
 @Timeout(120)
+@Tag("full")
 final class PublicConfigurationsTest {
     private static final Path FILES = Path.of("src", "test", "resources", "public-configurations");
     private static final String DYNAMIC = "# dynamic\n";

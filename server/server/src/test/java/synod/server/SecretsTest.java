@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.client.tls.StoreType;
@@ -24,6 +25,7 @@ import synod.server.security.SelfMade;
 import synod.testkit.Wire;
 
 /** Item 61: the log at its finest level and the audit log contain no password, no token and no data of znodes. */
+@Tag("full")
 final class SecretsTest extends ServersTestCase {
     private static final String SECRET = SelfMade.SECRET;
 

@@ -13,6 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.server.process.OutageException;
@@ -87,6 +88,7 @@ final class StartWaitTest implements StartWait.Display {
     }
 
     @Test
+    @Tag("full")
     void waitsForAnOutageWithoutALimit() throws IOException {
         assertThat(start(86_400, false)).isEqualTo("started");
     }

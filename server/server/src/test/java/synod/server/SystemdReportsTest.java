@@ -18,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import synod.server.process.HostEnvironment;
 import synod.testkit.ZooCfg;
 
 /** Item 94: the reports to systemd, received by a socket of the test. */
+@Tag("full")
 final class SystemdReportsTest extends ServersTestCase {
     private final List<Socket> sockets = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();

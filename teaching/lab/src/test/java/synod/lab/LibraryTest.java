@@ -61,6 +61,7 @@ final class LibraryTest {
 
     @ParameterizedTest
     @MethodSource("directed")
+    @Tag("full")
     void neitherLatenciesNorCoinsMatterWhereEveryMessageIsDirected(String name) {
         for (long seed = 1; seed <= 20; seed++) {
             assertAsExpected(Lab.play(Library.scenario(name), null, seed));

@@ -3,6 +3,7 @@ package synod.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +92,7 @@ final class ScenarioFormatTest {
 
     /** A truncated scenario either plays or is refused with an error message. */
     @Test
+    @Tag("full")
     void everyCutOfAScenarioPlaysOrIsRefused() {
         for (String name : Library.names()) {
             String text = String.valueOf(Library.text(name));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -185,6 +186,7 @@ class ExercisesTest {
     /** Each offered move can be played, the saved scenario repeats the run, and only a lying disk breaks a safe protocol. */
     @ParameterizedTest
     @MethodSource("free")
+    @Tag("full")
     void randomMovesCanBePlayedAndSaved(String name) {
         Exercise exercise = exercise(name);
         for (int seed = 1; seed <= WALKS; seed++) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import synod.cli.Verb;
 import synod.cli.Verbs;
 import synod.testkit.Ports;
 
+@Tag("full")
 final class MainTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

@@ -93,6 +93,28 @@ class CiScriptsTest {
                 """)).isEqualTo(new Outcome(1, "failed: OtherIT#one\nfailed: OtherIT#two\n"));
     }
 
+    @Test
+    void timesNamesUntaggedClassesAboveTheirShareAndPasses() throws Exception {
+        Path script = Files.createDirectory(folder.resolve(".ci")).resolve("times");
+        Files.copy(CI.resolve("times"), script, StandardCopyOption.COPY_ATTRIBUTES);
+        Path times = Files.createDirectories(folder.resolve("core/replica/target/class-times"));
+        Files.writeString(times.resolve("a.WaitingTest"), "30.00 0.50 untagged\n");
+        Files.writeString(times.resolve("a.TaggedTest"), "20.00 20.00 tagged\n");
+        assertThat(run(script.toString()).output())
+                .contains("50.0    20.5  replica")
+                .doesNotContain("share");
+
+        Files.writeString(times.resolve("a.SlowTest"), "9.00 11.00 untagged\n");
+        Outcome outcome = run(script.toString());
+
+        assertThat(outcome.code()).isZero();
+        assertThat(outcome.output()
+                        .lines()
+                        .dropWhile(line -> !line.contains("above its share"))
+                        .skip(1))
+                .containsExactly("    9.0    11.0  a.SlowTest");
+    }
+
     /** Returns the classes and methods of the gate or of a part, with the folders of their packages. */
     private static List<String> selected(String list) throws IOException, InterruptedException {
         Outcome outcome = run("select", list);

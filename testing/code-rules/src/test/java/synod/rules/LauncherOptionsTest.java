@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how {@code bin/synod} checks the options of the real Java. The release has no jars, so a start ends at the main class. */
 @EnabledOnOs(LINUX)
+@Tag("full")
 class LauncherOptionsTest {
     private static final String STARTED = "ClassNotFoundException: synod.";
 

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -63,6 +65,10 @@ class SourceRulesTest {
 
     static final Path ROOT = root();
     static final List<Path> SOURCES = sources();
+
+    // Each rule looks at all sources, so they are read only once.
+    private static final Map<Path, String> TEXTS = new HashMap<>();
+    private static final Map<Path, List<String>> LINES = new HashMap<>();
 
     @Test
     void sourcesAreFound() {
@@ -199,11 +205,12 @@ class SourceRulesTest {
             String file = String.valueOf(source.getFileName());
             known.add(packageName(source) + "." + file.substring(0, file.length() - ".java".length()));
         }
-        assertThat(offendingLines(line -> FULL_NAME
-                        .matcher(line)
-                        .results()
-                        .map(MatchResult::group)
-                        .anyMatch(name -> !known.contains(name) && !name.startsWith(GENERATED))))
+        assertThat(offendingLines(line -> line.contains("synod.")
+                        && FULL_NAME
+                                .matcher(line)
+                                .results()
+                                .map(MatchResult::group)
+                                .anyMatch(name -> !known.contains(name) && !name.startsWith(GENERATED))))
                 .isEmpty();
     }
 
@@ -213,17 +220,18 @@ class SourceRulesTest {
         StringBuilder main = new StringBuilder();
         TreeMap<String, String> rules = new TreeMap<>();
         for (Path source : SOURCES) {
-            String text = String.join("\n", lines(source));
+            String text = text(source);
             if (parent(source).endsWith("synod/multipaxos") && source.toString().endsWith("Rule.java")) {
                 LOG_RULE.matcher(text).results().forEach(rule -> rules.put(rule.group(2), rule.group(1)));
             } else if (!isTest(source) && !source.endsWith("package-info.java")) {
                 main.append(text);
             }
         }
+        String code = main.toString();
         assertThat(rules)
                 .isNotEmpty()
                 .allSatisfy((id, name) ->
-                        assertThat(main).as("%s %s", id, name).containsAnyOf("Rule." + name, id + " " + name));
+                        assertThat(code).as("%s %s", id, name).containsAnyOf("Rule." + name, id + " " + name));
     }
 
     @Test
@@ -296,12 +304,16 @@ class SourceRulesTest {
     }
 
     private static String text(Path source) {
-        return String.join("\n", lines(source));
+        return TEXTS.computeIfAbsent(source, SourceRulesTest::read);
     }
 
     private static List<String> lines(Path source) {
+        return LINES.computeIfAbsent(source, path -> text(path).lines().toList());
+    }
+
+    private static String read(Path source) {
         try {
-            return Files.readAllLines(source);
+            return Files.readString(source);
         } catch (IOException e) {
             throw new UncheckedIOException(source.toString(), e);
         }

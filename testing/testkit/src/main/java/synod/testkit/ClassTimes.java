@@ -8,11 +8,15 @@ import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
-/** Writes the wall time and the processor time of each test class into the folder {@code -Dsynod.times}, for {@code .ci/times}. */
+/**
+ * Writes the wall time and the processor time of each test class into the folder {@code -Dsynod.times}, for {@code .ci/times}. A third
+ * word says whether a test with a tag has run in that time.
+ */
 public final class ClassTimes implements TestExecutionListener {
     private static final Path STAT = Path.of("/proc/self/stat");
     private static final int MILLIS_PER_TICK = 10;
@@ -20,13 +24,17 @@ public final class ClassTimes implements TestExecutionListener {
     private final @Nullable String folder = System.getProperty("synod.times");
     private long beganNanos;
     private long beganCpuMillis;
+    private boolean isTagged;
 
     @Override
     public void executionStarted(TestIdentifier test) {
         if (folder != null && className(test) != null) {
             beganNanos = System.nanoTime();
             beganCpuMillis = cpuMillis();
+            isTagged = false;
         }
+        isTagged |= test.getTags().contains(TestTag.create("full"))
+                || test.getTags().contains(TestTag.create("larger"));
     }
 
     @Override
@@ -35,9 +43,10 @@ public final class ClassTimes implements TestExecutionListener {
         if (folder != null && name != null) {
             String line = String.format(
                     Locale.ROOT,
-                    "%.2f %.2f%n",
+                    "%.2f %.2f %s%n",
                     (System.nanoTime() - beganNanos) / 1e9,
-                    (cpuMillis() - beganCpuMillis) / 1e3);
+                    (cpuMillis() - beganCpuMillis) / 1e3,
+                    isTagged ? "tagged" : "untagged");
             try {
                 Files.writeString(Files.createDirectories(Path.of(folder)).resolve(name), line);
             } catch (IOException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
@@ -39,6 +40,7 @@ import synod.tree.Request;
 import synod.tree.WatchKind;
 
 /** An operation costs about the same, however many other entries a table has. */
+@Tag("full")
 class LargeTablesTest {
     private static final int SMALL = 200;
     private static final int LARGE = 4_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +154,7 @@ class WorkMeterTest {
                 LongData.class,
                 FirstReconnect.class
             })
+    @Tag("full")
     void seesTheWorkThatGrowsWithTheData(Class<? extends ExecutedSteps.Scenario> scenario)
             throws ReflectiveOperationException {
         ExecutedSteps.Count count = ExecutedSteps.of(scenario);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -95,6 +96,7 @@ class JournalFaultTest {
     /** After any single fault at any call, each synced record is present or reported as lost. */
     @ParameterizedTest
     @EnumSource(Fault.class)
+    @Tag("full")
     void neverLosesSilentlyByOneFault(Fault fault) {
         Run well = new Run(0);
         well.go(fault, -1);

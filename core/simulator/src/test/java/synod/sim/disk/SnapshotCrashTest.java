@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.snapshot.Receiver;
@@ -17,6 +18,7 @@ import synod.snapshot.Writer;
  * disk. After the restart the two newest committed snapshots must be there, and no incomplete one may be offered. A download
  * must continue, and a new snapshot must be possible.
  */
+@Tag("full")
 class SnapshotCrashTest {
     private static final int DRAWS = 4;
 

@@ -48,7 +48,7 @@ final class LogSimTest {
     }
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void oneOfTwoVotersRecoversFromALostDisk() {
         int losses = 0;
         for (long seed = 1; seed <= Math.max(60, SEEDS / 2); seed++) {
@@ -60,7 +60,7 @@ final class LogSimTest {
     }
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void noSeedViolatesARuleWhileAbsentNodesBecomeVoters() {
         int seeds = SEEDS / 10;
         long changes = 0;
@@ -99,6 +99,7 @@ final class LogSimTest {
 
     /** The trace has the same lines for the same seed, and does not change the run. */
     @Test
+    @Tag("full")
     void theSameSeedGivesTheSameTrace() {
         List<String> once = new ArrayList<>();
         LogRun read = LogSimulation.run(SETTINGS, 7, (nanos, who, what) -> once.add(nanos + " " + who + " " + what));

@@ -22,6 +22,7 @@ final class SmallWorldTest {
 
     /** The smallest search in which two proposers compete. */
     @Test
+    @Tag("full")
     void findsNoViolationWithOneRoundPerProposerAndCrashes() {
         assertThat(searched(new Bound(3, 1, 1, true, true, 1_000_000)).states()).isEqualTo(112_022);
     }
@@ -43,6 +44,7 @@ final class SmallWorldTest {
 
     /** A majority of four acceptors is three. */
     @Test
+    @Tag("full")
     void findsNoViolationWithFourAcceptors() {
         assertThat(searched(new Bound(4, 1, 1, false, false, 1_000_000)).states())
                 .isPositive();

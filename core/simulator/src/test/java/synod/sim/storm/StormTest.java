@@ -69,12 +69,14 @@ class StormTest {
     /** More writes in the log make a slow disk faster, so the limit for them must not fall. */
     @ParameterizedTest
     @ValueSource(longs = {200_000, 2_000_000, 10_000_000})
+    @Tag("full")
     void r84_theLimitForWritesDoesNotReduceTheThroughput(long fsyncNanos) {
         double without = OverloadStorms.writeCapacity(new Storm(1, false, fsyncNanos));
         assertThat(OverloadStorms.writeCapacity(new Storm(1, true, fsyncNanos))).isGreaterThan(0.98 * without);
     }
 
     @Test
+    @Tag("full")
     void r85_aQueueIsGoneOneSecondAfterTheLoadHasFallen() {
         assertThat(OverloadStorms.recovery()).isLessThan(50);
     }

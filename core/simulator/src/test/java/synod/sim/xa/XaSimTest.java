@@ -54,6 +54,7 @@ final class XaSimTest {
     }
 
     @Test
+    @Tag("full")
     void seedDeterminesTheRun() {
         assertThat(XaWorld.run(1, line -> {})).isEqualTo(XaWorld.run(1, line -> {}));
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
 /** Simulates whole servers that switch between ZAB and Multi-Paxos. {@code bin/synod sim switch --seeds N} runs more. */
+@Tag("full")
 final class SwitchSimTest {
     private static final int SEEDS = Integer.getInteger("synod.seeds", 200) / 10;
 
@@ -17,7 +18,6 @@ final class SwitchSimTest {
     }
 
     @Test
-    @Tag("larger")
     void noWriteAndNoSessionIsLost() {
         Map<String, Integer> seen = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS; seed++) {

@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -39,6 +40,7 @@ final class TokenVerbTest {
     }
 
     @Test
+    @Tag("full")
     void rootCreatesTheFileForTheUserOfTheServer() throws IOException {
         assumeThat(Files.getAttribute(folder, "unix:uid"))
                 .as("only root can change an owner")

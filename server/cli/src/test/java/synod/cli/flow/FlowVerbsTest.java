@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -74,6 +75,7 @@ class FlowVerbsTest {
     }
 
     @Test
+    @Tag("full")
     void theEarlierNameTakesADuration() {
         assertThat(run(new OverloadVerb.Ladder(), "--at-least=3", "--for=2m")).isZero();
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the findings of {@code synod upgrade check}. {@code OperationPagesIT} runs it with real servers. */
+@Tag("full")
 class UpgradeCheckTest {
     private static final String NEW = "2.0";
     private static final List<Long> MEMBERS = List.of(1L, 2L, 3L, 4L);

@@ -20,6 +20,7 @@ import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ final class LocksPageTest {
     private static final long SECOND = 1_000_000_000L;
 
     @Test
+    @Tag("full")
     void commandsPrintTheFieldsOfTheirRows(@TempDir Path folder) throws IOException {
         PageText.Table table = PAGE.table("Command");
         // Each command needs the results of the earlier ones.

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -223,6 +224,7 @@ final class SavedStateTest {
 
     /** Items 64 and 90. */
     @Test
+    @Tag("full")
     void everyChangedBitAndEveryMissingByteIsFound() throws Exception {
         Path backup = folder.resolve("backup");
         new SavedState(state(transactions()), "test").writeBackup(backup);

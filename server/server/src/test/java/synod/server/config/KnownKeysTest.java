@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.assertj.core.api.recursive.comparison.RecursiveComparisonConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ public final class KnownKeysTest {
 
     @ParameterizedTest
     @MethodSource("keys")
+    @Tag("full")
     void keyHasAnEffectOrCausesAMessage(String line) {
         String key = line.substring(0, line.indexOf('='));
         assertThat(Features.ALL.parser().knownKeys().contains(key))

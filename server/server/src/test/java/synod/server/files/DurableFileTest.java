@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ final class DurableFileTest {
     }
 
     @Test
+    @Tag("full")
     void rootGivesAWholeFolderToTheUserOfTheServer() throws IOException {
         Path file = Files.createFile(
                 Files.createDirectories(folder.resolve("synod/journal")).resolve("a"));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ final class ClientGatewayTest {
 
     @ParameterizedTest
     @CsvSource({"10, '', 4", "11, 01, 8", "12, 0001, 4", "12, 0101, 8"})
+    @Tag("full")
     void carriesCompressedFramesOfEachVersion(int version, String options, int xidBytes) throws IOException {
         start(settings(100, 4 << 20, 10_000, "srvr"));
         try (Wire wire = compressed(handshake(version, HexFormat.of().parseHex(options)))) {

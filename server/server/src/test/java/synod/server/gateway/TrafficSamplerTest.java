@@ -64,6 +64,7 @@ final class TrafficSamplerTest {
 
     /** Item 123. The estimate is random, so the test also checks the error bound that the server states. */
     @Test
+    @Tag("full")
     void sessionWithHalfOfTheLoadIsFirstWithItsShare() {
         int withinTwoPoints = 0;
         int withinBound = 0;

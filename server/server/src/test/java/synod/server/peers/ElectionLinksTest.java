@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import synod.testkit.Ports;
 
 /** Tests the attempts to connect to an election port. The links belong to server 2, and the test plays server 1 or 3. */
 @Timeout(45)
+@Tag("full")
 class ElectionLinksTest {
     private static final NodeId LOWER = NodeId.of(1);
     private static final NodeId HIGHER = NodeId.of(3);

@@ -8,11 +8,13 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("full")
 final class PeerCertificatesTest {
     /** It names db1.example and the address 127.0.0.1. */
     private static final SelfMade MADE = SelfMade.of("CN=db2.example", Duration.ofDays(1), "db1.example");

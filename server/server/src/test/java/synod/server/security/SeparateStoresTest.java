@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import synod.server.Features;
 import synod.server.config.ServerConfiguration;
 
 /** Tests of the TLS stores for one direction, from the settings to the handshake. */
+@Tag("full")
 final class SeparateStoresTest {
     private static final SelfMade A = SelfMade.of("CN=a", Duration.ofDays(9));
     private static final SelfMade B = SelfMade.of("CN=b");

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import synod.client.tls.StoreType;
 import synod.client.tls.TlsConfigurationException;
 
 /** Tests of the versions, cipher suites and keys that a server chooses from its settings. */
+@Tag("full")
 final class TlsChoicesTest {
     private static final SelfMade FIRST = SelfMade.of("CN=first");
     private static final SelfMade SECOND = SelfMade.of("CN=second");

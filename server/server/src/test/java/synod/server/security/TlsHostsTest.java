@@ -10,11 +10,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of the checks that compare a certificate with a host name or an address. */
+@Tag("full")
 final class TlsHostsTest {
     /** The certificate of both sides, which contains only the address 127.0.0.1. */
     private static final SelfMade MADE = SelfMade.of("CN=both");

@@ -16,6 +16,7 @@ import java.security.Security;
 import java.security.cert.Certificate;
 import java.util.List;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import synod.client.tls.StoreType;
 import synod.client.tls.TlsConfigurationException;
 
 /** Tests of key stores and trust stores: their types, their problems and their reload. */
+@Tag("full")
 final class TlsTest {
     /** Key that openssl has encrypted with the password of all stores in these tests (PBES2). */
     private static final String ENCRYPTED_KEY = """

@@ -17,7 +17,7 @@ import synod.commit.twophase.Presumption;
 import synod.kernel.NodeId;
 
 /** Random runs of the commit protocols, with and without faults. */
-@Tag("larger")
+@Tag("full")
 final class CommitSimTest {
     private static final int SEEDS = Integer.getInteger("synod.seeds", 200) / 40;
     private static final CommitWorld.Settings CALM = CommitWorld.Settings.calm();

@@ -2,9 +2,11 @@ package synod.sim.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Item 50 of the conformance list: E3PC makes the same decisions as Paxos. */
+@Tag("full")
 final class PaxosShadowTest {
     private static final int SEEDS = 40;
 

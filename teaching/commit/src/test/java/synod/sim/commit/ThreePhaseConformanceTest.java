@@ -417,6 +417,7 @@ final class ThreePhaseConformanceTest {
 
     /** A majority decides, but its leader crashes before it reports the decision. The next majority decides the same. */
     @Test
+    @Tag("full")
     void c49_nextMajorityFindsTheEarlierDecision() {
         int decided = 0;
         for (List<NodeId> first : majoritiesOfFive()) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.commit.CommitAction.Result;
@@ -39,6 +40,7 @@ import synod.transactions.record.StoreEntry;
 import synod.transactions.store.StoreSettings;
 
 /** Tests that outcome pruning limits the size of checkpoints, independently of the number of transactions. */
+@Tag("full")
 final class CheckpointSizeTest {
     private static final List<NodeId> STORES = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
     private static final NodeId BANK = NodeId.of(4);

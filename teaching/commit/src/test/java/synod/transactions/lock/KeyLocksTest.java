@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.commit.TransactionId;
 import synod.kernel.InvariantViolationException;
@@ -106,6 +107,7 @@ class KeyLocksTest {
 
     /** Random requests: there are no conflicting locks, and every waiting transaction gets its lock in the end. */
     @Test
+    @Tag("full")
     void locksNeverConflictAndThereIsNoDeadlock() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             new Play(new SplittableRandom(seed)).run();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +44,7 @@ class ProtocolFormatTest {
 
     @ParameterizedTest
     @MethodSource("protocols")
+    @Tag("full")
     void decodesOnlyMessagesThatItEncodes(CommitProtocol<?, ?> protocol) {
         messages(protocol);
     }
@@ -54,6 +56,7 @@ class ProtocolFormatTest {
 
     @ParameterizedTest
     @MethodSource("protocols")
+    @Tag("full")
     void decodesOnlyRecordsThatItEncodes(CommitProtocol<?, ?> protocol) {
         records(protocol);
     }

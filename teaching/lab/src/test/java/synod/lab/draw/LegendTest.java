@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.lab.Lab;
@@ -14,6 +15,7 @@ import synod.lab.Library;
 import synod.lab.trace.Trace;
 
 /** Checks that the legend explains each symbol of its picture. */
+@Tag("full")
 final class LegendTest {
     private static final Pattern LOOK = Pattern.compile("class=\"([^\"]+)\"");
     private static final Pattern SIGN = Pattern.compile(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.lab.Lab;
@@ -12,6 +13,7 @@ import synod.lab.Library;
 import synod.lab.trace.Trace;
 
 /** Checks that positions in a picture say what happened in the run. */
+@Tag("full")
 final class PictureTest {
     private static final Pattern VERDICT =
             Pattern.compile("<text class=\"banner broken\" data-step=\"(\\d+)\"[^>]* y=\"(\\d+)\"");

@@ -16,11 +16,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.cli.output.JsonText;
 import synod.feature.doctor.KubernetesChecks;
 
 /** Items 103 and 104: the output of the chart. With {@code -Dsynod.rewrite=true} the test writes the kept files. */
+@Tag("full")
 final class ChartTest {
     static final Path PAGE = Path.of("../../docs/install/kubernetes.md");
 

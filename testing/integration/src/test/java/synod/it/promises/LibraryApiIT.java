@@ -21,12 +21,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the public API of the libraries with its record. japicmp compares only jars, and the repository has none. So it
  * describes each class as new, and the test compares these lines.
  */
+@Tag("full")
 class LibraryApiIT {
     private static final List<String> LIBRARIES =
             List.of("client", "jta", "lock-client", "lock-protocol", "lock-verifier", "resilience");

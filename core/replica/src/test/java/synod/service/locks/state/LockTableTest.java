@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -276,6 +277,7 @@ class LockTableTest {
     }
 
     @Test
+    @Tag("full")
     void quotasLimitSubtreesAndCell() {
         LockCell own = new LockCell();
         long session = own.open();
@@ -343,6 +345,7 @@ class LockTableTest {
     }
 
     @Test
+    @Tag("full")
     void queueOfLockHasLimit() {
         long lock = cell.create(session, "/lock", "");
         for (int handle = 0; handle <= LockTable.MAX_REQUESTS_OF_LOCK; handle++) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -144,6 +145,7 @@ final class StateFuzzTest {
     }
 
     @Test
+    @Tag("full")
     void everyImageIsReadOrRefused() {
         Machine machine = new Machine();
         List<Bytes> healthy = commands();

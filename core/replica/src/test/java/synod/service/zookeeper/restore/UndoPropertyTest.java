@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.journal.MemoryDisk;
 import synod.service.zookeeper.history.ChangeGroup;
@@ -26,6 +27,7 @@ import synod.tree.Paths;
 import synod.tree.Request;
 
 /** Clients move jobs between queues and transfer amounts in multis, while an operator undoes random parts of the history. */
+@Tag("full")
 final class UndoPropertyTest implements LiveTree {
     private static final int SEEDS = Integer.getInteger("synod.undoSeeds", 150);
     private static final List<String> QUEUES = List.of("/todo", "/doing", "/done");

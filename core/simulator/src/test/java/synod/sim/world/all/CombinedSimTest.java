@@ -122,6 +122,7 @@ final class CombinedSimTest {
     }
 
     @Test
+    @Tag("full")
     void seedDecidesTheRunAndATraceChangesNothing() {
         long seed = LongStream.rangeClosed(1, MAX_SEED)
                 .filter(each -> WorkloadKind.of(each)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
@@ -39,6 +40,7 @@ final class WorldShapeTest {
     }
 
     @Test
+    @Tag("full")
     void faultsThatAreLeftOutDoNotHappen() {
         for (WorldShape shape : DRAWN.subList(0, 5)) {
             WorldResult result = CombinedWorld.run(shape.withClients(1).without(shape.parts()), null);

@@ -31,6 +31,7 @@ final class ConditionsSimTest {
 
     @ParameterizedTest
     @MethodSource("hardest")
+    @Tag("full")
     void theDefaultsFitTheHardestConditions(Conditions conditions) {
         WorldResult result = BadDays.run(conditions, 1, 3, null);
         assertThat(result.failure()).isNull();

@@ -2,8 +2,10 @@ package synod.sim.world.conditions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 final class LastingFaultScriptsTest {
     @Test
     void aVoterWithAFullDiskKeepsNoHalfCutLeaderInOffice() {

@@ -6,9 +6,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
+@Tag("full")
 final class PowerLossesTest {
     @Test
-    @Tag("larger")
     void onlyTheLastPlainWritesAreLostAndTheServersSaySo() {
         int lost = 0;
         for (long seed = 1; seed <= Math.max(12, Integer.getInteger("synod.worlds", 0) / 2); seed++) {

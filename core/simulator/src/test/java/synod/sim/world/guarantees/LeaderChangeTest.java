@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import synod.sim.world.World;
 import synod.sim.world.WorldSettings;
 
 /** Idle clients while the leader freezes. */
+@Tag("full")
 final class LeaderChangeTest {
     private static final long SECOND = 1_000_000_000L;
 

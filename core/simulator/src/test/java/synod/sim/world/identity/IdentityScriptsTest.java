@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import synod.sim.disk.CrashStyle;
 import synod.sim.disk.SimDisk;
 
 /** The situations that an operator meets most, and the forced recovery. */
+@Tag("full")
 final class IdentityScriptsTest {
     private static final long SECOND = IdentityWorld.SECOND;
 

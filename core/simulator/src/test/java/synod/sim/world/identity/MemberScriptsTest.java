@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import synod.replica.members.list.ServerList;
 import synod.sim.disk.CrashStyle;
 
 /** Membership changes that meet handshakes, DNS and restored disks. */
+@Tag("full")
 final class MemberScriptsTest {
     private static final long SECOND = IdentityWorld.SECOND;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
 
 /** A disk rollback across a membership change leaves two quorums. Each digit of a text is the number of a server. */
+@Tag("full")
 final class SplitBrainScriptsTest {
     private static final long SECOND = IdentityWorld.SECOND;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
 /** Whole servers whose voters change, under faults. {@code -Dsynod.worlds=N} runs N / 10 worlds. */
-@Tag("larger")
+@Tag("full")
 final class MemberChangeSimTest {
     private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 10;
 

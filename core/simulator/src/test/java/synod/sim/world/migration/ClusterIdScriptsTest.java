@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import synod.sim.host.SimServer;
 import synod.sim.host.SimSocket;
 
 /** Tests that the cluster id survives protocol switches, and keeps two clusters apart. */
+@Tag("full")
 final class ClusterIdScriptsTest extends MigrationTestCase {
     private final List<Note> notes = new ArrayList<>();
 

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Items 19 to 27 of {@code testing/integration/conformance/mirroring.md}: the znodes that a mirror has. */
+@Tag("full")
 final class MirrorContentTest {
     private static Request sequential(String prefix) {
         return SimRequests.create(prefix, "", CreateMode.PERSISTENT_SEQUENTIAL);

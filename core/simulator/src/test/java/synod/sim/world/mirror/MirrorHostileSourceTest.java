@@ -40,7 +40,7 @@ import synod.tree.Paths;
  * the checks of the I/O task, and then reach the mirror's log. The server must keep running, load its snapshots, and take writes
  * after a promotion.
  */
-@Tag("larger")
+@Tag("full")
 final class MirrorHostileSourceTest {
     private static final int SEEDS = Integer.getInteger("synod.fuzz", Integer.getInteger("synod.worlds", 100) / 25);
     private static final long[] NUMBERS = {

@@ -3,6 +3,7 @@ package synod.sim.world.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.zookeeper.ClientLimits;
@@ -11,6 +12,7 @@ import synod.sim.world.SimRequests;
 import synod.tree.CreateMode;
 
 /** A mirror with less memory than its source. */
+@Tag("full")
 final class MirrorMemoryTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
 /** One lock at two sites. {@code -Dsynod.worlds=N} runs N / 50 worlds, and {@code -Dsynod.seed=N} traces one. */
-@Tag("larger")
+@Tag("full")
 final class SiteLockSimTest {
     private static final int WORLDS = Integer.getInteger("synod.worlds", 100) / 50;
 

@@ -11,6 +11,7 @@ import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 
 /** Runs simulated ensembles. {@code -Dsynod.worlds=N} sets their number. {@code bin/synod sim replica --seeds N} does the same. */
+@Tag("full")
 final class ReplicaSimTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int WORLDS = Integer.getInteger("synod.worlds", 200);
@@ -19,7 +20,6 @@ final class ReplicaSimTest {
     private static final WorldSettings SETTINGS = WorldSettings.usual();
 
     @Test
-    @Tag("full")
     void noRuleIsBrokenAndHealthyNodesMakeProgress() {
         List<String> failures = new ArrayList<>();
         TreeMap<String, Integer> worldsWith = new TreeMap<>();
@@ -68,7 +68,6 @@ final class ReplicaSimTest {
     }
 
     @Test
-    @Tag("full")
     void theSameSeedTwiceIsTheSameWorld() {
         for (long seed = 1; seed <= TWICE; seed++) {
             List<String> once = new ArrayList<>();
