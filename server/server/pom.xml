@@ -13,7 +13,7 @@
   <properties>
     <library.skip>false</library.skip>
     <!-- Tests with servers wait for elections and timers much of the time. -->
-    <forkCount>2</forkCount>
+    <forkCount>${synod.it.processes}</forkCount>
   </properties>
 
   <dependencies>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import synod.replica.wire.peer.PeerMessage;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests that the log stays within its memory if a disk is slow or full, and that only writes wait for it. */
+@Tag("full")
 final class LogMemoryTest {
     private static final String VALUE = "v".repeat(500);
 

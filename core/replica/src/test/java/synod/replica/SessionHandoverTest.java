@@ -3,12 +3,14 @@ package synod.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.replica.wire.peer.PeerMessage;
 
 /** The timers of sessions when a leader hands over. */
+@Tag("full")
 final class SessionHandoverTest {
     private static final int TIMEOUT_MILLIS = 8_000;
 

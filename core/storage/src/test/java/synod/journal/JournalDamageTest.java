@@ -17,6 +17,7 @@ import synod.kernel.Bytes;
  * Tests that the journal reports every damage to its files. The journals have about 64 KiB, and all their records were
  * durable, so none of them may disappear without a finding or change its content.
  */
+@Tag("full")
 class JournalDamageTest {
     private final Scene scene = Scene.large(1, false);
     private final Scene small = Scene.small(2);
@@ -32,7 +33,6 @@ class JournalDamageTest {
     }
 
     @Test
-    @Tag("full")
     void noticesEveryFlippedBitOfAHeader() {
         for (String name : scene.segments()) {
             for (int at : scene.headers(name)) {
@@ -61,7 +61,6 @@ class JournalDamageTest {
     }
 
     @Test
-    @Tag("full")
     void noticesAFlippedBitInEveryByteOfTheRest() {
         SplittableRandom random = new SplittableRandom(5);
         for (String name : scene.segments()) {
@@ -75,7 +74,6 @@ class JournalDamageTest {
 
     /** Damage to old content after the last record does not matter, so this test changes only records. */
     @Test
-    @Tag("full")
     void noticesAFlippedBitInEveryByteOfAReusedSegmentsRecords() {
         SplittableRandom random = new SplittableRandom(6);
         for (String name : reused.segments()) {
@@ -113,7 +111,6 @@ class JournalDamageTest {
     }
 
     @Test
-    @Tag("full")
     void noticesACutAtEveryByte() {
         for (String name : small.disk.list()) {
             byte[] bytes = small.disk.bytes(name);

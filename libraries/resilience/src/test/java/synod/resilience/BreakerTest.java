@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.groups.Tuple;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules 1 to 18 of {@code testing/integration/conformance/resilience.md}, on virtual time. */
@@ -280,6 +281,7 @@ class BreakerTest {
 
     /** Only the monotonic clock of the environment exists for a breaker. */
     @Test
+    @Tag("full")
     void r13_wallClockHasNoEffect() {
         ArchRuleDefinition.noClasses()
                 // Its events contain the date.

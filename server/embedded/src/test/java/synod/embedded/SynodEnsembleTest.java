@@ -13,6 +13,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class SynodEnsembleTest extends ClientsTestCase {
     /** Writes with retries, because an election may disconnect a client. */
     private static void write(String servers, String path) throws Exception {
@@ -35,7 +36,6 @@ class SynodEnsembleTest extends ClientsTestCase {
     }
 
     @Test
-    @Tag("full")
     void separatedLeaderLosesItsClientsAndMissesWritesUntilTheHealing() throws Exception {
         try (SynodEnsemble ensemble = SynodEnsemble.builder().size(5).start()) {
             int old = ensemble.leader();
@@ -56,7 +56,6 @@ class SynodEnsembleTest extends ClientsTestCase {
     }
 
     @Test
-    @Tag("full")
     void pausedLeaderIsReplacedAndCatchesUp() throws Exception {
         try (SynodEnsemble ensemble = SynodEnsemble.start()) {
             int paused = ensemble.leader();
@@ -70,7 +69,6 @@ class SynodEnsembleTest extends ClientsTestCase {
     }
 
     @Test
-    @Tag("full")
     void sessionOfAFollowerExpires() throws Exception {
         try (SynodEnsemble ensemble = SynodEnsemble.start()) {
             int follower = ensemble.leader() % 3 + 1;
@@ -85,7 +83,6 @@ class SynodEnsembleTest extends ClientsTestCase {
 
     /** Curator would take client addresses from the members, and pass the relays. */
     @Test
-    @Tag("full")
     void curatorRepeatsAWriteWhoseReplyWasLost() throws Exception {
         try (SynodEnsemble ensemble = SynodEnsemble.start();
                 CuratorFramework client =
@@ -103,7 +100,6 @@ class SynodEnsembleTest extends ClientsTestCase {
     }
 
     @Test
-    @Tag("full")
     void ensembleWithoutMajorityFailsAtOnceAndRestarts() throws Exception {
         try (SynodEnsemble ensemble = SynodEnsemble.start()) {
             write(ensemble.connectString(), "/a");

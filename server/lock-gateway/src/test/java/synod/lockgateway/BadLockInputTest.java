@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +65,7 @@ import synod.testkit.Await;
 /** Each kind of bad input gets its own status from a real server, and changes nothing. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 final class BadLockInputTest {
     private static final Metadata.Key<String> STATUS =
             Metadata.Key.of("synod-status", Metadata.ASCII_STRING_MARSHALLER);

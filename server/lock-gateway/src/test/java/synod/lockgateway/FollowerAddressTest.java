@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import synod.locks.v1.OpenSessionRequest;
 
 /** A client needs the address of only one server. */
 @Timeout(120)
+@Tag("full")
 final class FollowerAddressTest {
     @Test
     void clientFindsMasterThatFollowerNames(@TempDir Path folder) throws Exception {

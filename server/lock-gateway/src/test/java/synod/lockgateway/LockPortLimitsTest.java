@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import synod.server.net.PortQuota.Limit;
 
 /** Greedy clients of the lock port meet its limits, and a modest client keeps its service. */
 @Timeout(60)
+@Tag("full")
 final class LockPortLimitsTest {
     private static final MemoryBudget MEMORY = new MemoryBudget(32 << 20, 32 << 20);
     private static final ByteString CONTENT = ByteString.copyFrom(new byte[256 << 10]);

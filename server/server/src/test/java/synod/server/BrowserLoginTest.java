@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.feature.console.LoginLinks;
@@ -18,6 +19,7 @@ import synod.testkit.Wire;
 
 /** Tests of the login for browsers and of the files of the console, against a running server. */
 @Timeout(120)
+@Tag("full")
 final class BrowserLoginTest extends ServersTestCase {
     private static final String ORIGIN = "Origin: http://here:81";
     private static final String NOW = "GET /api/v1/now";

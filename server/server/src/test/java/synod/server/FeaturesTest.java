@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
@@ -59,6 +60,7 @@ final class FeaturesTest extends ServersTestCase {
     }
 
     @Test
+    @Tag("full")
     void flowControlGetsTheLoadOfTheHeapWithoutHttpPorts() throws Exception {
         CompletableFuture<FeatureContext> opened = new CompletableFuture<>();
         Features features = Features.ALL.with(context -> {

@@ -22,6 +22,7 @@ import synod.testkit.Wire;
 import synod.tree.Stat;
 
 /** The extensions of ClickHouse Keeper in whole servers: the four-letter commands, the zone, and the calls of the Java client. */
+@Tag("full")
 final class KeeperExtensionsTest extends ServersTestCase {
     private static final String ALL_WORDS = "4lw.commands.whitelist=*\n";
 
@@ -51,7 +52,6 @@ final class KeeperExtensionsTest extends ServersTestCase {
     }
 
     @Test
-    @Tag("full")
     void clientUsesAllOperationsBelowItsChroot() throws IOException, InterruptedException {
         Server server = alone("synod.availabilityZone=west\n");
         try (Client outer = connect(server, "");
@@ -109,7 +109,6 @@ final class KeeperExtensionsTest extends ServersTestCase {
     }
 
     @Test
-    @Tag("full")
     void zabAnnouncesOnlyTheReads() throws IOException, InterruptedException {
         zabEnsemble(2, ALL_WORDS);
         assertThat(ask(servers.get(0), "ftfl").lines()).contains("multi_read\t1", "remove_recursive\t0");
@@ -122,7 +121,6 @@ final class KeeperExtensionsTest extends ServersTestCase {
     }
 
     @Test
-    @Tag("full")
     void commandsMoveTheLeadership() throws IOException {
         List<Server> three = ensemble(ALL_WORDS);
         Server first = awaitLeader();

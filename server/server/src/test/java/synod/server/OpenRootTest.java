@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ import synod.testkit.Wire;
 import synod.tree.Paths;
 
 /** Tests of the rights that the ACL of the root gives at the admin port, and of the findings about it. */
+@Tag("full")
 final class OpenRootTest extends ApiTestCase {
     private static final String GUEST = "Authorization: digest guest:pass";
     private static final String TAKE_ROOT = "POST tree/?op=acl&version=-1&acl=world:anyone:cdrw%0Aauth::cdrwa";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import synod.lab.play.Scenario;
 import synod.lab.play.ScenarioException;
 
 /** Tests runs that grow move by move, and the lines of scenarios that exist for them. */
+@Tag("full")
 class LiveRunTest {
     private static final String PAXOS = "protocol paxos/nodes P A B C/proposers P/propose P X/";
     private static final String COMMIT = "protocol 2pc/nodes coord A B/begin/";

@@ -19,10 +19,12 @@ import java.util.List;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Limits the length of methods in production code. */
+@Tag("full")
 class SizeRulesTest {
     private static final int MAX_METHOD_LINES = 60;
 

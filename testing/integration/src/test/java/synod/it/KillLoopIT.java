@@ -15,13 +15,13 @@ import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
 /**
- * Sends SIGKILL to the leader, to a follower and to all servers in turn, under load: once, and 20 times with {@code -Pfull}.
+ * Sends SIGKILL to the leader, to a follower and to all servers in turn, under load: {@code -Dsynod.it.kills} times.
  * At least 100 writes must be acknowledged before each kill, and more after it.
  */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.testkit.Shape#ensembles")
 @ExtendWith(ClusterLogs.class)
+@Tag("full")
 class KillLoopIT {
     private static final int KILLS = Integer.getInteger("synod.it.kills", 1);
     private static final long SEED = Long.getLong("synod.it.seed", 1);

@@ -30,6 +30,7 @@ import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -170,6 +171,7 @@ class RequestEncoderTest {
     }
 
     @Test
+    @Tag("full")
     void encodesAgainWhateverTheDecoderAccepts() throws MalformedBytesException {
         Random random = new Random(11);
         int compared = 0;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** The commands {@code limits} and {@code ladder}, with a server that has a fixed answer. */
+@Tag("full")
 class FlowVerbsTest {
     private final StringWriter out = new StringWriter();
     private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
@@ -75,7 +76,6 @@ class FlowVerbsTest {
     }
 
     @Test
-    @Tag("full")
     void theEarlierNameTakesADuration() {
         assertThat(run(new OverloadVerb.Ladder(), "--at-least=3", "--for=2m")).isZero();
 

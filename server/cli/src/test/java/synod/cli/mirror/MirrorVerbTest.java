@@ -19,10 +19,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** The server of these tests has one whole mirror that has caught up, unless a test changes its fields. */
+@Tag("full")
 class MirrorVerbTest {
     private final StringWriter out = new StringWriter();
     private final List<String> commands = new ArrayList<>();

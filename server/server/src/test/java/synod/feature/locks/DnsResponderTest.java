@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.HostPort;
@@ -29,6 +30,7 @@ import synod.testkit.Ports;
 
 /** The messages of the DNS responder, byte by byte. {@code CellDnsIT} asks it with {@code dig}. */
 @Timeout(120)
+@Tag("full")
 class DnsResponderTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

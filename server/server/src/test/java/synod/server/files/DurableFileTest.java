@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of the owner and the mode of replaced files. */
+@Tag("full")
 final class DurableFileTest {
     @TempDir
     Path folder;
@@ -71,7 +72,6 @@ final class DurableFileTest {
     }
 
     @Test
-    @Tag("full")
     void rootGivesAWholeFolderToTheUserOfTheServer() throws IOException {
         Path file = Files.createFile(
                 Files.createDirectories(folder.resolve("synod/journal")).resolve("a"));

@@ -11,6 +11,7 @@ import java.net.SocketException;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import synod.testkit.Wire;
 
 /** A connection whose replies do not fit into its socket. */
 @SuppressWarnings("NullAway.Init") // Each test begins with fill.
+@Tag("full")
 final class BacklogTest {
     private static final int REPLY_BYTES = 3 << 20;
 

@@ -27,6 +27,7 @@ import synod.testkit.FourLetters;
 import synod.testkit.Wire;
 
 @Timeout(60)
+@Tag("full")
 final class ClientGatewayTest {
     private static final byte[] CONNECT = new byte[45];
     private static final HostPort LOCAL = new HostPort("127.0.0.1", 0);
@@ -133,7 +134,6 @@ final class ClientGatewayTest {
 
     @ParameterizedTest
     @CsvSource({"10, '', 4", "11, 01, 8", "12, 0001, 4", "12, 0101, 8"})
-    @Tag("full")
     void carriesCompressedFramesOfEachVersion(int version, String options, int xidBytes) throws IOException {
         start(settings(100, 4 << 20, 10_000, "srvr"));
         try (Wire wire = compressed(handshake(version, HexFormat.of().parseHex(options)))) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.bench.load.ScriptedServer;
 
+@Tag("full")
 class PacedLoadTest {
     private static final int PER_SECOND = 500;
 

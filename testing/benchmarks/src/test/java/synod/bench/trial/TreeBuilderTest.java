@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.bench.load.ScriptedServer;
 import synod.kernel.Bytes;
 
+@Tag("full")
 class TreeBuilderTest {
     @ParameterizedTest
     @ValueSource(ints = {1_000, 2_500, 9_001})

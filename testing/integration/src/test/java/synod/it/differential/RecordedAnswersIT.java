@@ -19,6 +19,7 @@ import synod.testkit.Shape;
  * runs both products.
  */
 @ExtendWith(ClusterLogs.class)
+@Tag("full")
 class RecordedAnswersIT {
     private static final List<Scene> SCENES = Scenes.recorded();
 
@@ -28,7 +29,6 @@ class RecordedAnswersIT {
     }
 
     @Test
-    @Tag("full")
     void synodWithoutFlowControlAnswersAsRecorded() throws IOException {
         List<String> settings = new ArrayList<>(DifferentialIT.AS_THE_REFERENCE);
         settings.add("synod.flow=off");
@@ -48,7 +48,6 @@ class RecordedAnswersIT {
 
     /** Checks that the file still contains the answers of Apache ZooKeeper. With -Dsynod.rewrite=true it writes the file. */
     @Test
-    @Tag("full")
     void apacheAnswersAsRecorded() throws IOException {
         try (Cluster apache =
                 Cluster.start(new Shape(Product.APACHE, 1), 500, List.of(), DifferentialIT.REFERENCE_OPTIONS)) {

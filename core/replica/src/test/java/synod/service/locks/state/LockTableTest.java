@@ -315,6 +315,7 @@ class LockTableTest {
     }
 
     @Test
+    @Tag("full")
     void quotaOfPrincipalCoversAllItsSessionsAndSubtrees() throws MalformedBytesException {
         LockCell before = new LockCell();
         long ann = before.open("ip:10.0.0.1", "x509:CN=ann");
@@ -338,6 +339,7 @@ class LockTableTest {
     }
 
     @Test
+    @Tag("full")
     void superUserHasOnlyQuotaOfCell() {
         LockCell own = new LockCell();
         own.apply(new LockCommand.OpenSession(7, true, List.of(Paths.of("ip:10.0.0.1")), Bytes.EMPTY, 1_000));

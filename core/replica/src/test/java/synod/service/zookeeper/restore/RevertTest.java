@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.journal.MemoryDisk;
 import synod.service.zookeeper.history.HistoryView;
@@ -25,6 +26,7 @@ import synod.tree.Paths;
 import synod.tree.Request;
 
 /** Takes back the changes of a script, while other clients write too. */
+@Tag("full")
 final class RevertTest implements LiveTree {
     private static final long SCRIPT = 2;
     private static final long OTHER = 3;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.sim.host.SimServer;
@@ -19,6 +20,7 @@ import synod.tree.CreateMode;
 import synod.wire.zookeeper.ClientRequest;
 
 /** A client that sends one write at a time waits for one fsync, and for no part of a second one. */
+@Tag("full")
 final class OneFsyncTest implements ClientConnection.User {
     private static final long SECOND = 1_000_000_000L;
     private static final long FSYNC_NANOS = SECOND / 50;

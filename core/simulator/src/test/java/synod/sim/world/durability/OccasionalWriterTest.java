@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.replica.log.Durability;
 import synod.sim.host.SimServer;
@@ -18,6 +19,7 @@ import synod.tree.CreateMode;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Measures what the quiet period costs a writer, with fsyncs of 20 ms. {@code -Dsynod.measure=true} prints the medians. */
+@Tag("full")
 final class OccasionalWriterTest {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import synod.sim.host.HostLimits;
 import synod.sim.host.SimServer;
 
 /** Rare orders of events in an ensemble that begins with ZAB. Each test stages its order, so none depends on a seed. */
+@Tag("full")
 class MigrationScriptsTest extends MigrationTestCase {
     @Test
     void learnerSurvivesBytesFromALeaderThatItHasGivenUp() {

@@ -7,6 +7,7 @@ import static synod.sim.world.mirror.Sites.MILLISECOND;
 import static synod.sim.world.mirror.Sites.SECOND;
 
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.service.locks.state.CellDelay;
 import synod.service.locks.state.LockStatus;
@@ -19,6 +20,7 @@ import synod.sim.world.locks.LockProcess;
 import synod.sim.world.mirror.ScriptedLockClient.Grant;
 
 /** Each way in which a site stops or starts to grant named locks. */
+@Tag("full")
 final class MirrorLocksTest {
     private static final String LOCK = "/lock";
     private static final int DELAY_MILLIS = 5_000;

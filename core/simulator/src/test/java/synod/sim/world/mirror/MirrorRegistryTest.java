@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyDecoder;
 
 /** The decisions of the outcome registry across switches and promotions. */
+@Tag("full")
 final class MirrorRegistryTest {
     private static final List<BranchRecord> BRANCHES = List.of(new BranchRecord(0, "a", BranchState.PENDING, ""));
 
