@@ -23,6 +23,8 @@ import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.QuorumMessageCodec;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
@@ -187,5 +189,18 @@ final class FuzzySnapshotTest {
         assertThat(Objects.requireNonNull(replica.tree().rows().find(Paths.ROOT))
                         .pzxid())
                 .isEqualTo(ZXID + 2);
+    }
+
+    @Test
+    void exportAppliesOnlyWhatTheSnapshotProvesCommittedAndHasAllAcls() throws Exception {
+        Txn last = setAcl(ZXID + 2, SECRET, 1);
+        receiveSnapshot(create(ZXID + 1, Acl.OPEN), last);
+        receiveNewLeader();
+        ZooKeeperState state = replica.front().state();
+        assertThat(FuzzySnapshot.settle(
+                        new ZooKeeperCommands(state), List.of(logged(create(ZXID + 1, Acl.OPEN)), logged(last))))
+                .containsExactly(logged(last));
+        assertThat(state.zxid()).isEqualTo(ZXID + 1);
+        assertThat(acl()).isEqualTo(SECRET);
     }
 }

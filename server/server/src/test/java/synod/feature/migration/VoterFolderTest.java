@@ -119,6 +119,9 @@ class VoterFolderTest {
             assertThat(Objects.requireNonNull(taken.snapshot()).tree().contentDigest())
                     .isEqualTo(tree.contentDigest());
             assertThat(taken.lastZxid()).isEqualTo(Zxid.of(1, 2));
+            assertThat(taken.log())
+                    .as("the fuzzy range, which ZooKeeper must not replay")
+                    .isEmpty();
         }
         Tree imported = SavedState.read(root.resolve("data"), null).state().tree();
         assertThat(imported.contentDigest()).isEqualTo(tree.contentDigest());

@@ -177,6 +177,9 @@ class MigrationOracleIT {
         String bugs = ".*/busy.* (cversion|pzxid)";
         // ZOOKEEPER-3306 and ZOOKEEPER-4846: a znode keeps the number of an ACL that the snapshot lacks.
         bugs += "|.*/busy.* acl";
+        // DataTree.deleteNode orphans the children of a path that was created again. Their replayed create then
+        // counts twice for a quota (3.5), or leaves them out of their parent (3.9).
+        bugs += "|.*/zookeeper_stats data|.*/busy/[0-9]/.*";
         try {
             assertThat(StateFacts.loadedByApache(release, directory).differencesFrom(expected, bugs))
                     .as("ZooKeeper's own load")
