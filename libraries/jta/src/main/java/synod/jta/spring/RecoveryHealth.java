@@ -16,6 +16,12 @@ import synod.jta.TransactionMetrics;
  * @param status a status code of Actuator
  */
 record RecoveryHealth(String status, Map<String, Object> details) {
+    /**
+     * Actuator leaves this status out of the overall health until the application ranks it. DOWN would make a load balancer drop all
+     * instances of an application whose commits work, as soon as it updates this library.
+     */
+    private static final String FAILING = "FAILING";
+
     /** Reads the results of the last pass, so a health check never waits for a resource. */
     static RecoveryHealth of(Iterable<SynodTransactions> managers) {
         Set<State> states = EnumSet.of(State.UP);
@@ -31,11 +37,12 @@ record RecoveryHealth(String status, Map<String, Object> details) {
             unfinished += metrics.inDoubt() + metrics.damaged();
         }
         if (unfinished > 0) {
-            // An account may list a branch that it cannot finish. DOWN would let one branch take a whole realm out of
-            // service.
+            // An account may list a branch that it cannot finish, and a scan does not show that.
             states.add(State.UNKNOWN);
         }
+        State worst = Collections.max(states);
         return new RecoveryHealth(
-                Collections.max(states).name(), Map.of("resources", resources, "unfinishedBranches", unfinished));
+                worst == State.DOWN ? FAILING : worst.name(),
+                Map.of("resources", resources, "unfinishedBranches", unfinished));
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.SimpleStatusAggregator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -86,7 +87,12 @@ final class RecoveryPrivilegesIT {
                     "the first scan", () -> !indicator.health().getStatus().equals(Status.UNKNOWN));
             Health health = indicator.health();
             String detail = detail(context.getBean(SynodTransactions.class), "main");
-            assertThat(health.getStatus()).isEqualTo(Status.DOWN);
+            assertThat(health.getStatus()).isEqualTo(new Status("FAILING"));
+            assertThat(new SimpleStatusAggregator().getAggregateStatus(Status.UP, health.getStatus()))
+                    .isEqualTo(Status.UP);
+            assertThat(new SimpleStatusAggregator("down", "failing", "out-of-service", "up", "unknown")
+                            .getAggregateStatus(Status.UP, health.getStatus()))
+                    .isEqualTo(health.getStatus());
             assertThat(health.getDetails()).containsEntry("resources", Map.of("main", detail));
 
             applyFix(administrator, detail);
