@@ -143,7 +143,7 @@ final class DoctorTest {
         }
         local(
                 FindingKind.DATA_SET_ASIDE,
-                "1 of at most 10 copies",
+                "1 copy of quarantined data",
                 site -> Files.createDirectories(site.first.data.resolve("synod-aside/1/synod")));
         local(FindingKind.ZOOKEEPER_DATA, "Apache", site -> {
             addZooKeeperData(site);

@@ -329,7 +329,7 @@ final class MemberRepairTest {
     }
 
     @Test
-    void fullDiskTooManyCopiesAndLinksChangeNothing() throws IOException {
+    void fullDiskAndLinksPreventARepairButManyCopiesDoNot() throws IOException {
         Machine machine = running("site", 3, 3).get(0);
         DataPaths paths = machine.paths();
         loseJournal(machine);
@@ -344,12 +344,11 @@ final class MemberRepairTest {
         assertThat(paths.quarantine().obstacle()).contains("is a link");
         Files.delete(paths.journalRoot());
 
-        for (int number = 1; number <= Quarantine.MAX_COPIES; number++) {
+        for (int number = 1; number <= 12; number++) {
             Files.createDirectories(copies.resolve(number + "/synod"));
         }
-        assertRefuses(machine, "has 10 copies already");
-        Directories.delete(copies.resolve("4"));
         assertRecovers(machine);
+        assertThat(copies.resolve("13/synod")).isDirectory();
     }
 
     @Test

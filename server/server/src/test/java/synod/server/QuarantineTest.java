@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,14 +96,34 @@ final class QuarantineTest {
     @Test
     void obstaclesChangeNothing() throws IOException {
         assertRefuses(new Quarantine(new FileVolumes(paths, path -> 1 << 20)), "has 1 MiB free");
-        for (int number = 1; number <= Quarantine.MAX_COPIES; number++) {
-            Files.createDirectories(home.resolve("data/synod-aside/" + number + "/synod"));
-        }
-        assertRefuses(paths.quarantine(), "has 10 copies already");
         Files.createFile(Files.createDirectory(home.resolve("data/version-2")).resolve("snapshot.0"));
         assertRefuses(paths.quarantine(), "files of ZooKeeper");
         Files.createFile(paths.journalRoot().resolve("no-repair"));
         assertRefuses(paths.quarantine(), "no-repair forbids");
+    }
+
+    /** Adds a copy with a sparse file of 30 % of the volume. */
+    private void addLargeCopy(String directory) throws IOException {
+        Path file = Files.createDirectories(home.resolve(directory)).resolve("large");
+        try (RandomAccessFile large = new RandomAccessFile(file.toFile(), "rw")) {
+            large.setLength(Files.getFileStore(home).getTotalSpace() / 10 * 3);
+        }
+    }
+
+    @Test
+    @Tag("full") // It needs a file system with sparse files.
+    void copiesOfBothDirectoriesMayTakeHalfTheirVolume() throws IOException {
+        addLargeCopy("data/synod-aside/1/synod");
+        assertThat(paths.quarantine().obstacle()).isNull();
+        assertThat(new DataPaths(paths.dataDirectory(), paths.dataDirectory())
+                        .quarantine()
+                        .obstacle())
+                .as("without a dataLogDir, the copy counts once")
+                .isNull();
+
+        addLargeCopy("log/synod-aside/25/synod");
+        assertThat(paths.quarantine().obstacle()).contains("only half the volume");
+        assertThat(paths.quarantine().copies()).isEqualTo(2);
     }
 
     @Test

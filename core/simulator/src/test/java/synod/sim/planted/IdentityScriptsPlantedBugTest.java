@@ -20,7 +20,13 @@ final class IdentityScriptsPlantedBugTest {
     }
 
     static Stream<PlantedBug> bugs() {
-        return Stream.of(ofRestoredDisks(), ofForeignServers(), ofCopies(), ofDiagnoses(), ofMessages())
+        return Stream.of(
+                        ofRestoredDisks(),
+                        ofForeignServers(),
+                        ofCopies(),
+                        ofDiagnoses(),
+                        ofMessages(),
+                        ofGivingUpData())
                 .flatMap(bugs -> bugs);
     }
 
@@ -232,5 +238,15 @@ final class IdentityScriptsPlantedBugTest {
                                 "String remedy = said.standing().hasQuorum()",
                                 "String remedy = true")
                         .inScript("replacedLogWithoutAQuorum"));
+    }
+
+    private static Stream<PlantedBug> ofGivingUpData() {
+        return Stream.of(PlantedBug.of(
+                        "ten small copies prevent a repair",
+                        "the health of a",
+                        "Quarantine",
+                        "addsCopy && known.isEmpty()",
+                        "addsCopy")
+                .inScript("podLosesItsJournalAgainAndAgain"));
     }
 }

@@ -52,8 +52,8 @@ record LeftoverChecks(ServerSetup setup, List<DoctorFinding> findings) {
                 .toList();
         if (!copies.isEmpty()) {
             findings.add(FindingKind.DATA_SET_ASIDE.of(
-                    directory + " has " + copies.size() + " of at most " + Quarantine.MAX_COPIES
-                            + " copies of quarantined data.",
+                    directory + " has " + copies.size() + (copies.size() == 1 ? " copy" : " copies")
+                            + " of quarantined data. Copies may take half the volume.",
                     "The log names the cause. " + Startup.READ_ADVICE + ". Or archive the copies on another disk.",
                     Fix.run("sudo mv " + ShellWord.of(directory) + " /ARCHIVE-DIRECTORY")));
         }

@@ -1,6 +1,7 @@
 package synod.server.data;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -9,10 +10,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import synod.replica.identity.data.DataVolumes;
 import synod.replica.identity.data.Place;
+import synod.replica.identity.data.Quarantine;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
 import synod.server.files.MigrationMark;
@@ -25,6 +30,9 @@ import synod.server.files.TransferException;
  * @param freeBytes returns the free space at an existing path
  */
 public record FileVolumes(DataPaths paths, ToLongFunction<Path> freeBytes) implements DataVolumes {
+    /** The space that even a small file takes. */
+    private static final long BLOCK_BYTES = 4_096;
+
     public FileVolumes(DataPaths paths) {
         this(paths, path -> path.toFile().getUsableSpace());
     }
@@ -47,6 +55,12 @@ public record FileVolumes(DataPaths paths, ToLongFunction<Path> freeBytes) imple
     @Override
     public boolean isMissing(Place place) {
         return Files.notExists(paths.resolve(place), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @Override
+    public List<String> namesIn(Place directory) {
+        String[] names = paths.resolve(directory).toFile().list();
+        return names == null ? List.of() : List.of(names);
     }
 
     @Override
@@ -74,10 +88,39 @@ public record FileVolumes(DataPaths paths, ToLongFunction<Path> freeBytes) imple
             Volume volume =
                     new Volume(store.getTotalSpace(), free, 0, isShared || place.isInLogDir(), !place.isInLogDir());
             if (volume.isKnown()) {
-                known.add(new Space(place, free, volume.neededBytes(DiskSpace.largestFile(paths.snapshots()))));
+                known.add(new Space(
+                        place,
+                        store.getTotalSpace(),
+                        free,
+                        volume.neededBytes(DiskSpace.largestFile(paths.snapshots())),
+                        quarantinedBytes(isShared ? List.of(Place.DATA_DIR, Place.LOG_DIR) : List.of(place))));
             }
         }
         return known;
+    }
+
+    private long quarantinedBytes(List<Place> directories) throws IOException {
+        Set<Path> counted = new HashSet<>();
+        long bytes = 0;
+        for (Place directory : directories) {
+            Path copies = paths.resolve(directory.child(Quarantine.NAME));
+            if (Files.isDirectory(copies) && counted.add(copies.toRealPath())) {
+                bytes += bytesIn(copies.toRealPath().toFile());
+            }
+        }
+        return bytes;
+    }
+
+    /** Skips what it cannot read: an operator may be archiving a copy, and that must not stop a repair. */
+    private static long bytesIn(File file) {
+        if (Files.isSymbolicLink(file.toPath())) {
+            return BLOCK_BYTES;
+        }
+        File[] children = file.listFiles();
+        return Math.max(BLOCK_BYTES, file.length())
+                + (children == null
+                        ? 0
+                        : Stream.of(children).mapToLong(FileVolumes::bytesIn).sum());
     }
 
     @Override

@@ -6,8 +6,13 @@ import java.util.List;
 
 /** The file systems of {@code dataDir} and {@code dataLogDir}. A change of a directory is durable only after its {@link #sync}. */
 public interface DataVolumes {
-    /** The free bytes of a file system, and those that a second copy of the data needs there. */
-    record Space(Place directory, long freeBytes, long neededBytes) {}
+    /**
+     * The use of one file system.
+     *
+     * @param neededBytes the room for a second copy of the data
+     * @param quarantinedBytes the size of the quarantined copies on it
+     */
+    record Space(Place directory, long totalBytes, long freeBytes, long neededBytes, long quarantinedBytes) {}
 
     /** Returns the absolute path, for messages. */
     String nameOf(Place place);
@@ -19,6 +24,9 @@ public interface DataVolumes {
 
     /** Returns true if nothing is there. A place that cannot be examined neither {@link #exists} nor is missing. */
     boolean isMissing(Place place);
+
+    /** Returns the names in a directory; none if it cannot be listed. */
+    List<String> namesIn(Place directory);
 
     /** Returns true if two existing places are one. */
     boolean areSame(Place one, Place other) throws IOException;

@@ -9,13 +9,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the data of a stopped server to {@code synod-aside/N/synod}, in {@code dataDir} and in {@code dataLogDir}. Commands read such a
- * copy as a data directory. Nothing is deleted, so the number of copies is limited.
+ * copy as a data directory. Nothing is deleted, so no copy is added once they take half a volume.
  *
  * <p>Each directory moves with one rename, that of {@code dataDir} first. An intent file lets the next start finish after a crash.
  */
@@ -26,7 +27,8 @@ public record Quarantine(DataVolumes volumes) {
     /** The name of the directories that stand for {@code dataDir} and {@code dataLogDir} while a {@link Successor} is written. */
     public static final String STAGING = "synod-next";
 
-    public static final int MAX_COPIES = 10;
+    /** The limit for file systems that do not report their size. */
+    private static final int MAX_UNMEASURED_COPIES = 10;
 
     private static final Place INTENT = DATA_DIR.child("synod-quarantine");
     private static final List<Place> ROOTS = List.of(ROOT, JOURNAL_ROOT);
@@ -62,11 +64,22 @@ public record Quarantine(DataVolumes volumes) {
                         + " is a link or a volume of its own, so the new data would be on another disk";
             }
         }
-        if (!roots().isEmpty() && nextNumber() == 0) {
-            return volumes.nameOf(DATA_DIR.child(NAME)) + " has " + MAX_COPIES
-                    + " copies already, with those in dataLogDir. Delete some of them";
+        return lackOfSpace();
+    }
+
+    private @Nullable String lackOfSpace() throws IOException {
+        List<DataVolumes.Space> known = volumes.space();
+        boolean addsCopy = !roots().isEmpty();
+        if (addsCopy && known.isEmpty() && copies() >= MAX_UNMEASURED_COPIES) {
+            return volumes.nameOf(DATA_DIR.child(NAME)) + " has reached the limit of " + MAX_UNMEASURED_COPIES
+                    + " copies for a volume of unknown size. Archive some of them on another disk";
         }
-        for (DataVolumes.Space space : volumes.space()) {
+        for (DataVolumes.Space space : known) {
+            if (addsCopy && space.quarantinedBytes() >= space.totalBytes() / 2) {
+                return "the copies in " + NAME + " take " + (space.quarantinedBytes() >> 20)
+                        + " MiB, and may take only half the volume of " + volumes.nameOf(space.directory())
+                        + ". Archive some of them on another disk";
+            }
             if (space.freeBytes() < space.neededBytes()) {
                 return volumes.nameOf(space.directory()) + " has " + (space.freeBytes() >> 20)
                         + " MiB free, and the new data needs " + ((space.neededBytes() >> 20) + 1)
@@ -87,29 +100,38 @@ public record Quarantine(DataVolumes volumes) {
         return roots;
     }
 
-    /** Returns the number of the next copy, which is the same in both directories; 0 if none is free. */
+    /** Returns the number of the next copy, which is the same in both directories. */
     private int nextNumber() {
-        int free = 0;
-        for (int number = MAX_COPIES; number >= 1; number--) {
+        NavigableSet<Integer> taken = numbers();
+        for (int number : taken.descendingSet()) {
             Place journal = copyOf(JOURNAL_ROOT, number);
-            if (volumes.exists(journal)) {
-                continue;
-            }
-            if (!volumes.exists(copyOf(ROOT, number))) {
-                free = number;
-            } else if (volumes.isMissing(ROOT) && volumes.exists(journal.parent())) {
+            if (volumes.isMissing(ROOT) && !volumes.exists(journal) && volumes.exists(journal.parent())) {
                 // A crash between the two renames has left this place prepared.
                 return number;
             }
+        }
+        int free = 1;
+        while (taken.contains(free)) {
+            free++;
         }
         return free;
     }
 
     /** Returns the number of copies that one of the two directories has. */
     public long copies() {
-        return IntStream.rangeClosed(1, MAX_COPIES)
-                .filter(number -> volumes.exists(copyOf(ROOT, number)) || volumes.exists(copyOf(JOURNAL_ROOT, number)))
-                .count();
+        return numbers().size();
+    }
+
+    private NavigableSet<Integer> numbers() {
+        NavigableSet<Integer> numbers = new TreeSet<>();
+        for (Place root : ROOTS) {
+            for (String name : volumes.namesIn(root.parent().child(NAME))) {
+                if (name.matches("[1-9][0-9]{0,8}") && volumes.exists(copyOf(root, Integer.parseInt(name)))) {
+                    numbers.add(Integer.parseInt(name));
+                }
+            }
+        }
+        return numbers;
     }
 
     private static Place copyOf(Place root, int number) {
@@ -171,7 +193,7 @@ public record Quarantine(DataVolumes volumes) {
         if (!intent.startsWith(SUCCEEDED)) {
             return volumes.isMissing(ROOT);
         }
-        boolean hasCopy = IntStream.rangeClosed(1, MAX_COPIES)
+        boolean hasCopy = numbers().stream()
                 .anyMatch(number -> intent.equals(SUCCEEDED + number + "\n") && volumes.exists(copyOf(ROOT, number)));
         boolean isInstalled = volumes.isMissing(staged(ROOT)) && volumes.exists(JOURNAL_ROOT);
         if (hasCopy && !isInstalled && volumes.isMissing(staged(JOURNAL_ROOT))) {
@@ -212,9 +234,6 @@ public record Quarantine(DataVolumes volumes) {
             // The steps that need space or rights come before the first rename.
             for (Place root : roots) {
                 Place copies = root.parent().child(NAME);
-                if (number == 0) {
-                    throw new IOException("cannot add a copy to " + volumes.nameOf(copies));
-                }
                 volumes.createDirectories(copyOf(root, number).parent());
                 volumes.sync(copies);
                 volumes.sync(root.parent());

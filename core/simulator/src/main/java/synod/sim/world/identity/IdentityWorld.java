@@ -44,6 +44,9 @@ final class IdentityWorld {
     /** True if each machine has a certificate for its name, which its peers check. */
     boolean hasCertificates;
 
+    /** This many quarantined copies on one machine show a loop. A script that causes more raises it. */
+    int tooManyCopies = 10;
+
     private final long seed;
     private final @Nullable Consumer<String> trace;
     private final SortedMap<String, Integer> counts = new TreeMap<>();

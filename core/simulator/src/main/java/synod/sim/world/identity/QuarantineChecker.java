@@ -49,7 +49,7 @@ final class QuarantineChecker {
             checkNoFileIsGone();
         }
         last = files.data;
-        if (files.copies() >= Quarantine.MAX_COPIES) {
+        if (files.copies() >= host.world.tooManyCopies) {
             throw new ViolationException(host + " quarantines its data again and again: " + lines);
         }
         Attempt ended = open;
@@ -94,7 +94,7 @@ final class QuarantineChecker {
     }
 
     private List<SimDirectory> copies() {
-        return IntStream.rangeClosed(1, Quarantine.MAX_COPIES)
+        return IntStream.rangeClosed(1, host.world.tooManyCopies)
                 .mapToObj(number -> files.volumes.dataIn(Quarantine.NAME + "/" + number))
                 .toList();
     }

@@ -168,6 +168,17 @@ final class SimVolumes implements DataVolumes {
     }
 
     @Override
+    public List<String> namesIn(Place directory) {
+        String prefix = nameOf(directory) + "/";
+        return entries.keySet().stream()
+                .map(this::nameOf)
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> name.substring(prefix.length()).replaceFirst("/.*", ""))
+                .distinct()
+                .toList();
+    }
+
+    @Override
     public boolean areSame(Place one, Place other) {
         return nameOf(one).equals(nameOf(other));
     }
@@ -179,7 +190,8 @@ final class SimVolumes implements DataVolumes {
 
     @Override
     public List<Space> space() {
-        return List.of(new Space(Place.DATA_DIR, obstacle == Obstacle.FULL_DISK ? 0 : 1 << 30, 1 << 20));
+        return List.of(new Space(
+                Place.DATA_DIR, 1L << 31, obstacle == Obstacle.FULL_DISK ? 0 : 1 << 30, 1 << 20, files.copies() << 20));
     }
 
     @Override

@@ -113,4 +113,8 @@ public final class IdentityHunt {
     public static @Nullable String replacedLogWithoutAQuorum(long seed) {
         return run(new AdviceScripts(seed, STRICT), AdviceScripts::replacedLogWithoutAQuorum);
     }
+
+    public static @Nullable String podLosesItsJournalAgainAndAgain(long seed) {
+        return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::podLosesItsJournalAgainAndAgain);
+    }
 }
