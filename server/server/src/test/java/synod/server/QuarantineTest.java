@@ -93,6 +93,25 @@ final class QuarantineTest {
         }
     }
 
+    /** The steps are the two renames, and the creation of the new directory. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void crashLeavesNoEmptyServerThatMayBootstrap(int steps) throws IOException {
+        Path blocker = Files.createFile(home.resolve("log/synod-aside"));
+        assertThatThrownBy(() -> paths.quarantine().runToRejoin(places -> {})).isInstanceOf(IOException.class);
+        Files.delete(blocker);
+        Files.createDirectories(blocker.resolve("1"));
+        for (Path root : List.of(paths.root(), paths.journalRoot()).subList(0, Math.min(2, steps))) {
+            Files.move(root, root.resolveSibling("synod-aside/1/synod"));
+        }
+        if (steps == 3) {
+            Files.createDirectory(paths.root());
+        }
+        paths.quarantine().resume();
+        assertMoved();
+        assertThat(paths.root().resolve("no-bootstrap")).exists();
+    }
+
     @Test
     void obstaclesChangeNothing() throws IOException {
         assertRefuses(new Quarantine(new FileVolumes(paths, path -> 1 << 20)), "has 1 MiB free");

@@ -25,7 +25,20 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
     static final long LASTING_NANOS = 5_000_000_000L;
 
     IdentityStatus status() {
-        IdentityStatus found = classify();
+        IdentityStatus found = withCause(classify());
+        boolean awaitsBootstrap = found.remedy() == Remedy.START_VOTERS || found.remedy() == Remedy.COMPARE_SEEDS;
+        if (awaitsBootstrap
+                && node.ensembleId() == 0
+                && !node.members().settings().mayBootstrap()) {
+            return new IdentityStatus(
+                    found.state(),
+                    found.reason() + ". After its quarantine, it only joins an existing cluster",
+                    Remedy.FIND_CLUSTER);
+        }
+        return found;
+    }
+
+    private IdentityStatus withCause(IdentityStatus found) {
         if (found.remedy() == Remedy.INVESTIGATE) {
             return explained(found);
         }

@@ -62,6 +62,9 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
         ADD_MEMBER(
                 "Add it with synod member add, or stop it. If it has data of another cluster, or bootstraps although it is a member,"
                         + " first move the directory synod out of its dataDir and dataLogDir"),
+        FIND_CLUSTER(
+                "Start the servers that have the data, and list them in the server lines. If this server is no member there, add it with"
+                        + " synod member add. If no server has the data, see \"After a quarantine\" in docs/reference/startup.md"),
         CHOOSE_CLUSTER(
                 "If a server line is wrong, correct it and restart this server. Otherwise choose the ensemble whose data stays. Stop the"
                         + " other servers, move the directory synod out of their dataDir and dataLogDir, and start them"),

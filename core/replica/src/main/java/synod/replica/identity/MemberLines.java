@@ -14,6 +14,8 @@ import synod.multipaxos.ConsensusNote;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaSettings;
+import synod.replica.identity.data.DataVolumes;
+import synod.replica.identity.data.Place;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberSettings;
 import synod.replica.members.list.ServerList;
@@ -62,13 +64,18 @@ public final class MemberLines {
      *
      * @param recorded empty for a server that was alone; null for none
      */
-    public static ReplicaSettings applyTo(ReplicaSettings settings, ServerList file, @Nullable String recorded) {
+    public static ReplicaSettings applyTo(
+            ReplicaSettings settings, ServerList file, @Nullable String recorded, DataVolumes volumes) {
+        // A standalone server has no cluster to join.
+        boolean mayBootstrap = file.servers().isEmpty() || volumes.isMissing(Place.NO_BOOTSTRAP);
         String known = recorded == null || file.servers().isEmpty() ? file.text() : recorded;
         return settings.withMembership(
                         known.isEmpty()
                                 ? Membership.ofVoters(settings.self().value())
                                 : ServerList.parse(known).membership())
-                .withMembers(settings.members().withListed(file.addresses(), !known.equals(file.text())));
+                .withMembers(settings.members()
+                        .withListed(file.addresses(), !known.equals(file.text()))
+                        .withBootstrap(mayBootstrap));
     }
 
     static ServerList fileOf(MemberSettings settings) {

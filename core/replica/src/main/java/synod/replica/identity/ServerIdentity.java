@@ -245,7 +245,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                         : "";
         if (!text.isEmpty() && (!text.equals(logged) || now - loggedAt >= REMINDER_NANOS)) {
             loggedAt = now;
-            boolean isUsual = status.state() == State.BOOTSTRAPPING || status.state() == State.NON_MEMBER;
+            boolean isUsual = (status.state() == State.BOOTSTRAPPING && status.remedy() != Remedy.FIND_CLUSTER)
+                    || status.state() == State.NON_MEMBER;
             LogLine.Level level = needsAdmin ? LogLine.Level.ERROR : isUsual ? LogLine.Level.INFO : LogLine.Level.WARN;
             loop.log(LogLine.of(level, "state {}: {}", status.state().word(), text)
                     .limitedPer(text));

@@ -143,7 +143,7 @@ public final class Startup {
         try {
             obstacle = obstacle == null ? new Quarantine(data.volumes()).objection() : obstacle;
             if (obstacle == null) {
-                move(data, null, places -> report(cause, places));
+                empty(data, cause);
                 return StartStep.FIRST;
             }
         } catch (IOException e) {
@@ -158,8 +158,22 @@ public final class Startup {
     }
 
     @SuppressWarnings("try") // The lock is only held.
-    private static void move(
-            DataDirectory data, Quarantine.@Nullable Successor successor, Consumer<List<String>> report)
+    private void empty(DataDirectory data, StartStep.Cause cause) throws IOException {
+        Quarantine quarantine = new Quarantine(data.volumes());
+        try (Closeable lock = quarantine.lock()) {
+            // Servers that have each run alone yield in order to bootstrap together. A migration has its own rules.
+            if (cause.isYield()
+                    || data.mayHaveZooKeeperPeers()
+                    || data.volumes().isMigrating()) {
+                quarantine.run(null, places -> report(cause, places));
+            } else {
+                quarantine.runToRejoin(places -> report(cause, places));
+            }
+        }
+    }
+
+    @SuppressWarnings("try") // The lock is only held.
+    private static void move(DataDirectory data, Quarantine.Successor successor, Consumer<List<String>> report)
             throws IOException {
         Quarantine quarantine = new Quarantine(data.volumes());
         try (Closeable lock = quarantine.lock()) {

@@ -14,6 +14,7 @@ import synod.replica.log.LogSettings;
  * @param steadyNanos a new voter of an operator's change must keep up with the log for this time; may be 0
  * @param drainNanos a removed server spreads the disconnection of its clients over this time
  * @param policy decides whether servers can serve before they are members
+ * @param mayBootstrap false if this server, while it is empty, only joins a cluster that exists
  */
 public record MemberSettings(
         boolean followsFiles,
@@ -23,7 +24,8 @@ public record MemberSettings(
         long patienceNanos,
         long steadyNanos,
         long drainNanos,
-        MemberPolicy policy) {
+        MemberPolicy policy,
+        boolean mayBootstrap) {
     private static final long SECOND = 1_000_000_000L;
 
     /** The settings of a server without other configuration. */
@@ -40,20 +42,41 @@ public record MemberSettings(
         LogSettings.positive("drainNanos", drainNanos);
     }
 
+    /** Creates the settings of a server that may bootstrap. */
+    public MemberSettings(
+            boolean followsFiles,
+            Bytes listed,
+            boolean isNew,
+            Bytes release,
+            long patienceNanos,
+            long steadyNanos,
+            long drainNanos,
+            MemberPolicy policy) {
+        this(followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, policy, true);
+    }
+
+    /** Returns the same settings with or without the permission to bootstrap. */
+    public MemberSettings withBootstrap(boolean isAllowed) {
+        return new MemberSettings(
+                followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, policy, isAllowed);
+    }
+
     /** Returns the same settings with another list in the configuration file. */
     public MemberSettings withListed(Bytes text, boolean isNewText) {
         return new MemberSettings(
-                followsFiles, text, isNewText, release, patienceNanos, steadyNanos, drainNanos, policy);
+                followsFiles, text, isNewText, release, patienceNanos, steadyNanos, drainNanos, policy, mayBootstrap);
     }
 
     /** Returns the same settings for software of this version. */
     public MemberSettings withRelease(Bytes version) {
-        return new MemberSettings(followsFiles, listed, isNew, version, patienceNanos, steadyNanos, drainNanos, policy);
+        return new MemberSettings(
+                followsFiles, listed, isNew, version, patienceNanos, steadyNanos, drainNanos, policy, mayBootstrap);
     }
 
     /** Returns the same settings with another policy. */
     public MemberSettings withPolicy(MemberPolicy other) {
-        return new MemberSettings(followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, other);
+        return new MemberSettings(
+                followsFiles, listed, isNew, release, patienceNanos, steadyNanos, drainNanos, other, mayBootstrap);
     }
 
     /** Returns true for {@link MemberPolicy#ZOOKEEPER}. */

@@ -179,7 +179,8 @@ public final class ReplicaStart implements DiskReader {
         if (state.isSeed()) {
             services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
         }
-        if (knowsSwitch && !state.hasSnapshot()) {
+        boolean hasCluster = knowsSwitch || !settings.members().mayBootstrap();
+        if (hasCluster && !state.hasSnapshot()) {
             log.forbidFounding();
         } else if (settings.members().isLenient()) {
             log.allowFoundingByQuorum();

@@ -241,12 +241,20 @@ final class IdentityScriptsPlantedBugTest {
     }
 
     private static Stream<PlantedBug> ofGivingUpData() {
-        return Stream.of(PlantedBug.of(
-                        "ten small copies prevent a repair",
-                        "the health of a",
-                        "Quarantine",
-                        "addsCopy && known.isEmpty()",
-                        "addsCopy")
-                .inScript("podLosesItsJournalAgainAndAgain"));
+        return Stream.of(
+                PlantedBug.of(
+                                "quarantined servers bootstrap",
+                                "serves an empty tree",
+                                "ReplicaStart",
+                                "|| !settings.members().mayBootstrap()",
+                                "")
+                        .inScript("outrankedSiteReturns"),
+                PlantedBug.of(
+                                "ten small copies prevent a repair",
+                                "the health of a",
+                                "Quarantine",
+                                "addsCopy && known.isEmpty()",
+                                "addsCopy")
+                        .inScript("podLosesItsJournalAgainAndAgain"));
     }
 }

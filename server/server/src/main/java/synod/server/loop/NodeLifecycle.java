@@ -377,7 +377,7 @@ public final class NodeLifecycle {
     private boolean addsToStateLine(Status status) {
         IdentityStatus own = view.identityStatus();
         return switch (own.state()) {
-            case BOOTSTRAPPING -> status.ensembleId() == 0;
+            case BOOTSTRAPPING -> status.ensembleId() == 0 && own.remedy() != IdentityStatus.Remedy.FIND_CLUSTER;
             case NON_MEMBER -> awaited() == OperatorLog.Wait.ADDITION;
             case NO_QUORUM ->
                 own.remedy() == IdentityStatus.Remedy.NONE || awaited() == OperatorLog.Wait.DROPPED_VOTERS;

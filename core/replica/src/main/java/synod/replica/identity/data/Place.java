@@ -15,6 +15,9 @@ public record Place(boolean isInLogDir, String path) {
     /** The file that a server leaves when its data disappears while it runs. */
     public static final Place LOSS_MARK = DATA_DIR.child("synod-lost");
 
+    /** The file that keeps a server out of every bootstrap after a quarantine. Moving {@link #ROOT} away clears it. */
+    public static final Place NO_BOOTSTRAP = ROOT.child("no-bootstrap");
+
     public Place child(String name) {
         return new Place(isInLogDir, path.isEmpty() ? name : path + "/" + name);
     }

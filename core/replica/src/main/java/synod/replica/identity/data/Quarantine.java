@@ -36,6 +36,9 @@ public record Quarantine(DataVolumes volumes) {
     /** The content of the intent file if the empty server needs the mark of a migration, which moves with the data. */
     private static final String MIGRATING = "migration\n";
 
+    /** The content of the intent file if the empty server needs {@link Place#NO_BOOTSTRAP}. */
+    private static final String REJOINING = "rejoin\n";
+
     /** The content of the intent file if a complete successor is staged. The number of the copy follows. */
     private static final String SUCCEEDED = "successor ";
 
@@ -171,6 +174,14 @@ public record Quarantine(DataVolumes volumes) {
         finish(true);
     }
 
+    /** Moves the data as {@link #run} does, and leaves an empty server that only joins an existing cluster. Not for a migration. */
+    public void runToRejoin(Consumer<List<String>> report) throws IOException {
+        volumes.write(INTENT, REJOINING);
+        List<String> places = move();
+        report.accept(places);
+        finish(true);
+    }
+
     /** Returns true if a {@link #run} has not ended. */
     public boolean isInterrupted() {
         return volumes.exists(INTENT);
@@ -207,6 +218,12 @@ public record Quarantine(DataVolumes volumes) {
         String intent = volumes.read(INTENT);
         if (intent.equals(MIGRATING)) {
             volumes.markMigration();
+        } else if (intent.equals(REJOINING)) {
+            // After a crash between the next two steps, it looks as if nothing had moved.
+            // So the mark is always set. It has no effect on data that belongs to a cluster.
+            volumes.createDirectories(ROOT);
+            volumes.write(Place.NO_BOOTSTRAP, "After a quarantine, this server only joins an existing cluster.\n");
+            volumes.sync(DATA_DIR);
         } else if (intent.startsWith(SUCCEEDED)) {
             for (Place root : ROOTS) {
                 if (hasMoved && volumes.exists(staged(root))) {

@@ -81,7 +81,8 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
         this.host = host;
         this.data = host.files.data;
         NodeId self = host.files.self();
-        this.settings = MemberLines.applyTo(settingsOf(self, host.world.policy), host.files.lines, data.members);
+        this.settings = MemberLines.applyTo(
+                settingsOf(self, host.world.policy), host.files.lines, data.members, host.files.volumes);
         this.lines = new MemberLines(
                 settings,
                 this::replica,

@@ -86,6 +86,11 @@ final class QuarantineChecker {
         if (ended.isForbidden) {
             throw new ViolationException(host + " has quarantined its data despite an obstacle");
         }
+        if (ended.step instanceof StartStep.Quarantine move
+                && !move.cause().isYield()
+                && !files.data.forbidsBootstrap) {
+            throw new ViolationException(host + " may bootstrap after its quarantine");
+        }
         String logged = String.join("\n", lines);
         if (!logged.contains(Quarantine.NAME + "/" + files.copies()) && !logged.contains("interrupted quarantine")) {
             throw new ViolationException(host + " has quarantined its data without a line in its log");

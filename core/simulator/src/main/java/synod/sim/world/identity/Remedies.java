@@ -105,6 +105,10 @@ final class Remedies {
                         || addMembers()
                         || ((host.ensembleId() != 0 || host.status().state() == State.BOOTSTRAPPING)
                                 && wipe(List.of(host)));
+            case FIND_CLUSTER ->
+                correctLines()
+                        || addMembers()
+                        || (cluster.hosts().stream().allMatch(Remedies::hasNoData) && wipe(cluster.hosts()));
             case REJOIN ->
                 correctLines()
                         || wipe(namesakesOf(host))

@@ -43,6 +43,8 @@ final class SimDirectory {
     @Nullable
     String veto;
 
+    boolean forbidsBootstrap;
+
     // The volume of dataLogDir, with the journal.
     final Map<StartHistory.Part, List<Long>> starts = new TreeMap<>();
 
@@ -99,6 +101,7 @@ final class SimDirectory {
         mix.snapshotStamp = snapshotStamp;
         mix.members = members;
         mix.veto = veto;
+        mix.forbidsBootstrap = forbidsBootstrap;
         other.names(false).forEach(name -> mix.disk.put(name, other.disk.contents(name)));
         mix.starts.putAll(other.starts);
         mix.journalStamp = other.journalStamp;

@@ -70,11 +70,14 @@ final class SimVolumes implements DataVolumes {
         if (place.path().equals(VETO.path())) {
             String veto = isOnLogVolume(place) ? data.journalVeto : data.veto;
             return veto == null ? null : new Entry(veto, null);
+        } else if (place.equals(Place.NO_BOOTSTRAP)) {
+            return data.forbidsBootstrap ? new Entry("", null) : null;
         } else if (!place.path().equals(Place.ROOT.path())) {
             return entries.get(place);
         }
-        boolean exists =
-                isOnLogVolume(place) ? data.hasJournalRoot() : data.hasRoot() || (isShared && data.hasJournalRoot());
+        boolean exists = isOnLogVolume(place)
+                ? data.hasJournalRoot()
+                : data.hasRoot() || data.forbidsBootstrap || (isShared && data.hasJournalRoot());
         return exists ? new Entry("", data) : null;
     }
 
@@ -85,6 +88,8 @@ final class SimVolumes implements DataVolumes {
             } else {
                 files.data.veto = entry == null ? null : entry.text;
             }
+        } else if (place.equals(Place.NO_BOOTSTRAP)) {
+            files.data.forbidsBootstrap = entry != null;
         } else if (place.path().equals(Place.ROOT.path())) {
             SimDirectory next = entry == null ? files.empty() : Objects.requireNonNull(entry.data);
             SimDirectory root = isOnLogVolume(place) ? files.data : next;
@@ -232,7 +237,10 @@ final class SimVolumes implements DataVolumes {
     @Override
     public void createDirectories(Place directory) {
         mayCrash();
-        change(directory, Entry.DIRECTORY);
+        // The directory synod exists only through its content.
+        if (!directory.equals(Place.ROOT)) {
+            change(directory, Entry.DIRECTORY);
+        }
     }
 
     @Override

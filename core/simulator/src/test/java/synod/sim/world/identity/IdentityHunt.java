@@ -117,4 +117,8 @@ public final class IdentityHunt {
     public static @Nullable String podLosesItsJournalAgainAndAgain(long seed) {
         return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::podLosesItsJournalAgainAndAgain);
     }
+
+    public static @Nullable String outrankedSiteReturns(long seed) {
+        return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::outrankedSiteReturns);
+    }
 }

@@ -17,6 +17,8 @@ import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.Timing;
 import synod.server.data.DataFolder;
+import synod.server.data.DataPaths;
+import synod.server.data.FileVolumes;
 import synod.server.data.Volume;
 import synod.server.loop.MemberFiles;
 import synod.server.loop.NodeSettings;
@@ -100,7 +102,10 @@ public final class NodeConfiguration {
                         defaults.flow().with(choices.hasFlowControl))
                 .withLogMemory(configuration.memory());
         return MemberLines.applyTo(
-                alone, ensemble == null ? ServerList.EMPTY : ensemble.list(), MemberFiles.recordedIn(folder.root()));
+                alone,
+                ensemble == null ? ServerList.EMPTY : ensemble.list(),
+                MemberFiles.recordedIn(folder.root()),
+                new FileVolumes(DataPaths.of(configuration)));
     }
 
     private static ZooKeeperSettings zookeeper(
