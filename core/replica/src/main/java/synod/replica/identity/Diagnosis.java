@@ -24,6 +24,9 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
     /** A shorter time without a quorum is a failover. */
     static final long LASTING_NANOS = 5_000_000_000L;
 
+    /** A shorter time outside a working quorum may be a slow link or a busy leader, and says nothing against the data. */
+    private static final long EXCLUDED_NANOS = 180_000_000_000L;
+
     IdentityStatus status() {
         IdentityStatus found = withCause(classify());
         boolean awaitsBootstrap = found.remedy() == Remedy.START_VOTERS || found.remedy() == Remedy.COMPARE_SEEDS;
@@ -63,7 +66,7 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
             return new IdentityStatus(
                     found.state(),
                     found.reason() + ", and the others have a quorum",
-                    node.ensembleId() == 0 ? Remedy.ADD_MEMBER : Remedy.REJOIN);
+                    node.ensembleId() == 0 ? Remedy.ADD_MEMBER : remedyBesideQuorum());
         }
         if (isRecovering()) {
             return new IdentityStatus(found.state(), "a recovery is under way", Remedy.AWAIT_COPIES);
@@ -77,6 +80,10 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
                         "these send nothing, and may refuse the certificate or principal of this server",
                         silent())
                 : new IdentityStatus(found.state(), found.reason(), Remedy.COMPARE_SEEDS);
+    }
+
+    private Remedy remedyBesideQuorum() {
+        return loss.lostNanos(now) < EXCLUDED_NANOS ? Remedy.CHECK_LINKS : Remedy.REJOIN;
     }
 
     /** Returns true if a new timeline only waits for connected voters to copy its data. */
@@ -213,7 +220,7 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
                     State.NO_QUORUM,
                     ofMissing(State.NO_QUORUM, cause, missing(), links, Remedy.NONE)
                             .reason(),
-                    Remedy.REJOIN);
+                    remedyBesideQuorum());
         }
         List<NodeId> emptied = node.membership().voters().stream()
                 .map(Member::id)

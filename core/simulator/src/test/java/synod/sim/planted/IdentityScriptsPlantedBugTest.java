@@ -196,7 +196,7 @@ final class IdentityScriptsPlantedBugTest {
                                 "a server without a cluster is advised to rejoin",
                                 "the advice ADD_MEMBER",
                                 "Diagnosis",
-                                "node.ensembleId() == 0 ? Remedy.ADD_MEMBER : Remedy.REJOIN",
+                                "node.ensembleId() == 0 ? Remedy.ADD_MEMBER : remedyBesideQuorum()",
                                 "Remedy.REJOIN")
                         .inScript("emptyServerOutsideTheMembers"),
                 PlantedBug.of(
@@ -242,6 +242,20 @@ final class IdentityScriptsPlantedBugTest {
 
     private static Stream<PlantedBug> ofGivingUpData() {
         return Stream.of(
+                PlantedBug.of(
+                                "a missing peer leads to the advice to discard data",
+                                "intact data is to be discarded",
+                                "Diagnosis",
+                                "< EXCLUDED_NANOS",
+                                "< LASTING_NANOS")
+                        .inScript("followerRestartsBesideSlowAndMissingPeers"),
+                PlantedBug.of(
+                                "slow peers lead to the advice to discard data",
+                                "intact data is to be discarded",
+                                "Diagnosis",
+                                "< EXCLUDED_NANOS",
+                                "< LASTING_NANOS")
+                        .inScript("followerRestartsBesideSlowPeers"),
                 PlantedBug.of(
                                 "quarantined servers bootstrap",
                                 "serves an empty tree",

@@ -109,6 +109,7 @@ final class Remedies {
                 correctLines()
                         || addMembers()
                         || (cluster.hosts().stream().allMatch(Remedies::hasNoData) && wipe(cluster.hosts()));
+            case CHECK_LINKS -> correctLines() || wipe(namesakesOf(host)) || awaitOtherAdvice(host);
             case REJOIN ->
                 correctLines()
                         || wipe(namesakesOf(host))
@@ -117,6 +118,11 @@ final class Remedies {
                                 .toList());
             case CHOOSE_CLUSTER, CHOOSE_SIDE -> correctLines() || chooseCluster();
         };
+    }
+
+    /** Waits until a server has rejoined, or names a further step. It names a drastic one only after three minutes. */
+    private boolean awaitOtherAdvice(SimHost host) {
+        return world.passUntil(200 * IdentityWorld.SECOND, () -> host.status().remedy() != Remedy.CHECK_LINKS);
     }
 
     /** Corrects the DNS and the files. Returns false if all were right. */

@@ -7,6 +7,7 @@ import synod.replica.identity.IdentityStatus.State;
 import synod.replica.identity.Renumbering;
 import synod.replica.members.MemberPolicy;
 import synod.replica.members.list.ServerList;
+import synod.replica.wire.peer.PeerMessage;
 import synod.sim.disk.CrashStyle;
 
 /** Scripts of rare states that only an operator can end, so a server must name the right remedy. */
@@ -196,5 +197,31 @@ final class AdviceScripts extends IdentityScript {
 
         await("the refusal", () -> emptied.status().reason().contains("has replaced"));
         require(!emptied.status().reason().contains("restart this server"), "a futile restart is advised");
+    }
+
+    /** A follower restarts, and hears that its peers have a quorum, but gets no heartbeat for a minute. */
+    void followerRestartsBesideSlowPeers() {
+        awaitRejoinAfterSilence(3);
+    }
+
+    /** The same while another voter is down. */
+    void followerRestartsBesideSlowAndMissingPeers() {
+        awaitRejoinAfterSilence(5);
+    }
+
+    private void awaitRejoinAfterSilence(int voters) {
+        Deployment cluster = running("a", voters);
+        List<SimHost> followers = followers(cluster.hosts());
+        SimHost restarted = followers.get(0);
+        followers.stream().skip(3).forEach(host -> host.stop(CrashStyle.KEPT));
+        restarted.loses = message -> message instanceof PeerMessage.Paxos;
+        restarted.restart();
+        world.pass(60 * SECOND);
+        require(hasLogged(restarted, "have a quorum"), "the follower does not report its state");
+        require(!hasLogged(restarted, "move the directory"), "intact data is to be discarded");
+
+        restarted.loses = message -> false;
+        cluster.hosts().forEach(SimHost::start);
+        awaitHealthy(cluster);
     }
 }

@@ -121,4 +121,12 @@ public final class IdentityHunt {
     public static @Nullable String outrankedSiteReturns(long seed) {
         return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::outrankedSiteReturns);
     }
+
+    public static @Nullable String followerRestartsBesideSlowPeers(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::followerRestartsBesideSlowPeers);
+    }
+
+    public static @Nullable String followerRestartsBesideSlowAndMissingPeers(long seed) {
+        return run(new AdviceScripts(seed, STRICT), AdviceScripts::followerRestartsBesideSlowAndMissingPeers);
+    }
 }
