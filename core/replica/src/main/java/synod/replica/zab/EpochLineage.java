@@ -56,10 +56,6 @@ final class EpochLineage {
         }
     }
 
-    boolean isEmpty() {
-        return epochs.isEmpty();
-    }
-
     /** Returns a copy that continues with these transactions. */
     EpochLineage with(List<Transaction> transactions) {
         EpochLineage longer = upTo(Long.MAX_VALUE);

@@ -1,27 +1,28 @@
 package synod.replica.zab;
 
 import java.util.List;
+import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
-import synod.replica.log.UnusableStateException;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.tree.QuotaRecount;
 import synod.service.zookeeper.tree.Tree;
-import synod.service.zookeeper.tree.TreeImport;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.tree.Txn;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Transaction;
-import synod.zab.Zab;
 
 /** Completes a snapshot of Apache ZooKeeper, which contains parts of the transactions after it. */
 public final class FuzzySnapshot {
     private FuzzySnapshot() {}
 
-    /** Corrects the quota usage in a state from a leader. Only Synod sends a lineage, and its state is exact. */
-    static void onReceived(Tree tree, EpochLineage lineage) {
-        if (lineage.isEmpty()) {
-            TreeImport.recountQuotas(tree);
+    /** Corrects the quota usage that may have changed while ZooKeeper wrote a snapshot file. */
+    public static void recountQuotas(Tree tree, List<Transaction> log) throws MalformedBytesException {
+        QuotaRecount recount = new QuotaRecount(tree);
+        recount.newer();
+        for (int i = 0; i < log.size() && !recount.isComplete(); i++) {
+            recount.before(TransactionCodec.decode(log.get(i).data()).change());
         }
     }
 
@@ -42,21 +43,10 @@ public final class FuzzySnapshot {
         UnresolvedAcls.refuse(tree);
     }
 
-    /**
-     * Makes sure that a tree has all its ACLs before a client or a learner sees it. A learner can tell only at UPTODATE: Apache's
-     * {@code LearnerHandler} queues NEWLEADER after the snapshot since 3.6 (ZOOKEEPER-3104), but before it in 3.5.
-     *
-     * @throws UnusableStateException if one is missing. Then the leader lacks it too, and a second transfer would not help
-     */
-    static void requireAcls(Tree tree, Zab core) {
-        try {
-            if (UnresolvedAcls.areIn(tree)) {
-                resolveAcls(tree, core.undelivered());
-            }
-        } catch (MalformedBytesException e) {
-            throw new UnusableStateException("the data from Apache ZooKeeper is incomplete: " + e.getMessage()
-                    + ". If getAcl fails for it on ZooKeeper's leader too (ZOOKEEPER-4846), let a server lead on which it works, or delete"
-                    + " the znode. Then start this server with an empty data directory while all other servers run");
+    /** Asserts that a tree has all its ACLs before a client or a learner sees it. {@link FuzzyJoin} ensures that. */
+    static void requireAcls(Tree tree) {
+        if (UnresolvedAcls.areIn(tree)) {
+            throw new InvariantViolationException("a tree with an unknown ACL is about to be served");
         }
     }
 

@@ -7,6 +7,8 @@ import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.service.zookeeper.tree.TreeImport;
+import synod.service.zookeeper.tree.UnresolvedAcls;
+import synod.tree.Paths;
 
 /** State that a leader sends. */
 final class ImportedState implements SnapshotStreamReader.Sink {
@@ -29,6 +31,11 @@ final class ImportedState implements SnapshotStreamReader.Sink {
 
     @Override
     public void onZnode(StoredZnode node) throws MalformedBytesException {
+        if (node.czxid() < zxid && node.aversion() == 0 && node.acl().equals(UnresolvedAcls.PLACEHOLDER)) {
+            // No later transaction can bring this ACL. Refusing it now lets this server keep its history and its vote.
+            throw new MalformedBytesException("the znode " + Paths.text(node.path())
+                    + " has an unknown ACL that is older than the leader's snapshot (ZOOKEEPER-4846)");
+        }
         tree.add(node.withOwnerAmong(sessions::contains));
     }
 

@@ -2,6 +2,8 @@ package synod.replica.zab;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -13,6 +15,10 @@ import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.QuotaRecount;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeRows;
+import synod.tree.Paths;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.wire.zookeeper.TransactionCodec;
@@ -78,9 +84,15 @@ final class Leadership {
     /** Everything up to this transaction is applied. */
     private long applied;
 
+    private final Tree tree;
+
+    /** The last znode that {@link #alignQuotaUsage} has written since the last request; null for none. */
+    private @Nullable Bytes aligned;
+
     Leadership(Host host, ZabReplicaSettings settings, ZooKeeperState state, Zab core) {
         this.host = host;
         this.core = core;
+        this.tree = state.tree();
         this.memory = settings.memory();
         this.applied = core.deliveredUpTo();
         this.resolver = new RequestResolver(state, settings.zookeeper(), core);
@@ -199,8 +211,9 @@ final class Leadership {
 
     /** Handles the waiting requests while there is room for proposals. */
     void run(long wallMillis) {
+        aligned = null;
         try {
-            while (!waiting.isEmpty() && core.hasRoom() && openBytes < memory.openBytes() && host.hasRoom()) {
+            while (!waiting.isEmpty() && hasRoom()) {
                 Arrived next = removeFirst();
                 if (next.packet.type() == SessionPackets.REVALIDATE) {
                     attach(next);
@@ -211,6 +224,32 @@ final class Leadership {
         } catch (MalformedBytesException e) {
             throw new InvariantViolationException("a request that was read before is malformed: " + e.getMessage());
         }
+    }
+
+    private boolean hasRoom() {
+        return core.hasRoom() && openBytes < memory.openBytes() && host.hasRoom();
+    }
+
+    /**
+     * Writes this server's quota usage to the log, as far as there is room. Servers that have loaded snapshots of Apache ZooKeeper can differ
+     * in it (see {@link QuotaRecount}), and Multi-Paxos needs equal states. Every release can apply these transactions.
+     *
+     * @return true if all are proposed, and the core takes another proposal
+     */
+    boolean alignQuotaUsage(long wallMillis) {
+        TreeRows rows = tree.rows();
+        Bytes path = rows.next(Objects.requireNonNullElse(aligned, Paths.QUOTA), true);
+        for (; path != null && Paths.contains(Paths.QUOTA, path); path = rows.next(path, true)) {
+            if (QuotaRecount.isUsage(path)) {
+                // The open proposals of clients can still change the usage.
+                if (!hasRoom() || (aligned == null && !open.isEmpty())) {
+                    return false;
+                }
+                aligned = path;
+                propose(resolver.rewrite(Objects.requireNonNull(rows.find(path)), core.nextZxid(), wallMillis), 0);
+            }
+        }
+        return core.hasRoom();
     }
 
     private void attach(Arrived asked) throws MalformedBytesException {
@@ -229,13 +268,22 @@ final class Leadership {
             OrderedTransaction next = arrived.isRefused
                     ? resolver.throttle(request, core.nextZxid(), wallMillis)
                     : resolver.resolve(connection, request, core.nextZxid(), wallMillis);
-            Transaction transaction = ZabTransactions.of(next.zxid(), TransactionCodec.encode(next));
             // The request stays in memory too, as a part of the decoded transaction.
-            long bytes = ZabMemory.cost(transaction.data().length()) + ZabMemory.cost(arrived.packet);
-            open.addLast(bytes);
-            openBytes += bytes;
-            host.propose(next, transaction);
+            propose(next, ZabMemory.cost(arrived.packet));
         }
+    }
+
+    private void propose(OrderedTransaction next, long requestBytes) {
+        Transaction transaction;
+        try {
+            transaction = ZabTransactions.of(next.zxid(), TransactionCodec.encode(next));
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("a transaction of this server is malformed: " + e.getMessage());
+        }
+        long bytes = ZabMemory.cost(transaction.data().length()) + requestBytes;
+        open.addLast(bytes);
+        openBytes += bytes;
+        host.propose(next, transaction);
     }
 
     /** A transaction was applied. */

@@ -23,6 +23,7 @@ import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.OutstandingChanges;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
+import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
@@ -125,6 +126,13 @@ final class RequestResolver {
         Txn failed = new Txn.Failed(zxid, timeMillis, ErrorCode.SYSTEM_ERROR);
         outstanding.push(failed);
         return new OrderedTransaction(request.session(), request.cxid(), zxid, timeMillis, request.type(), 0, failed);
+    }
+
+    /** Returns a transaction that sets a znode to its present data and version. Its session and cxid match no request. */
+    OrderedTransaction rewrite(ZnodeRow row, long zxid, long timeMillis) {
+        Txn set = new Txn.SetData(zxid, timeMillis, row.path(), row.data(), row.version());
+        outstanding.push(set);
+        return new OrderedTransaction(0, -1, zxid, timeMillis, OpCode.SET_DATA, 0, set);
     }
 
     private static int timeout(Bytes body) {

@@ -56,6 +56,7 @@ public final class ZabReplica implements Node {
     private final ZabSwitcher switcher;
     private final ZabStorage storage;
     private final HistoryMatching matching;
+    private final FuzzyJoin join;
 
     /** Messages of the core to its own server, which are events. */
     private final ArrayDeque<Message> own = new ArrayDeque<>();
@@ -112,6 +113,7 @@ public final class ZabReplica implements Node {
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
         this.matching = new HistoryMatching(core, settings.zab(), levels, stored.lineage, ports::note);
+        this.join = new FuzzyJoin(core, storage, settings.zab().initNanos(), ports::note);
         this.founding = stored.founding;
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
@@ -139,7 +141,9 @@ public final class ZabReplica implements Node {
                     from, switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
         } else if (message instanceof ElectionMessage.Vote vote && switcher.admitsVote(from, vote.tag())) {
             switcher.onVote(from, vote.notification().members());
-            onVote(from, vote.notification());
+            if (join.admitsVote(from, vote, now)) {
+                onVote(from, vote.notification());
+            }
         }
     }
 
@@ -375,7 +379,6 @@ public final class ZabReplica implements Node {
 
         @Override
         public void onState(ZooKeeperCommands arrived) {
-            FuzzySnapshot.onReceived(arrived.state().tree(), matching.offered());
             received = arrived;
         }
     }
@@ -390,7 +393,16 @@ public final class ZabReplica implements Node {
     private void stepCore(Event event) {
         if (!switcher.hasLeft()) {
             storage.confirmRestored();
+            // The first step sends a vote, which must not offer an incomplete state from the disk.
+            completeState();
             core.step(now, event, effects);
+            completeState();
+        }
+    }
+
+    private void completeState() {
+        if (!join.complete(tree(), now)) {
+            core.discardHistory(now, effects);
         }
     }
 
@@ -449,6 +461,7 @@ public final class ZabReplica implements Node {
                 matching.onStateReplaced();
                 service.replaceState(
                         Objects.requireNonNull(received, "the leader has not sent its state"), now, wallMillis);
+                join.onReplaced(tree());
                 received = null;
             }
         }
@@ -515,6 +528,7 @@ public final class ZabReplica implements Node {
                 return;
             }
             OrderedTransaction content = decoded.take(transaction);
+            join.beforeApplying(content);
             service.apply(content);
             if (leadership != null) {
                 leadership.onApplied(content);
@@ -558,7 +572,7 @@ public final class ZabReplica implements Node {
         boolean hasLineage = HistoryMatching.beginsSync(message) && !learners.isApache(connection);
         outbox.add(now, hasLineage ? matching.withLineage(packet) : packet);
         if (message.kind() == Message.Kind.SNAP) {
-            FuzzySnapshot.requireAcls(tree(), core);
+            FuzzySnapshot.requireAcls(tree());
             outbox.add(
                     new SnapshotStreamWriter(sessions(), tree(), false), SnapshotStreamWriter.approximateBytes(tree()));
         } else if (message.kind() == Message.Kind.NEW_LEADER) {
@@ -591,7 +605,7 @@ public final class ZabReplica implements Node {
             takeOwn();
         }
         service.forwardWrites(membership());
-        ProtocolSwitch due = switcher.takeDue();
+        ProtocolSwitch due = switcher.takeDue(() -> leadership != null && leadership.alignQuotaUsage(wallMillis));
         if (due != null) {
             learners.matching(server -> !membership().contains(server)).forEach(this::drop);
             step(new Event.Propose(ZabTransactions.encode(due)));

@@ -78,6 +78,18 @@ public sealed interface ZabReplicaNote extends Note {
         }
     }
 
+    /** The state from a leader of Apache ZooKeeper lacks an ACL. This server continues as after {@link DataLost}. */
+    record IncompleteState(String problem) implements ZabReplicaNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                            "the data from Apache ZooKeeper is incomplete: {}. This server asks for a new snapshot, and does not vote before."
+                                    + " If getAcl fails for that znode on the leader too (ZOOKEEPER-4846), let a server lead on which it works, or delete the znode",
+                            problem)
+                    .limited();
+        }
+    }
+
     /** The disk has lost transactions. This server copies the state of a leader and does not help to elect one before. */
     record DataLost() implements ZabReplicaNote {
         @Override

@@ -165,7 +165,7 @@ final class ZabService {
     }
 
     private void beginServing(Zab core) {
-        FuzzySnapshot.requireAcls(commands.state().tree(), core);
+        FuzzySnapshot.requireAcls(commands.state().tree());
         isServing = true;
         isReadOnly = false;
         leaderlessSince = NEVER;

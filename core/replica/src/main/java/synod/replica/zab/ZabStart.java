@@ -288,12 +288,8 @@ public final class ZabStart implements DiskReader {
             if (snapshot == null) {
                 return empty();
             }
-            if (header == null || received == null || header.format() == ZabSnapshotHeader.Format.OWN) {
-                return own.finish();
-            }
-            ZooKeeperCommands loaded = received.finish();
-            FuzzySnapshot.onReceived(loaded.state().tree(), header.lineage());
-            return loaded;
+            boolean isStream = header != null && header.format() != ZabSnapshotHeader.Format.OWN;
+            return isStream && received != null ? received.finish() : own.finish();
         } catch (MalformedBytesException e) {
             throw unreadable("the snapshot", e);
         }

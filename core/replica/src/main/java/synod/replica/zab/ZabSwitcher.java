@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -172,15 +173,23 @@ final class ZabSwitcher implements Switcher {
         isProposed = false;
     }
 
-    /** Returns the switch that the leader must propose now, or null. There is no room during a change of the members. */
+    /**
+     * Returns the switch that the leader must propose now, or null. There is no room during a change of the members.
+     *
+     * @param prepare proposes transactions that must precede the switch, and returns true if none is left
+     */
     @Nullable
-    ProtocolSwitch takeDue() {
+    ProtocolSwitch takeDue(BooleanSupplier prepare) {
         Zab zab = core.get();
         if (!isRequested || !zab.hasRoom()) {
             return null;
         }
         isRequested = false;
         if (obstacle(Collections.emptySet()) != null) {
+            return null;
+        }
+        if (!prepare.getAsBoolean()) {
+            isRequested = zab.isEstablished();
             return null;
         }
         NodeNumbers diskIds = NodeNumbers.NONE;

@@ -5,30 +5,39 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
+import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.NodeStorage;
 import synod.replica.log.ServerStart;
-import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.SnapshotSettings;
+import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.QuorumMessageCodec;
+import synod.replica.wire.quorum.ServerTag;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.TransactionReplay;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeExport;
+import synod.snapshot.SnapshotInfo;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Txn;
@@ -46,6 +55,7 @@ import synod.zab.Zxid;
 final class FuzzySnapshotTest {
     private static final NodeId SELF = NodeId.of(1);
     private static final long ZXID = Zxid.of(1, 5);
+    private static final String QUOTA = "/zookeeper/quota/a";
     private static final Bytes PATH = Paths.of("/lock");
     private static final List<Acl> SECRET = List.of(Acl.of(Acl.ALL, "digest", "owner:x"));
     private static final ZabReplicaSettings SETTINGS = new ZabReplicaSettings(
@@ -58,23 +68,48 @@ final class FuzzySnapshotTest {
             1 << 20,
             ZabMemory.TINY);
 
+    private final List<String> calls = new ArrayList<>();
+    private final List<ElectionVote> votes = new ArrayList<>();
+    private final ArrayDeque<Runnable> diskWork = new ArrayDeque<>();
+    private long position;
+    private long snapshotSlot;
+    private @Nullable ServerTag leaderTag;
     private long connection;
-    private final ZabReplica replica = start();
+    private ZabReplica replica = start(new MemoryDisk());
 
-    private ZabReplica start() {
+    private void onEffect(String name, Object[] arguments) {
+        calls.add(name);
+        switch (name) {
+            case "connect" -> connection = (long) arguments[1];
+            case "sendToElection" ->
+                votes.add(((ElectionMessage.Vote) arguments[1]).notification().vote());
+            case "persist" -> diskWork.add(() -> replica.onDurable(++position));
+            case "beginReceivedSnapshot" -> snapshotSlot = ((SnapshotInfo) arguments[0]).slot();
+            case "writeSnapshot" -> diskWork.add(() -> replica.onSnapshotBlockWritten());
+            case "commitSnapshot" -> diskWork.add(() -> replica.onSnapshotSaved(snapshotSlot));
+            default -> {}
+        }
+    }
+
+    private void flush() {
+        while (!diskWork.isEmpty()) {
+            diskWork.remove().run();
+        }
+    }
+
+    private ZabReplica start(MemoryDisk disk) {
         ZabPorts ports = (ZabPorts) Proxy.newProxyInstance(
                 ZabPorts.class.getClassLoader(), new Class<?>[] {ZabPorts.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("connect")) {
-                        connection = (long) arguments[1];
-                    }
+                    onEffect(method.getName(), arguments);
                     return method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, arguments) : null;
                 });
-        MemoryDisk disk = new MemoryDisk();
         ZabStart start = new ZabStart(SETTINGS, null);
-        return start.start(
-                NodeStorage.open(disk, disk, JournalSettings.tiny(), start).opened(),
-                ports,
-                new ServerStart(SELF, 0, 0, 1));
+        OpenedJournal opened =
+                NodeStorage.open(disk, disk, JournalSettings.tiny(), start).opened();
+        position = opened.journal().lastPosition();
+        diskWork.clear();
+        votes.clear();
+        return start.start(opened, ports, new ServerStart(SELF, 0, 0, 1));
     }
 
     private static Txn create(long zxid, List<Acl> acl) {
@@ -102,17 +137,35 @@ final class FuzzySnapshotTest {
         receive(new Message.Commit(connection, txn.zxid()));
     }
 
-    /** Sends the ACL table of an empty tree, and the znodes after some transactions. */
-    private void receiveSnapshot(Txn... contained) {
-        ElectionVote vote = new ElectionVote(3, ZXID, 1, 1);
-        replica.onElectionMessage(
-                NodeId.of(2),
-                new ElectionMessage.Vote(new Message.Notification(ServerState.FOLLOWING, vote, null), null));
-        replica.onElectionMessage(
-                NodeId.of(3),
-                new ElectionMessage.Vote(new Message.Notification(ServerState.LEADING, vote, null), null));
+    private void elect(int leader) {
+        ElectionVote vote = new ElectionVote(leader, ZXID, 1, 1);
+        for (int voter = 2; voter <= 3; voter++) {
+            ServerState state = voter == leader ? ServerState.LEADING : ServerState.FOLLOWING;
+            replica.onElectionMessage(
+                    NodeId.of(voter), new ElectionMessage.Vote(new Message.Notification(state, vote, null), leaderTag));
+        }
+        flush();
+    }
+
+    private void beginSnapshot(int leader) {
+        elect(leader);
         receive(new Message.LeaderInfo(connection, 1));
         receive(new Message.Snap(connection, ZXID));
+    }
+
+    private void join(int leader, Tree tree, Txn... log) {
+        beginSnapshot(leader);
+        SnapshotStreamWriter.write(
+                new Sessions(Sessions.ZOOKEEPER_SECRET), tree, piece -> replica.onBytes(connection, piece));
+        List.of(log).forEach(this::commit);
+        receiveNewLeader();
+        receive(new Message.UpToDate(connection));
+        assertThat(replica.isServing()).isTrue();
+    }
+
+    /** Sends the ACL table of an empty tree, and the znodes after some transactions. */
+    private void receiveSnapshot(Txn... contained) {
+        beginSnapshot(3);
         Tree tree = new Tree();
         Sessions sessions = new Sessions(Sessions.ZOOKEEPER_SECRET);
         // Two counts, and the ACL of /zookeeper/config.
@@ -128,6 +181,7 @@ final class FuzzySnapshotTest {
 
     private void receiveNewLeader() {
         receive(new Message.NewLeader(connection, 1, null));
+        flush();
     }
 
     private List<Acl> acl() {
@@ -151,16 +205,97 @@ final class FuzzySnapshotTest {
         assertThat(acl()).isEqualTo(SECRET);
     }
 
-    @Test
-    void serverStopsInsteadOfServingAnOlderAcl() {
+    @ParameterizedTest
+    @ValueSource(strings = {"UPTODATE", "disconnect", "restart"})
+    void serverWaitsForAnotherSnapshotInsteadOfServingAnOlderAcl(String end) {
         receiveSnapshot(create(ZXID + 1, Acl.OPEN), setAcl(ZXID + 3, SECRET, 2));
         commit(create(ZXID + 1, Acl.OPEN));
         commit(setAcl(ZXID + 2, Acl.READ_ONLY, 1));
         receiveNewLeader();
-        assertThatThrownBy(() -> receive(new Message.UpToDate(connection)))
-                .isInstanceOf(UnusableStateException.class)
-                .hasMessageContaining("/lock has an unknown ACL");
+        switch (end) {
+            case "UPTODATE" -> {
+                receive(new Message.UpToDate(connection));
+                elect(3);
+                assertThat(calls).containsOnlyOnce("connect");
+            }
+            case "disconnect" -> replica.onDisconnected(connection);
+            default -> restart();
+        }
         assertThat(replica.isServing()).isFalse();
+        assertThat(votes.get(votes.size() - 1).zxid()).isEqualTo(Zxid.UNKNOWN);
+
+        Tree healthy = new Tree();
+        healthy.apply(create(ZXID, SECRET), new Changes());
+        join(2, healthy);
+        assertThat(acl()).isEqualTo(SECRET);
+    }
+
+    private void restart(Transaction... log) {
+        MemoryDisk disk = new MemoryDisk();
+        new ZabData(replica.front().state(), List.of(log), 1, 1).write(disk, disk, JournalSettings.tiny());
+        replica = start(disk);
+        replica.onTick(0);
+    }
+
+    @Test
+    void restartKeepsAHistoryThatHasTheAcl() {
+        receiveSnapshot(create(ZXID + 1, SECRET));
+        receiveNewLeader();
+        restart(logged(create(ZXID + 1, SECRET)));
+        assertThat(votes).extracting(ElectionVote::zxid).containsOnly(ZXID + 1);
+        assertThat(acl()).isEqualTo(SECRET);
+    }
+
+    @Test
+    void aclThatNoTransactionCanBringIsRefusedBeforeItIsStored() {
+        receiveSnapshot(create(ZXID - 1, SECRET));
+        assertThat(calls).contains("disconnect").doesNotContain("commitSnapshot");
+    }
+
+    @Test
+    void ownSnapshotFollowsOneWithPlaceholders() {
+        replayBringsTheAclBeforeOrAfterNewLeader(false);
+        replica.endOfBatch(0);
+        assertThat(calls).contains("beginSnapshot");
+    }
+
+    /** Returns a tree whose usage lacks a znode, which was created without limits. */
+    private static Tree withMissedWrite() {
+        Tree tree = new Tree();
+        for (String path : List.of("/a", QUOTA, QUOTA + "/zookeeper_stats", "/a/missed", QUOTA + "/zookeeper_limits")) {
+            new TransactionReplay(tree).apply(plain(tree.lastZxid() + 1, path), new Changes());
+        }
+        return tree;
+    }
+
+    private static Txn plain(long zxid, String path) {
+        return new Txn.Create(zxid, 0, Paths.of(path), Bytes.EMPTY, Acl.OPEN, 0, -1, false);
+    }
+
+    private void assertUsage(int count) {
+        assertThat(Objects.requireNonNull(replica.tree().rows().find(Paths.of(QUOTA + "/zookeeper_stats")))
+                        .data())
+                .isEqualTo(Paths.of("count=" + count + ",bytes=0"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/other, false, 1", "/a/new, false, 3", "/a/new, true, 2"})
+    void onlyASubtreeThatChangesDuringASnapshotOfApacheIsRecounted(String changed, boolean isSynod, int count) {
+        leaderTag = isSynod ? new ServerTag(ZXID, 1, FeatureLevel.SUPPORTED, ClusterId.UNKNOWN) : null;
+        join(3, withMissedWrite(), plain(ZXID + 1, changed));
+        assertUsage(count);
+        commit(plain(ZXID + 2, "/a/later"));
+        assertUsage(count + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/other, 1", "/a/new, 3"})
+    void newerZnodeProvesOnlyItsSubtreeFuzzyAndARestartRecountsNothing(String newer, int count) {
+        Tree tree = withMissedWrite();
+        new TransactionReplay(tree).apply(plain(ZXID + 1, newer), new Changes());
+        join(3, tree);
+        restart();
+        assertUsage(count);
     }
 
     @Test

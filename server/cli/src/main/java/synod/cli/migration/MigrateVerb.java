@@ -342,6 +342,7 @@ public final class MigrateVerb {
             Map<String, String> request = Map.of("to", to, "drop", drop);
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
+                leaderOf(all).requireQuotaAlignment(all);
                 printPause(leaderOf(all));
                 JsonPart answer = leaderOf(all).run("migration_switch", request);
                 String obstacle = answer.textOrNull("obstacle");

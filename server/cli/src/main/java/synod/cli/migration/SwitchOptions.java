@@ -91,6 +91,16 @@ final class SwitchOptions {
             }
         }
 
+        /** Refuses a leader that would not align the quota usage that a newer server may have recounted. It lacks the field. */
+        void requireQuotaAlignment(List<Report> all) {
+            if (!fields.has("has_quotas") && all.stream().anyMatch(report -> report.fields.flag("has_quotas"))) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        "no switch: quota usage may differ between the servers, and the release of"
+                                + " the leader cannot align it. Upgrade server " + fields.shown("id") + " first");
+            }
+        }
+
         boolean isLeader() {
             return fields.flag("is_serving") && fields.is("leader", fields.shown("id"));
         }

@@ -93,7 +93,10 @@ final class LiveComparison {
             differences.stream().limit(SHOWN_DIFFERENCES).forEach(out::println);
             throw new StoppedException(
                     differences.size() + " znodes differ. Look at them with synod get and synod stat."
-                            + " To repair a server, stop it and start it with an empty data directory while all others run");
+                            + " To repair a server, stop it and start it with an empty data directory while all others run"
+                            + (differences.stream().anyMatch(line -> line.contains("/zookeeper_stats differs "))
+                                    ? ". For a zookeeper_stats znode, delete it and create it again instead: all servers then recount that quota"
+                                    : ""));
         }
     }
 

@@ -57,16 +57,12 @@ public final class MissingLog {
         boolean isMissing = logged == 0 || (logged < snapshot && Zxid.counter(snapshot) != 0);
         List<Path> others = new ArrayList<>(List.of(data));
         Directories.names(data).forEach(name -> others.add(data.resolve(name)));
-        // A subdirectory with snapshots has the data of another server, or a copy.
         for (Path other : others) {
-            if (other.equals(data)
-                    || (hasFiles(other) && ZooKeeperFolder.snapshots(other).isEmpty())) {
-                refuseLaterLog(other, logs, end);
-            }
+            refuseLaterLog(other, lastElsewhere(other, logs, !other.equals(data), warnings), end);
         }
         for (ApacheInstallation apache : ApacheInstallation.on(data, configurations(data))) {
             Path named = apache.logDirectory();
-            refuseLaterLog(named, logs, end);
+            refuseLaterLog(named, lastElsewhere(named, logs, false, warnings), end);
             if (isMissing && isSame(logs, data) && !isSame(named, data)) {
                 throw refusal(apache.config() + " names the dataLogDir " + named, named, end);
             }
@@ -78,8 +74,30 @@ public final class MissingLog {
         }
     }
 
-    private static void refuseLaterLog(Path other, Path logs, long end) throws TransferException, IOException {
-        long last = isSame(other, logs) ? 0 : lastLogged(other);
+    /**
+     * Returns the last zxid in a directory that the import does not read, or 0. Damage there is no evidence of later writes.
+     *
+     * @param mayBeCopy true if snapshots in it mean that it has the data of another server, or a copy
+     */
+    private static long lastElsewhere(Path other, Path logs, boolean mayBeCopy, Consumer<String> warnings)
+            throws IOException {
+        if (!hasFiles(other) || isSame(other, logs)) {
+            return 0;
+        }
+        Consumer<String> damage = problem -> warnings.accept(
+                problem
+                        + ". If that is the current log of this server, writes may be missing: use the directory of another server");
+        try {
+            return mayBeCopy && !ZooKeeperFolder.snapshots(other).isEmpty()
+                    ? 0
+                    : ZooKeeperFolder.lastReadable(other, damage);
+        } catch (TransferException e) {
+            damage.accept(String.valueOf(e.getMessage()));
+            return 0;
+        }
+    }
+
+    private static void refuseLaterLog(Path other, long last, long end) throws TransferException {
         if (last > end) {
             throw refusal(other + " has a transaction log up to " + text(last), other, end);
         }

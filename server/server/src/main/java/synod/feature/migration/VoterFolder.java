@@ -90,6 +90,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                                     + ". Move the directory version-2 away while all other servers run: this one then copies their data");
                 }
             }
+            FuzzySnapshot.recountQuotas(snapshot.state().tree(), log);
             FuzzySnapshot.resolveAcls(snapshot.state().tree(), log);
             return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
         });

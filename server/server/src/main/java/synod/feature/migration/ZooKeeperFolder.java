@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.QuotaRecount;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Zxid;
@@ -80,6 +82,24 @@ final class ZooKeeperFolder {
                         files(folder),
                         file.zxid,
                         data -> last[0] = TransactionCodec.decode(data).zxid());
+            }
+        }
+        return last[0];
+    }
+
+    /** Returns the highest zxid among the readable records at the end of a folder's logs; 0 if there is none. */
+    static long lastReadable(Path folder, Consumer<String> damage) throws TransferException {
+        long[] last = {0};
+        for (Numbered file : numbered(files(folder), LOG)) {
+            try {
+                ZooKeeperFiles.readLog(
+                        file.path,
+                        data -> last[0] = TransactionCodec.decode(data).zxid());
+            } catch (IOException e) {
+                damage.accept(file.path + " cannot be read: " + e.getMessage());
+            }
+            if (last[0] != 0) {
+                break;
             }
         }
         return last[0];
@@ -182,6 +202,7 @@ final class ZooKeeperFolder {
                         file
                                 + " has correct checksums, but it is incomplete without the transaction log, which has some of its ACLs: name the dataDir of the server instead");
             }
+            new QuotaRecount(log.state().tree()).all();
             return new SavedState(log.finish(0), file + "");
         } catch (IOException | MalformedBytesException e) {
             throw new TransferException(file + " cannot be read: " + e.getMessage());
@@ -192,6 +213,7 @@ final class ZooKeeperFolder {
     private static SavedState replay(
             ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged, long newest)
             throws TransferException, MalformedBytesException {
+        new QuotaRecount(log.state().tree()).all();
         readLogs(logs, log.zxid(), data -> {
             long last = log.zxid();
             long zxid = TransactionCodec.decode(data).zxid();

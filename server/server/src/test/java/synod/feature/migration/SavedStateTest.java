@@ -365,6 +365,19 @@ final class SavedStateTest {
                 .returns(bytes("count=1,bytes=0"), ZnodeRow::data);
         assertThat(rows.find(Paths.of("/zookeeper/quota/a/zookeeper_stats")))
                 .returns(bytes("count=9,bytes=9"), ZnodeRow::data);
+
+        // A takeover must agree with the other servers, so it needs a reason to doubt the usage.
+        Bytes usage = Paths.of("/zookeeper/quota/a/null/zookeeper_stats");
+        assertThat(takenOver().find(usage)).returns(bytes("count=9,bytes=9"), ZnodeRow::data);
+        log.add(create(log.size() + 1L, "/a/null/new", null, 0));
+        writeLog(folder.resolve("version-2/log.1"), log, 0);
+        assertThat(takenOver().find(usage)).returns(bytes("count=1,bytes=0"), ZnodeRow::data);
+    }
+
+    private TreeRows takenOver() throws Exception {
+        return Objects.requireNonNull(new VoterFolder(folder, folder).read().snapshot())
+                .tree()
+                .rows();
     }
 
     @ParameterizedTest
@@ -386,5 +399,19 @@ final class SavedStateTest {
         writeLog(stale.resolve("version-2/log.2"), transactions().subList(1, 4), 0);
         MissingLog.check(data, stale, warnings::add);
         assertThat(warnings).singleElement().asString().contains("ends at zxid 0x2");
+    }
+
+    @Test
+    void onlyReadableRecordsInAnotherDirectoryAreEvidence() throws Exception {
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
+        Path broken = Files.createDirectories(folder.resolve("broken/version-2"));
+        Files.write(broken.resolve("log.9"), new byte[64]);
+        List<String> warnings = new ArrayList<>();
+        MissingLog.check(folder, null, warnings::add);
+        assertThat(warnings).anyMatch(warning -> warning.contains("log.9 cannot be read"));
+
+        writeLog(broken.resolve("log.1"), transactions(), 0);
+        assertThatThrownBy(() -> MissingLog.check(folder, null, warnings::add))
+                .hasMessageContaining("has a transaction log up to zxid 0x4");
     }
 }

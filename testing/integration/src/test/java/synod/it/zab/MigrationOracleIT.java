@@ -98,7 +98,7 @@ class MigrationOracleIT {
         try (RandomTransactions load = new RandomTransactions(leader.address(), random)) {
             for (ServerProcess server : List.of(newcomer, follower)) {
                 load.awaitRequests(random.nextInt(100, 400));
-                // Without a snapshot of its own, Synod has to roll back from the fuzzy one.
+                // A join soon writes a snapshot of its own. With this heap, a takeover rolls back from the fuzzy one.
                 server.javaOptions("-Xmx256m");
                 steps.toSynod(server);
                 cluster.awaitServing();

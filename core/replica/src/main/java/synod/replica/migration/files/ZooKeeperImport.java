@@ -10,7 +10,6 @@ import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.StoredZnode;
-import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeImport;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.tree.Acl;
@@ -89,9 +88,7 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
             // Releases before 3.5 do not have it.
             tree.add(config());
         }
-        Tree loaded = tree.finish(snapshotZxid);
-        TreeImport.recountQuotas(loaded);
-        return new Log(new ZooKeeperState(loaded, sessions, snapshotZxid, 0), hasConfig);
+        return new Log(new ZooKeeperState(tree.finish(snapshotZxid), sessions, snapshotZxid, 0), hasConfig);
     }
 
     /** Receiver of the transactions of a log, in its order. */

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -135,11 +136,13 @@ final class Quotas {
         }
     }
 
-    /**
-     * Counts the usage of all subtrees again, except those with a quota further down. A change counts only for the inner one, so a new
-     * count of the outer one would differ from that of the other servers.
-     */
-    void recountAll() {
+    /** Returns true for a znode in which the server keeps the usage of a subtree. */
+    static boolean isUsage(Bytes path) {
+        return subject(path, STATS) != null;
+    }
+
+    /** Returns the subtrees with limits that have no quota further down. */
+    NavigableSet<Bytes> innermost() {
         TreeSet<Bytes> innermost = new TreeSet<>(limited);
         for (Bytes subject : limited) {
             Bytes outer = subjectOf(Paths.parent(subject));
@@ -147,7 +150,11 @@ final class Quotas {
                 innermost.remove(outer);
             }
         }
-        innermost.forEach(subject -> recount(subject, path(subject, STATS)));
+        return innermost;
+    }
+
+    void recount(Bytes subject) {
+        recount(subject, path(subject, STATS));
     }
 
     /** Counts the znodes at and below {@code subject} and writes the result into the znode {@code stats}. */

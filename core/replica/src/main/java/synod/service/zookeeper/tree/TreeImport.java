@@ -76,12 +76,4 @@ public final class TreeImport {
         tree.restore(zxid, Hash64.SEED);
         return tree;
     }
-
-    /**
-     * Corrects the quota usage in a tree that Apache ZooKeeper has written, as its own loader does. Its snapshot has the usage and the
-     * znodes of different moments.
-     */
-    public static void recountQuotas(Tree imported) {
-        imported.quotas.recountAll();
-    }
 }

@@ -2,6 +2,7 @@ package synod.sim.world.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -12,13 +13,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalExtent;
+import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.replica.members.MemberPolicy;
 import synod.replica.paxos.PaxosReplica;
+import synod.replica.zab.ZabData;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.CanonicalTree;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.TransactionReplay;
+import synod.service.zookeeper.tree.Tree;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.HostLimits;
 import synod.sim.host.SimServer;
+import synod.tree.Acl;
+import synod.tree.Paths;
+import synod.tree.Txn;
+import synod.zab.ZabSettings;
+import synod.zab.Zxid;
 
 /** Rare orders of events in an ensemble that begins with ZAB. Each test stages its order, so none depends on a seed. */
 @Tag("full")
@@ -491,5 +504,44 @@ class MigrationScriptsTest extends MigrationTestCase {
                                 && !Objects.requireNonNull(server.node())
                                         .switcher()
                                         .isMigrating()));
+    }
+
+    @Test
+    void switchAlignsTheUsageOfMoreQuotasThanFitTheWindow() {
+        int quotas = 2 * ZabSettings.tiny().windowTransactions() + 1;
+        servers.forEach(SimServer::crashHere);
+        for (SimServer server : servers) {
+            Tree tree = new Tree();
+            TransactionReplay replay = new TransactionReplay(tree);
+            long zxid = Zxid.of(1, 0);
+            for (int i = 0; i < quotas; i++) {
+                Bytes usage = Paths.of("/zookeeper/quota/q" + i + "/zookeeper_stats");
+                for (Bytes path : List.of(Paths.parent(usage), usage)) {
+                    replay.apply(new Txn.Create(++zxid, 0, path, null, Acl.OPEN, 0, -1, false), new Changes());
+                }
+                replay.apply(
+                        new Txn.SetData(++zxid, 0, usage, Paths.of("count=" + server.id.value() + ",bytes=0"), 1),
+                        new Changes());
+            }
+            SimDisk disk = server.newDisk();
+            new ZabData(new ZooKeeperState(tree, new Sessions(Sessions.ZOOKEEPER_SECRET), zxid, 0), List.of(), 1, 1)
+                    .write(disk, disk, JournalSettings.tiny().withIdentity(server.id.value()));
+            server.exchange(disk);
+        }
+        servers.forEach(SimServer::start);
+        awaitAll();
+        assertThat(contentDigests()).hasSize(3);
+
+        switchAll(servers, false);
+
+        assertThat(contentDigests()).hasSize(1);
+    }
+
+    private List<Long> contentDigests() {
+        List<Long> digests = new ArrayList<>();
+        servers.forEach(server -> server.toNode(
+                node -> digests.add(CanonicalTree.of(node.tree(), 0).digest())));
+        repeat("all digests", () -> {}, () -> digests.size() == servers.size());
+        return digests.stream().distinct().toList();
     }
 }
