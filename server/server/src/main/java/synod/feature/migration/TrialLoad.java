@@ -53,7 +53,7 @@ public record TrialLoad(boolean isLoaded, int shortestSessionMillis, List<String
             lines.add(
                     "Warning: the snapshot and the log were NOT CHECKED. Loading them needs " + (needed / MIB + 1)
                             + " MiB, and " + spareBytes / MIB
-                            + " MiB are spare while ZooKeeper runs. To check them, run synod snapshot import on a copy on another machine");
+                            + " MiB are spare within the planned heap and the free memory. To check them, raise --heap, or run synod snapshot import on a copy on another machine");
             return new TrialLoad(false, 0, lines);
         }
         ZooKeeperState state = replay(folder.read());

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.QuotaRecount;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.wire.zookeeper.TransactionCodec;
@@ -230,8 +229,27 @@ final class ZooKeeperFolder {
                             + ". Use the directory of another server, or move that file away to accept the loss");
         }
         String source = snapshot + " and " + log.applied() + " later transactions";
-        ZooKeeperState finished = log.finish(System.currentTimeMillis());
-        return new SavedState(finished, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");
+        return finish(log, logs, snapshot, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");
+    }
+
+    /** Ends a replay. A snapshot with a change after the end of the log proves that the log lacks committed writes. */
+    private static SavedState finish(ZooKeeperImport.Log log, Path logs, String snapshot, String source)
+            throws TransferException, MalformedBytesException {
+        long newest = log.state().tree().newestZxid();
+        if (newest <= log.zxid()) {
+            return new SavedState(log.finish(System.currentTimeMillis()), source);
+        }
+        String gap = snapshot + " has changes up to zxid 0x" + Long.toHexString(newest)
+                + ", but the data with the log in " + logs + " ends at 0x" + Long.toHexString(log.zxid());
+        try {
+            return new SavedState(
+                    log.finish(System.currentTimeMillis()), source + " (WRITES MAY BE MISSING: " + gap + ")");
+        } catch (MalformedBytesException e) {
+            // An older snapshot would load, and hide the loss.
+            throw new TransferException(
+                    gap + ", and " + e.getMessage()
+                            + ". Name the dataLogDir with the newest log, use the directories of another server, or move that snapshot away to accept the loss");
+        }
     }
 
     /** Reads the log files that can have transactions after a zxid. */

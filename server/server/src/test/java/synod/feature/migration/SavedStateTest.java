@@ -318,6 +318,32 @@ final class SavedStateTest {
                 .containsExactly(Paths.of("/live"));
     }
 
+    /** Writes an older snapshot, a newer one with a change after its name, and a log that ends before that change. */
+    private void writeSnapshotAheadOfItsLog(List<Acl> acl) throws Exception {
+        new SavedState(state(transactions().subList(0, 1)), "test").writeZooKeeper(folder, null);
+        ZooKeeperState fuzzy = state(transactions().subList(0, 2));
+        fuzzy.tree().apply(new Txn.Create(9, 1_009, Paths.of("/late"), bytes("text"), acl, 0, 2, false), new Changes());
+        new SavedState(fuzzy, "test").writeZooKeeper(folder.resolve("newer"), null);
+        Files.move(folder.resolve("newer/version-2/snapshot.2"), folder.resolve("version-2/snapshot.2"));
+        writeLog(folder.resolve("version-2/log.1"), transactions().subList(0, 3), 0);
+    }
+
+    @Test
+    void olderSnapshotDoesNotHideALostEndOfTheLog() throws Exception {
+        writeSnapshotAheadOfItsLog(UnresolvedAcls.PLACEHOLDER);
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContainingAll("snapshot.2 has changes up to zxid 0x9", "ends at 0x3", "accept the loss");
+
+        Files.delete(folder.resolve("version-2/snapshot.2"));
+        assertThat(SavedState.read(folder, null).state().zxid()).isEqualTo(3);
+    }
+
+    @Test
+    void usableSnapshotReportsALostEndOfTheLog() throws Exception {
+        writeSnapshotAheadOfItsLog(Acl.OPEN);
+        assertThat(SavedState.read(folder, null).source()).contains("WRITES MAY BE MISSING", "ends at 0x3");
+    }
+
     @Test
     void aclThatTheSnapshotLacksMustBeInTheLog() throws Exception {
         ZooKeeperState fuzzy = state(transactions().subList(0, 1));
