@@ -36,6 +36,8 @@ record RecoveryHealth(String status, Map<String, Object> details) {
             TransactionMetrics metrics = manager.metrics();
             unfinished += metrics.inDoubt() + metrics.damaged();
         }
+        // Without a scan of every resource, a count of 0 proves nothing.
+        Object count = unfinished == 0 && Collections.max(states) != State.UP ? "unknown" : unfinished;
         if (unfinished > 0) {
             // An account may list a branch that it cannot finish, and a scan does not show that.
             states.add(State.UNKNOWN);
@@ -43,6 +45,6 @@ record RecoveryHealth(String status, Map<String, Object> details) {
         State worst = Collections.max(states);
         return new RecoveryHealth(
                 worst == State.DOWN ? FAILING : worst.name(),
-                Map.of("resources", resources, "unfinishedBranches", unfinished));
+                Map.of("resources", resources, "unfinishedBranches", count));
     }
 }

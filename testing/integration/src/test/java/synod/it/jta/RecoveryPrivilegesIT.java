@@ -88,6 +88,7 @@ final class RecoveryPrivilegesIT {
             Health health = indicator.health();
             String detail = detail(context.getBean(SynodTransactions.class), "main");
             assertThat(health.getStatus()).isEqualTo(new Status("FAILING"));
+            assertThat(health.getDetails()).containsEntry("unfinishedBranches", "unknown");
             assertThat(new SimpleStatusAggregator().getAggregateStatus(Status.UP, health.getStatus()))
                     .isEqualTo(Status.UP);
             assertThat(new SimpleStatusAggregator("down", "failing", "out-of-service", "up", "unknown")
