@@ -214,20 +214,6 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         rejoin(now, out);
     }
 
-    /**
-     * Gives up a history whose state the host cannot use. This server may have acknowledged it. So, as after the loss of a disk, it keeps its
-     * epochs, and counts in no election or discovery until a leader has sent a snapshot.
-     */
-    public void discardHistory(long now, Effects<Message, Record, Transaction> out) {
-        boolean staysWithdrawn = isWithdrawn;
-        withdraw(out);
-        history.discard();
-        isStarted = true;
-        if (!staysWithdrawn) {
-            rejoin(now, out);
-        }
-    }
-
     // Events.
 
     @Override

@@ -48,14 +48,6 @@ final class ZabHistory {
         deliveredUpTo = 0;
     }
 
-    /** Makes the history unknown. The disk keeps it until a snapshot replaces it. */
-    void discard() {
-        entries.clear();
-        changes.clear();
-        base = Zxid.UNKNOWN;
-        deliveredUpTo = Zxid.UNKNOWN;
-    }
-
     private void addChange(Transaction transaction) {
         Membership members = transaction.members();
         if (members != null) {

@@ -1,9 +1,11 @@
 package synod.replica.zab;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
+import synod.tree.Txn;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Message;
@@ -49,6 +51,13 @@ final class DecodedTransactions {
     long timeMillis(long zxid) {
         OrderedTransaction known = byZxid.find(zxid);
         return known == null ? 0 : known.timeMillis();
+    }
+
+    /** Returns the change of a transaction; null if it has none here. */
+    @Nullable
+    Txn change(long zxid) {
+        OrderedTransaction known = byZxid.find(zxid);
+        return known == null ? null : known.change();
     }
 
     /** Returns a transaction that is being delivered, and forgets it. One from the journal is decoded now. */

@@ -43,7 +43,7 @@ public final class FuzzySnapshot {
         UnresolvedAcls.refuse(tree);
     }
 
-    /** Asserts that a tree has all its ACLs before a client or a learner sees it. {@link FuzzyJoin} ensures that. */
+    /** Asserts that a tree has all its ACLs before a client or a learner sees it. {@link PendingSync} ensures that. */
     static void requireAcls(Tree tree) {
         if (UnresolvedAcls.areIn(tree)) {
             throw new InvariantViolationException("a tree with an unknown ACL is about to be served");

@@ -32,7 +32,7 @@ final class ImportedState implements SnapshotStreamReader.Sink {
     @Override
     public void onZnode(StoredZnode node) throws MalformedBytesException {
         if (node.czxid() < zxid && node.aversion() == 0 && node.acl().equals(UnresolvedAcls.PLACEHOLDER)) {
-            // No later transaction can bring this ACL. Refusing it now lets this server keep its history and its vote.
+            // No later transaction can bring this ACL. Refusing it now saves the rest of the transfer.
             throw new MalformedBytesException("the znode " + Paths.text(node.path())
                     + " has an unknown ACL that is older than the leader's snapshot (ZOOKEEPER-4846)");
         }

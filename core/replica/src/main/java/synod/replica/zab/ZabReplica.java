@@ -33,6 +33,7 @@ import synod.replica.wire.quorum.SessionPackets;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.zab.Event;
 import synod.zab.Message;
@@ -113,7 +114,8 @@ public final class ZabReplica implements Node {
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
         this.matching = new HistoryMatching(core, settings.zab(), levels, stored.lineage, ports::note);
-        this.join = new FuzzyJoin(core, storage, settings.zab().initNanos(), ports::note);
+        this.join = new FuzzyJoin(core, storage);
+        join.onLoaded(stored.commands.state().tree());
         this.founding = stored.founding;
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
@@ -141,9 +143,8 @@ public final class ZabReplica implements Node {
                     from, switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
         } else if (message instanceof ElectionMessage.Vote vote && switcher.admitsVote(from, vote.tag())) {
             switcher.onVote(from, vote.notification().members());
-            if (join.admitsVote(from, vote, now)) {
-                onVote(from, vote.notification());
-            }
+            join.onVote(from, vote);
+            onVote(from, vote.notification());
         }
     }
 
@@ -335,6 +336,8 @@ public final class ZabReplica implements Node {
         /** The memory of the packets before this server serves. The core keeps their transactions until then. */
         private long initialBytes;
 
+        private @Nullable PendingSync pending;
+
         private FromLeader(NodeId leader) {
             this.leader = leader;
         }
@@ -358,7 +361,7 @@ public final class ZabReplica implements Node {
                         long zxid = proposal.transaction().zxid();
                         ports.proposalMeter().onReceived(zxid, decoded.timeMillis(zxid));
                     }
-                    step(new Event.Received(leader, message));
+                    pass(message, current);
                     if (message.kind() == Message.Kind.SNAP && stream == current) {
                         storage.beginReceiving(packet.zxid(), matching.offered());
                     }
@@ -372,6 +375,20 @@ public final class ZabReplica implements Node {
             return stream == current;
         }
 
+        private void pass(Message message, LeaderStream current) throws MalformedBytesException {
+            PendingSync sync = pending;
+            if (sync == null) {
+                step(new Event.Received(leader, message));
+                return;
+            }
+            List<Message> due =
+                    sync.take(message, initialBytes > settings.memory().replayBytes());
+            pending = sync.isComplete() ? null : sync;
+            for (int i = 0; i < due.size() && stream == current; i++) {
+                step(new Event.Received(leader, due.get(i)));
+            }
+        }
+
         @Override
         public void onStateBytes(Bytes piece) {
             storage.receive(piece);
@@ -380,6 +397,11 @@ public final class ZabReplica implements Node {
         @Override
         public void onState(ZooKeeperCommands arrived) {
             received = arrived;
+            if (UnresolvedAcls.areIn(arrived.state().tree())) {
+                pending = new PendingSync(arrived.state().tree(), decoded, ports::note);
+                // The disk gets the leader's bytes, whose unknown ACLs older releases refuse.
+                storage.want();
+            }
         }
     }
 
@@ -393,16 +415,8 @@ public final class ZabReplica implements Node {
     private void stepCore(Event event) {
         if (!switcher.hasLeft()) {
             storage.confirmRestored();
-            // The first step sends a vote, which must not offer an incomplete state from the disk.
-            completeState();
             core.step(now, event, effects);
-            completeState();
-        }
-    }
-
-    private void completeState() {
-        if (!join.complete(tree(), now)) {
-            core.discardHistory(now, effects);
+            join.afterStep();
         }
     }
 

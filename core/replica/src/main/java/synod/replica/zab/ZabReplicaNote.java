@@ -78,14 +78,14 @@ public sealed interface ZabReplicaNote extends Note {
         }
     }
 
-    /** The state from a leader of Apache ZooKeeper lacks an ACL. This server continues as after {@link DataLost}. */
-    record IncompleteState(String problem) implements ZabReplicaNote {
+    /** The snapshot from a leader of Apache ZooKeeper lacks an ACL at NEWLEADER. */
+    record IncompleteState(String path) implements ZabReplicaNote {
         @Override
         public LogLine logLine() {
-            return LogLine.error(
-                            "the data from Apache ZooKeeper is incomplete: {}. This server asks for a new snapshot, and does not vote before."
-                                    + " If getAcl fails for that znode on the leader too (ZOOKEEPER-4846), let a server lead on which it works, or delete the znode",
-                            problem)
+            return LogLine.warn(
+                            "the leader's snapshot lacks the ACL of {}, so this server waits for its transaction. If this repeats, and getAcl"
+                                    + " fails for that znode on the leader (ZOOKEEPER-4846), let a server lead on which it works, or delete the znode",
+                            path)
                     .limited();
         }
     }

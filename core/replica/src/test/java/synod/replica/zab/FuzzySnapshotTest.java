@@ -2,6 +2,7 @@ package synod.replica.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.service.zookeeper.tree.UnresolvedAcls.PLACEHOLDER;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -19,6 +20,7 @@ import synod.journal.MemoryDisk;
 import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.NodeStorage;
@@ -28,6 +30,7 @@ import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.QuorumMessageCodec;
 import synod.replica.wire.quorum.ServerTag;
+import synod.replica.wire.quorum.SnapshotStreamReader;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
@@ -185,7 +188,7 @@ final class FuzzySnapshotTest {
     }
 
     private List<Acl> acl() {
-        return Objects.requireNonNull(replica.tree().rows().find(PATH)).acl();
+        return aclIn(replica.tree());
     }
 
     @ParameterizedTest
@@ -199,49 +202,83 @@ final class FuzzySnapshotTest {
         if (!isAfter) {
             receiveNewLeader();
         }
+        flush();
         assertThat(replica.isServing()).isFalse();
         receive(new Message.UpToDate(connection));
         assertThat(replica.isServing()).isTrue();
         assertThat(acl()).isEqualTo(SECRET);
     }
 
+    /** The leader has a dangling ACL, or fails before it has committed the missing one. */
     @ParameterizedTest
-    @ValueSource(strings = {"UPTODATE", "disconnect", "restart"})
-    void serverWaitsForAnotherSnapshotInsteadOfServingAnOlderAcl(String end) {
-        receiveSnapshot(create(ZXID + 1, Acl.OPEN), setAcl(ZXID + 3, SECRET, 2));
-        commit(create(ZXID + 1, Acl.OPEN));
-        commit(setAcl(ZXID + 2, Acl.READ_ONLY, 1));
-        receiveNewLeader();
-        switch (end) {
-            case "UPTODATE" -> {
-                receive(new Message.UpToDate(connection));
-                elect(3);
-                assertThat(calls).containsOnlyOnce("connect");
-            }
-            case "disconnect" -> replica.onDisconnected(connection);
-            default -> restart();
-        }
-        assertThat(replica.isServing()).isFalse();
-        assertThat(votes.get(votes.size() - 1).zxid()).isEqualTo(Zxid.UNKNOWN);
+    @ValueSource(booleans = {false, true})
+    void serverKeepsItsHistoryAndItsVoteUntilAllAclsAreCommitted(boolean isProposed) {
+        join(2, new Tree(), plain(ZXID + 1, "/kept"));
+        replica.onDisconnected(connection);
+        calls.clear();
 
-        Tree healthy = new Tree();
-        healthy.apply(create(ZXID, SECRET), new Changes());
-        join(2, healthy);
+        Txn last = setAcl(ZXID + 4, SECRET, 2);
+        receiveSnapshot(create(ZXID + 2, Acl.OPEN), last);
+        receiveNewLeader();
+        List.of(plain(ZXID + 1, "/kept"), create(ZXID + 2, Acl.OPEN), setAcl(ZXID + 3, Acl.READ_ONLY, 1))
+                .forEach(this::commit);
+        if (isProposed) {
+            receive(new Message.Proposal(connection, logged(last)));
+        }
+        assertThat(calls).contains("beginReceivedSnapshot").doesNotContain("disconnect");
+        replica.onDisconnected(connection);
+        flush();
+
+        assertThat(votes.get(votes.size() - 1).zxid()).isEqualTo(ZXID + 1);
+        assertThat(calls).doesNotContain("commitSnapshot");
+        assertThat(replica.tree().rows().find(Paths.of("/kept"))).isNotNull();
+    }
+
+    @Test
+    void waitForAnAclHasAMemoryLimit() {
+        receiveSnapshot(create(ZXID - 1, Acl.OPEN), setAcl(ZXID, SECRET, 1));
+        receiveNewLeader();
+        for (long n = 1; !calls.contains("disconnect"); n++) {
+            assertThat(n).isLessThan(SETTINGS.memory().replayBytes() / 10);
+            commit(plain(ZXID + n, "/n" + n));
+        }
+        assertThat(calls).doesNotContain("commitSnapshot");
+    }
+
+    @Test
+    void observerTakesTheAclFromAnInform() {
+        receiveSnapshot(create(ZXID + 1, SECRET));
+        receiveNewLeader();
+        receive(new Message.Inform(connection, logged(create(ZXID + 1, SECRET)), null));
+        flush();
+        receive(new Message.UpToDate(connection));
         assertThat(acl()).isEqualTo(SECRET);
     }
 
-    private void restart(Transaction... log) {
+    /** Returns a state as it is loaded from a leader's snapshot with these transactions. */
+    private static ZooKeeperState stored(Txn... contained) throws MalformedBytesException {
+        Tree tree = new Tree();
+        List.of(contained).forEach(txn -> tree.apply(txn, new Changes()));
+        ImportedState loaded = new ImportedState(ZXID);
+        new SnapshotStreamReader(loaded, 1 << 20)
+                .accept(new SnapshotStreamWriter(new Sessions(Sessions.ZOOKEEPER_SECRET), tree, false).next(1 << 20));
+        return loaded.finish().state();
+    }
+
+    private static List<Acl> aclIn(Tree tree) {
+        return Objects.requireNonNull(tree.rows().find(PATH)).acl();
+    }
+
+    private void restart(ZooKeeperState state, Transaction... log) {
         MemoryDisk disk = new MemoryDisk();
-        new ZabData(replica.front().state(), List.of(log), 1, 1).write(disk, disk, JournalSettings.tiny());
+        new ZabData(state, List.of(log), 1, 1).write(disk, disk, JournalSettings.tiny());
         replica = start(disk);
         replica.onTick(0);
     }
 
     @Test
-    void restartKeepsAHistoryThatHasTheAcl() {
-        receiveSnapshot(create(ZXID + 1, SECRET));
-        receiveNewLeader();
-        restart(logged(create(ZXID + 1, SECRET)));
+    void restartKeepsAHistoryThatHasTheAcl() throws Exception {
+        restart(stored(create(ZXID + 1, PLACEHOLDER)), logged(create(ZXID + 1, SECRET)));
         assertThat(votes).extracting(ElectionVote::zxid).containsOnly(ZXID + 1);
         assertThat(acl()).isEqualTo(SECRET);
     }
@@ -294,24 +331,23 @@ final class FuzzySnapshotTest {
         Tree tree = withMissedWrite();
         new TransactionReplay(tree).apply(plain(ZXID + 1, newer), new Changes());
         join(3, tree);
-        restart();
+        restart(replica.front().state());
         assertUsage(count);
     }
 
     @Test
     void logResolvesOnlyWithTheTransactionThatTheSnapshotContains() throws Exception {
         Txn last = setAcl(ZXID + 5, SECRET, 1);
-        receiveSnapshot(create(ZXID + 4, Acl.OPEN), last);
-        receiveNewLeader();
+        Tree tree = stored(create(ZXID + 4, Acl.OPEN), setAcl(ZXID + 5, PLACEHOLDER, 1))
+                .tree();
         List<Transaction> older = List.of(
                 logged(create(ZXID + 1, Acl.OPEN)),
                 logged(setAcl(ZXID + 2, Acl.OPEN, 1)),
                 logged(create(ZXID + 4, Acl.OPEN)));
-        assertThatThrownBy(() -> FuzzySnapshot.resolveAcls(replica.tree(), older))
-                .hasMessageContaining("/lock");
-        FuzzySnapshot.resolveAcls(replica.tree(), List.of(logged(last), logged(setAcl(ZXID + 6, Acl.OPEN, 2))));
-        assertThat(acl()).isEqualTo(SECRET);
-        assertThat(replica.tree().lastZxid()).isEqualTo(ZXID);
+        assertThatThrownBy(() -> FuzzySnapshot.resolveAcls(tree, older)).hasMessageContaining("/lock");
+        FuzzySnapshot.resolveAcls(tree, List.of(logged(last), logged(setAcl(ZXID + 6, Acl.OPEN, 2))));
+        assertThat(aclIn(tree)).isEqualTo(SECRET);
+        assertThat(tree.lastZxid()).isEqualTo(ZXID);
     }
 
     @Test
@@ -329,13 +365,11 @@ final class FuzzySnapshotTest {
     @Test
     void exportAppliesOnlyWhatTheSnapshotProvesCommittedAndHasAllAcls() throws Exception {
         Txn last = setAcl(ZXID + 2, SECRET, 1);
-        receiveSnapshot(create(ZXID + 1, Acl.OPEN), last);
-        receiveNewLeader();
-        ZooKeeperState state = replica.front().state();
+        ZooKeeperState state = stored(create(ZXID + 1, Acl.OPEN), setAcl(ZXID + 2, PLACEHOLDER, 1));
         assertThat(FuzzySnapshot.settle(
                         new ZooKeeperCommands(state), List.of(logged(create(ZXID + 1, Acl.OPEN)), logged(last))))
                 .containsExactly(logged(last));
         assertThat(state.zxid()).isEqualTo(ZXID + 1);
-        assertThat(acl()).isEqualTo(SECRET);
+        assertThat(aclIn(state.tree())).isEqualTo(SECRET);
     }
 }

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.replica.Node;
-import synod.service.zookeeper.tree.UnresolvedAcls;
 
 /**
  * Runs long reads of the replica in slices, so that the event loop keeps serving clients. All reads together get at most one
@@ -48,10 +47,10 @@ public final class SlicedWork {
         this.node = node;
     }
 
-    /** Returns the replica, unless it is loading or still lacks ACLs of a fuzzy snapshot. */
+    /** Returns the replica. */
     public Node node() {
         Node present = node.get();
-        if (present == null || UnresolvedAcls.areIn(present.tree())) {
+        if (present == null) {
             throw ApiException.loading();
         }
         return present;

@@ -65,14 +65,20 @@ public final class UnresolvedAcls {
      * @throws MalformedBytesException if a placeholder is left; the message names its znode
      */
     public static void refuse(Tree tree) throws MalformedBytesException {
+        if (areIn(tree)) {
+            throw new MalformedBytesException("the znode " + firstIn(tree)
+                    + " has an unknown ACL, which is neither in the snapshot nor in the transactions after it");
+        }
+    }
+
+    /** Returns the path of the first znode with the placeholder, for a message; empty if there is none. */
+    public static String firstIn(Tree tree) {
         Znode node = new Znode();
-        for (Bytes path = Paths.ROOT;
-                path != null && areIn(tree);
-                path = tree.rows().next(path, true)) {
+        for (Bytes path = Paths.ROOT; path != null; path = tree.rows().next(path, true)) {
             if (find(tree, path, node)) {
-                throw new MalformedBytesException("the znode " + Znode.text(path)
-                        + " has an unknown ACL, which is neither in the snapshot nor in the transactions after it");
+                return Znode.text(path);
             }
         }
+        return "";
     }
 }
