@@ -357,7 +357,11 @@ public final class MigrateVerb {
                                             + ". Their clients reconnect twice, and get those of ZooKeeper. A session without a client must expire.");
                 }
             }
-            servers.awaitAll(report -> report.servesWith(to), "migration_switch", request);
+            servers.awaitAll(
+                    report -> report.servesWith(to),
+                    leader -> leader.requireQuotaAlignment(all),
+                    "migration_switch",
+                    request);
             out().println(
                             to.equals(ZAB)
                                     ? "All servers use ZAB. To return to Apache ZooKeeper, on each machine: synod migrate takeover --back"
@@ -394,7 +398,7 @@ public final class MigrateVerb {
                     throw new AdminException(AdminException.FAILED, "nothing was changed");
                 }
             }
-            servers.awaitAll(report -> report.fields().flag("is_finished"), "migration_finish", Map.of());
+            servers.awaitAll(report -> report.fields().flag("is_finished"), leader -> {}, "migration_finish", Map.of());
             out().println("The migration is finished. If you have added synod.protocol=zab to any file, remove it.");
         });
     }

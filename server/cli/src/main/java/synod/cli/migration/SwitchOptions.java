@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -177,7 +178,7 @@ final class SwitchOptions {
      *
      * @param command is repeated for a leader or a local server that does not pass, because a request ends with its leadership
      */
-    void awaitAll(Predicate<Report> isDone, String command, Map<String, String> arguments)
+    void awaitAll(Predicate<Report> isDone, Consumer<Report> checkLeader, String command, Map<String, String> arguments)
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<String> open = new ArrayList<>(addresses());
@@ -195,6 +196,9 @@ final class SwitchOptions {
                     if (isDone.test(report)) {
                         open.remove(address);
                     } else if (report.takesRequest()) {
+                        if (report.isLeader()) {
+                            checkLeader.accept(report);
+                        }
                         report.run(command, arguments);
                     }
                 } catch (AdminException e) {
