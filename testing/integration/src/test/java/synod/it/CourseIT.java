@@ -44,6 +44,7 @@ final class CourseIT {
         List<String> commands = new ArrayList<>(found(IN_TABLE, ROOT.resolve("README.md")));
         commands.addAll(found(IN_TABLE, COURSE));
         commands.addAll(found(IN_BLOCK, COURSE));
+        commands.addAll(found(IN_TABLE, COURSE.resolveSibling("zh-cn.md")));
         try (Stream<Path> files = Files.list(ROOT.resolve("docs/protocols"))) {
             for (Path lesson : files.filter(file -> file.toString().endsWith(".md"))
                     .sorted()
