@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A challenge, a tour or a start for free play. Its file is a scenario of the lab with further lines, which {@code
- * docs/learn/playground.md} describes.
+ * docs/internals/scenarios.md} describes.
  *
  * @param name the name in links
  * @param kind {@code challenge}, {@code tour} or {@code free}

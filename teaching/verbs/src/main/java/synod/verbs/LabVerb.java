@@ -38,8 +38,8 @@ import synod.lab.trace.Trace;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "docs/learn/lab.md describes the format of a scenario, so that you can write",
-            "your own.",
+            "docs/internals/scenarios.md describes the format of a scenario, so that you",
+            "can write your own.",
             "",
             "Exit code 0 if all results are as the scenario expects, 1 if not, 2 if the",
             "scenario cannot be played.",

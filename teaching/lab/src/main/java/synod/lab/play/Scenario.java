@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parsed scenario: a header with the protocol and the processes, and the actions. {@code docs/learn/lab.md} describes the format.
+ * Parsed scenario: a header with the protocol and the processes, and the actions. {@code docs/internals/scenarios.md} describes the format.
  *
  * @param title the title, in one line
  * @param protocol the protocol
