@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the links between the pages of the documentation, and the form of the decision records. */
 class DocumentationTest {
     private static final Path ROOT = Path.of("../..");
+    private static final Path CONTENTS = ROOT.resolve("docs/README.md");
     private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
     private static final Path UPGRADE = ROOT.resolve("docs/operate/upgrade.md");
     private static final Path EARLIER_BUILDS = ROOT.resolve("docs/operate/earlier-builds.md");
@@ -77,7 +78,7 @@ class DocumentationTest {
         return HEADING.matcher(Files.readString(page))
                 .results()
                 .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
-                .map(heading -> heading.replaceAll("[^\\w -]", "").replace(' ', '-'))
+                .map(heading -> heading.replaceAll("(?U)[^\\w -]", "").replace(' ', '-'))
                 .toList();
     }
 
@@ -112,14 +113,15 @@ class DocumentationTest {
     }
 
     @Test
-    void readmeLinksToEveryPageOrItsIndex() throws IOException {
-        List<Path> linked = new ArrayList<>(links(ROOT.resolve("README.md")));
-        linked.add(EARLIER_BUILDS);
+    void contentsLinkToEveryPageOrItsIndex() throws IOException {
+        assertThat(links(ROOT.resolve("README.md"))).contains(CONTENTS);
+        List<Path> linked = new ArrayList<>(links(CONTENTS));
+        linked.addAll(List.of(CONTENTS, EARLIER_BUILDS));
         for (Path page : markdown(ROOT.resolve("docs"), Integer.MAX_VALUE)) {
             Path index = page.resolveSibling("README.md");
             assertThat(linked.contains(page)
                             || (linked.contains(index) && links(index).contains(page)))
-                    .as("a link to %s", page)
+                    .as("a link to %s in %s", page, CONTENTS)
                     .isTrue();
         }
     }

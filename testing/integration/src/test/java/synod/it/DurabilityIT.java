@@ -37,7 +37,7 @@ public class DurabilityIT {
 
     @Test
     void killOfAllLosesNothingAndOnlyANewBootWarns() throws Exception {
-        Matcher documented = WARNING.matcher(Files.readString(Path.of("../../docs/begin/guarantees.md")));
+        Matcher documented = WARNING.matcher(Files.readString(Path.of("../../docs/reference/durability.md")));
         assertThat(documented.find()).isTrue();
         try (Cluster cluster =
                 Cluster.start(new Shape(Product.FAULTY, 3), 1_000, List.of("synod.durability=replicas"))) {

@@ -35,11 +35,14 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     private static final Row WRITES = more("writes per second, 256 at a time", SPEED, "set rate");
     private static final Row READS = more("reads per second, 256 at a time", SPEED, "get rate");
     private static final Row ONE_WRITE = less("time of a single write, ms", SPEED, "one p50");
+    private static final Row ONE_WRITE_P99 = less("99th percentile of a single write, ms", SPEED, "one p99");
     private static final Row KILLED = own("failover if the leader is killed, s", FAULTS, "kill");
     private static final Row FROZEN = own("failover if the leader freezes for 13 s, s", FAULTS, "paused-leader");
     private static final Row SMALL = more("znodes of 100 bytes in 256 MiB", CAPACITY, "small");
     private static final Row LARGE = more("znodes of 20,000 bytes in 256 MiB", CAPACITY, "large");
-    private static final List<Row> HEADLINES = List.of(WRITES, READS, ONE_WRITE, KILLED, FROZEN, SMALL, LARGE);
+    private static final List<Row> HEADLINES = List.of(WRITES, READS, ONE_WRITE, ONE_WRITE_P99, KILLED, FROZEN);
+    private static final List<Row> CHART_ROWS =
+            List.of(WRITES, READS, ONE_WRITE, ONE_WRITE_P99, KILLED, FROZEN, SMALL, LARGE);
 
     private static final List<Row> SPEED_ROWS = List.of(
             WRITES,
@@ -48,7 +51,7 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
             READS,
             more("requests per second of 1,000 clients, 10 % writes", SPEED, "crowd rate"),
             ONE_WRITE,
-            less("99th percentile of a single write, ms", SPEED, "one p99"));
+            ONE_WRITE_P99);
 
     private static final List<Row> RECOVERY_ROWS = List.of(
             KILLED,
@@ -63,31 +66,14 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
             less("peak resident memory, MiB", IDLE, "peak resident memory"),
             less("processor time when idle, % of a core", IDLE, "idle"));
 
-    private static final List<Row> EVERYDAY_HEADLINES = List.of(
-            cpu(EVERYDAY, EverydayLoad.FIRST),
-            cpu(EVERYDAY, EverydayLoad.FOURTH),
-            cpu(EVERYDAY, EverydayLoad.IDLE),
-            memory(EVERYDAY, EverydayLoad.FOURTH),
-            p99(EVERYDAY, EverydayLoad.FIRST),
-            p99(EVERYDAY, EverydayLoad.FOURTH));
-
-    private static final List<Row> QUOTA_HEADLINES =
-            List.of(cpu(QUOTA, EverydayLoad.FIRST), memory(QUOTA, EverydayLoad.FIRST), p99(QUOTA, EverydayLoad.FIRST));
-
     private static final List<Gauge> GAUGES =
             List.of(Gauge.SLOWEST_WRITE, Gauge.DISCONNECTS, Gauge.EXPIRED, Gauge.ELECTIONS, Gauge.LOCK_FREE);
 
     /** Returns the text for each pair of marks in the README. */
     Map<String, String> readme() {
-        StringBuilder text = head("Servers and clients share one machine", Samples.ZOOKEEPER, Samples.SYNOD);
+        StringBuilder text = head("Three servers and their clients on one machine", Samples.ZOOKEEPER, Samples.SYNOD);
         HEADLINES.forEach(row -> comparison(text, row.label, headline(row)));
-        return Map.of(
-                "headlines",
-                signed(text.toString()),
-                EVERYDAY.id(),
-                signed(table("Everyday load: 60 clients, 500 requests/s, 10 % writes", EVERYDAY_HEADLINES)),
-                QUOTA.id(),
-                table("The same with half a core per server, at commit " + origin.commit(), QUOTA_HEADLINES));
+        return Map.of("headlines", signed(text.toString()));
     }
 
     /** Returns true if this run replaces a block. Blocks with one origin change together, so that none names a wrong commit. */
@@ -129,10 +115,10 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
         return blocks;
     }
 
-    /** Draws the rows of the README. They differ by orders of magnitude, so each has its own scale. */
+    /** Draws the main results. They differ by orders of magnitude, so each has its own scale. */
     String chart() {
         List<BarChart.Group> groups = new ArrayList<>();
-        for (Row row : HEADLINES) {
+        for (Row row : CHART_ROWS) {
             Pair pair = headline(row);
             if (pair.rounds() > 0) {
                 double most = Math.max(Pair.median(pair.reference()), Pair.median(pair.own()));
@@ -169,8 +155,16 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
 
     private String table(String title, List<Row> rows) {
         StringBuilder text = head(title, Samples.ZOOKEEPER, Samples.SYNOD);
-        rows.forEach(row -> comparison(text, row.label, pair(row)));
+        shown(rows).forEach(row -> comparison(text, row.label, pair(row)));
         return text.toString();
+    }
+
+    /** A single round may be noise, so it supports no claim for Synod. A loss stays, because leaving it out would flatter. */
+    private List<Row> shown(List<Row> rows) {
+        return rows.stream()
+                .filter(row ->
+                        origin.isQuick() || pair(row).rounds() != 1 || pair(row).isBehind())
+                .toList();
     }
 
     /** A baseline has the last column, and no part in the ratio. */
@@ -186,7 +180,7 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
                 .toList();
         titles.addAll(baselines);
         StringBuilder text = head(List.of(title), titles);
-        for (Row row : rows) {
+        for (Row row : shown(rows)) {
             List<String> cells = new ArrayList<>(cells(row.label, pair(row), markedRatio(pair(row))));
             baselines.forEach(each -> cells.add(Pair.cell(of(section).values(row.key, each))));
             line(text, cells);

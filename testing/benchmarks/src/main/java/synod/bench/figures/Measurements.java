@@ -137,7 +137,7 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
         return condition + " " + gauge.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Only the rows of the README have more than one round, because a count hardly varies. */
+    /** Only the rows of the chart have more than one round, because a count hardly varies. */
     private Samples capacity(int round) throws IOException, InterruptedException {
         List<CapacityBench.Row> rows =
                 CapacityBench.Row.named(round == 1 ? List.of("small", "medium", "large") : List.of("small", "large"));

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** A group of figures with one method, in the order of a run. Those of the README come first. */
+/** A group of figures with one method, in the order of a run. Those of the README and the chart come first. */
 enum Section {
     SPEED(FigureTables.README_ROUNDS, 125),
     FAULTS(FigureTables.README_ROUNDS, 95),

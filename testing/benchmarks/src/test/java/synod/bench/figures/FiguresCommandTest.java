@@ -22,9 +22,7 @@ import synod.bench.system.Contender;
 final class FiguresCommandTest {
     private static final RunOrigin ORIGIN = new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", false);
     private static final String END = "<!-- bench figures end -->\n";
-    private static final String README =
-            "Before.\n<!-- bench figures: headlines -->\nstale\n" + END + "<!-- bench figures: everyday -->\nstale\n"
-                    + END + "<!-- bench figures: quota -->\nstale\n" + END + "After.\n";
+    private static final String README = "Before.\n<!-- bench figures: headlines -->\nstale\n" + END + "After.\n";
 
     @TempDir
     Path home;
@@ -55,26 +53,26 @@ final class FiguresCommandTest {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    private void saveCapacity(RunOrigin origin, int rounds) throws IOException {
+    private void saveSpeed(RunOrigin origin, int rounds) throws IOException {
         SavedRun saved = SavedRun.begin(home.resolve("target/figures"), origin);
         for (int round = 1; round <= rounds; round++) {
             Samples samples = new Samples();
-            samples.add("small", Samples.ZOOKEEPER, 1_000 * round);
-            samples.add("small", Samples.SYNOD, 6_000);
-            samples.add("large", Samples.ZOOKEEPER, 400);
-            samples.add("large", Samples.SYNOD, 300);
-            saved.save(new Step(Section.CAPACITY, round), samples);
+            samples.add("set rate", Samples.ZOOKEEPER, 1_000 * round);
+            samples.add("set rate", Samples.SYNOD, 6_000);
+            samples.add("one p99", Samples.ZOOKEEPER, 300);
+            samples.add("one p99", Samples.SYNOD, 600);
+            saved.save(new Step(Section.SPEED, round), samples);
         }
     }
 
     @Test
     void writesSavedRoundsBetweenTheMarksAndALossIsNoFailure() throws IOException {
-        saveCapacity(ORIGIN, 5);
-        assertThat(run("--write-only", "capacity")).as(said()).isZero();
+        saveSpeed(ORIGIN, 5);
+        assertThat(run("--write-only", "speed")).as(said()).isZero();
 
         String[] expected = {
-            "| znodes of 100 bytes in 256 MiB | 3,000 (1,000 to 5,000) | 6,000 | 2.00 | 5 |\n",
-            "| znodes of 20,000 bytes in 256 MiB | 400 | 300 | **0.75, behind** | 5 |\n",
+            "| writes per second, 256 at a time | 3,000 (1,000 to 5,000) | 6,000 | 2.00 | 5 |\n",
+            "| 99th percentile of a single write, ms | 300 | 600 | **2.00, behind** | 5 |\n",
             "commit 0123456789ab of Synod and ZooKeeper 3.10.0",
             "2 x Abacus"
         };
@@ -84,7 +82,7 @@ final class FiguresCommandTest {
         assertThat(keptBlocks(FigurePages.PAGE)).containsExactly("everyday", "quota", "idle");
         assertThat(home.resolve(FigurePages.CHART)).content().contains("ZooKeeper 3,000", "Synod 6,000");
 
-        assertThat(run("--write-only", "capacity")).isZero();
+        assertThat(run("--write-only", "speed")).isZero();
         assertThat(home.resolve(FigurePages.README)).hasContent(readme);
     }
 
@@ -109,11 +107,10 @@ final class FiguresCommandTest {
         assertThat(run("--write-only", "everyday")).as(said()).isZero();
 
         String row = "| idle: CPU per server, % of a core | 2 | 3 | **1.50, behind** | 2 |";
-        assertThat(home.resolve(FigurePages.README)).content().contains(row + "\n", ORIGIN.sentences());
         assertThat(home.resolve(FigurePages.PAGE))
                 .content()
                 .contains("| Rounds | Synod at abc |\n", row + " 7 |\n", ORIGIN.sentences());
-        assertThat(keptBlocks(FigurePages.README)).containsExactly("headlines", "quota");
+        assertThat(home.resolve(FigurePages.README)).hasContent(README);
         assertThat(keptBlocks(FigurePages.PAGE)).contains("origin", "speed", "quota", "idle");
         assertThat(home.resolve(FigurePages.CHART)).doesNotExist();
     }
@@ -127,19 +124,29 @@ final class FiguresCommandTest {
 
     @Test
     void missingRoundFailsAndKeepsItsRowsOutOfTheReadme() throws IOException {
-        saveCapacity(ORIGIN, 4);
-        assertThat(run("--write-only", "capacity", "idle")).isEqualTo(1);
-        assertThat(said()).contains("no result of capacity-5, idle-1;");
+        saveSpeed(ORIGIN, 4);
+        assertThat(run("--write-only", "speed", "idle")).isEqualTo(1);
+        assertThat(said()).contains("no result of speed-5, idle-1;");
         assertThat(home.resolve(FigurePages.README))
                 .content()
-                .contains("| znodes of 100 bytes in 256 MiB | not measured | not measured | | 0 |");
+                .contains("| writes per second, 256 at a time | not measured | not measured | | 0 |");
         assertThat(home.resolve(FigurePages.PAGE)).content().contains("| 2,500 (1,000 to 4,000) | 6,000 | 2.40 | 4 |");
     }
 
     @Test
+    void singleRoundShowsOnlyALoss() throws IOException {
+        saveSpeed(ORIGIN, 1);
+        assertThat(run("--write-only", "speed")).isEqualTo(1);
+        assertThat(home.resolve(FigurePages.PAGE))
+                .content()
+                .contains("| 300 | 600 | **2.00, behind** | 1 |")
+                .doesNotContain("6,000");
+    }
+
+    @Test
     void trialLeavesTheDocumentationAlone() throws IOException {
-        saveCapacity(new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", true), 1);
-        assertThat(run("--write-only", "capacity")).isZero();
+        saveSpeed(new RunOrigin("0123456789ab", "3.10.0", "2 x Abacus", "Java 17", true), 1);
+        assertThat(run("--write-only", "speed")).isZero();
         assertThat(home.resolve(FigurePages.README)).hasContent(README);
         assertThat(home.resolve(FigurePages.CHART)).doesNotExist();
         assertThat(home.resolve("target/figures/README.md")).content().contains("--quick", "6,000");
@@ -148,7 +155,7 @@ final class FiguresCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"<!-- bench figures: speed -->\n", "<!-- bench figures: sizes -->\n", END})
     void missingMarkChangesNoFile(String mark) throws IOException {
-        saveCapacity(ORIGIN, 5);
+        saveSpeed(ORIGIN, 5);
         Path page = home.resolve(FigurePages.PAGE);
         String damaged = Files.readString(page).replaceFirst(mark, "");
         Files.writeString(page, damaged);
@@ -160,10 +167,10 @@ final class FiguresCommandTest {
 
     @Test
     void namesADamagedFile() throws IOException {
-        saveCapacity(ORIGIN, 1);
-        Files.writeString(home.resolve("target/figures/capacity-1.tsv"), "small\tSynod\tmany\n");
+        saveSpeed(ORIGIN, 1);
+        Files.writeString(home.resolve("target/figures/speed-1.tsv"), "small\tSynod\tmany\n");
         assertThat(run("--write-only")).isEqualTo(1);
-        assertThat(said()).contains("capacity-1.tsv is damaged");
+        assertThat(said()).contains("speed-1.tsv is damaged");
     }
 
     @Test

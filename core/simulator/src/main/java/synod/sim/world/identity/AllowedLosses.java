@@ -11,7 +11,7 @@ import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.paxos.Ballot;
 
-/** Decides for a single write whether {@code docs/begin/guarantees.md} allows its loss, and why. */
+/** Decides for a single write whether {@code docs/reference/consistency.md} allows its loss, and why. */
 final class AllowedLosses {
     enum Reason {
         /** A disk was restored from a snapshot that is older than the write, and the write's leader was elected before that restore. */
