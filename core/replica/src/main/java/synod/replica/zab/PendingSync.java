@@ -14,8 +14,8 @@ import synod.zab.Message;
  * Holds NEWLEADER back until committed transactions have brought every ACL that a fuzzy snapshot lacks. NEWLEADER replaces the history of
  * this server, which must keep its old one, and with it its vote, if the leader fails first or lacks the ACL itself.
  *
- * <p>Apache's {@code LearnerHandler} sends those transactions before NEWLEADER since 3.6 (ZOOKEEPER-3104). 3.5 sends them after it, without
- * waiting for the answer. If they never come, {@code initLimit} ends the connection.
+ * <p>Apache's {@code LearnerHandler} sends those transactions before NEWLEADER since 3.5.5 (ZOOKEEPER-3104). Earlier releases send them
+ * after it, without waiting for the answer. If they never come, {@code initLimit} ends the connection.
  */
 final class PendingSync {
     private final Tree tree;
