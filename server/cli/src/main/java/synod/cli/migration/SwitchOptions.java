@@ -92,9 +92,11 @@ final class SwitchOptions {
             }
         }
 
-        /** Refuses a leader that would not align the quota usage that a newer server may have recounted. It lacks the field. */
+        /** Refuses a ZAB leader that would not align the quota usage that a newer server may have recounted. It lacks the field. */
         void requireQuotaAlignment(List<Report> all) {
-            if (!fields.has("has_quotas") && all.stream().anyMatch(report -> report.fields.flag("has_quotas"))) {
+            if (fields.is("protocol", "zab")
+                    && !fields.has("has_quotas")
+                    && all.stream().anyMatch(report -> report.fields.flag("has_quotas"))) {
                 throw new AdminException(
                         AdminException.FAILED,
                         "no switch: quota usage may differ between the servers, and the release of"
