@@ -1,11 +1,13 @@
 package synod.replica.zab;
 
 import java.util.List;
+import java.util.function.Predicate;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.QuotaRecount;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.UnresolvedAcls;
@@ -17,8 +19,27 @@ import synod.zab.Transaction;
 public final class FuzzySnapshot {
     private FuzzySnapshot() {}
 
+    /**
+     * Completes a snapshot file for a voter that continues its history.
+     *
+     * <p>The log may remove an ACL that ZooKeeper has lost (ZOOKEEPER-4846) instead of bringing it. Only then is the log applied, up to that
+     * transaction. If it was not committed, the leader replaces the state, as it does for such a snapshot of ZooKeeper's own.
+     *
+     * @return the rest of the log
+     * @throws MalformedBytesException if a znode keeps an unknown ACL
+     */
+    public static List<Transaction> complete(ZooKeeperState snapshot, List<Transaction> log)
+            throws MalformedBytesException {
+        Tree tree = snapshot.tree();
+        recountQuotas(tree, log);
+        takeAcls(tree, log);
+        List<Transaction> rest = applyWhile(new ZooKeeperCommands(snapshot), log, next -> UnresolvedAcls.areIn(tree));
+        UnresolvedAcls.refuse(tree);
+        return rest;
+    }
+
     /** Corrects the quota usage that may have changed while ZooKeeper wrote a snapshot file. */
-    public static void recountQuotas(Tree tree, List<Transaction> log) throws MalformedBytesException {
+    private static void recountQuotas(Tree tree, List<Transaction> log) throws MalformedBytesException {
         QuotaRecount recount = new QuotaRecount(tree);
         recount.newer();
         for (int i = 0; i < log.size() && !recount.isComplete(); i++) {
@@ -31,7 +52,12 @@ public final class FuzzySnapshot {
      *
      * @throws MalformedBytesException if the log lacks one
      */
-    public static void resolveAcls(Tree tree, List<Transaction> log) throws MalformedBytesException {
+    static void resolveAcls(Tree tree, List<Transaction> log) throws MalformedBytesException {
+        takeAcls(tree, log);
+        UnresolvedAcls.refuse(tree);
+    }
+
+    private static void takeAcls(Tree tree, List<Transaction> log) throws MalformedBytesException {
         for (Transaction transaction : log) {
             if (UnresolvedAcls.areIn(tree) && ZabTransactions.switchIn(transaction) == null) {
                 Txn change = TransactionCodec.decode(transaction.data()).change();
@@ -40,7 +66,6 @@ public final class FuzzySnapshot {
                 }
             }
         }
-        UnresolvedAcls.refuse(tree);
     }
 
     /** Asserts that a tree has all its ACLs before a client or a learner sees it. {@link PendingSync} ensures that. */
@@ -59,13 +84,19 @@ public final class FuzzySnapshot {
      */
     static List<Transaction> settle(ZooKeeperCommands snapshot, List<Transaction> log) throws MalformedBytesException {
         Tree tree = snapshot.state().tree();
-        OrderedTransactions replay = new OrderedTransactions(snapshot);
-        int applied = 0;
-        while (applied < log.size() && log.get(applied).zxid() <= tree.newestZxid()) {
-            replay.apply(TransactionCodec.decode(log.get(applied++).data()));
-        }
-        List<Transaction> rest = log.subList(applied, log.size());
+        List<Transaction> rest = applyWhile(snapshot, log, next -> next.zxid() <= tree.newestZxid());
         resolveAcls(tree, rest);
         return rest;
+    }
+
+    private static List<Transaction> applyWhile(
+            ZooKeeperCommands snapshot, List<Transaction> log, Predicate<Transaction> isDue)
+            throws MalformedBytesException {
+        OrderedTransactions replay = new OrderedTransactions(snapshot);
+        int applied = 0;
+        while (applied < log.size() && isDue.test(log.get(applied))) {
+            replay.apply(TransactionCodec.decode(log.get(applied++).data()));
+        }
+        return log.subList(applied, log.size());
     }
 }

@@ -90,9 +90,8 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                                     + ". Move the directory version-2 away while all other servers run: this one then copies their data");
                 }
             }
-            FuzzySnapshot.recountQuotas(snapshot.state().tree(), log);
-            FuzzySnapshot.resolveAcls(snapshot.state().tree(), log);
-            return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
+            List<Transaction> rest = FuzzySnapshot.complete(snapshot.state(), log);
+            return new ZabData(snapshot.state(), rest, Math.max(accepted, current), current);
         });
     }
 

@@ -28,6 +28,7 @@ import synod.feature.backup.TreeDifference;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
+import synod.replica.zab.ZabData;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Changes;
@@ -43,6 +44,7 @@ import synod.tree.Txn;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Transaction;
 
 /** Tests of the conversion between backups and data folders of ZooKeeper. {@code TransferIT} uses real servers. */
 final class SavedStateTest {
@@ -372,6 +374,35 @@ final class SavedStateTest {
                                 new VoterFolder(folder, folder).read().snapshot()),
                         state(whole)))
                 .isEmpty();
+    }
+
+    /** A follower of ZooKeeper saves such a snapshot after it has replayed a fuzzy one (ZOOKEEPER-4846), and loads it again. */
+    @ParameterizedTest
+    @ValueSource(ints = {OpCode.DELETE, OpCode.SET_ACL, OpCode.CLOSE_SESSION})
+    void lostAclDoesNotMatterOnceTheLogHasRemovedIt(int type) throws Exception {
+        Bytes lock = Paths.of("/lock");
+        Txn create = new Txn.Create(2, 0, lock, null, UnresolvedAcls.PLACEHOLDER, SESSION, 1, false);
+        List<Bytes> log = new ArrayList<>(List.of(open(1, SESSION)));
+        ZooKeeperImport.Log saved = ZooKeeperImport.empty().log();
+        saved.apply(log.get(0));
+        saved.apply(TransactionCodec.encode(new OrderedTransaction(SESSION, 1, 2, 0, OpCode.CREATE, 0, create)));
+        new SavedState(saved.state(), "test").writeZooKeeper(folder, null);
+
+        Txn removal = switch (type) {
+            case OpCode.DELETE -> new Txn.Delete(3, 0, lock);
+            case OpCode.SET_ACL -> new Txn.SetAcl(3, 0, lock, Acl.READ_ONLY, 1);
+            default -> new Txn.CloseSession(3, 0, SESSION, List.of());
+        };
+        log.set(0, TransactionCodec.encode(new OrderedTransaction(SESSION, 2, 3, 0, type, 0, removal)));
+        saved.apply(log.get(0));
+        log.add(create(4, "/later", null, 0));
+        writeLog(folder.resolve("version-2/log.3"), log, 0);
+
+        ZabData taken = new VoterFolder(folder, folder).read();
+        assertThat(differences(Objects.requireNonNull(taken.snapshot()), saved.finish(0)))
+                .isEmpty();
+        assertThat(taken.log()).extracting(Transaction::zxid).containsExactly(4L);
+        assertThat(SavedState.read(folder, null).state().zxid()).isEqualTo(4);
     }
 
     @Test
