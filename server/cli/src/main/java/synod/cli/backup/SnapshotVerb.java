@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
 import synod.feature.backup.TreeDifference;
-import synod.feature.migration.MissingLog;
 import synod.feature.migration.RunningZooKeeper;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
@@ -70,6 +69,12 @@ public final class SnapshotVerb {
         return BackupFiles.choose(given, spec.commandLine().getErr()::println);
     }
 
+    private SavedState read(Path given) throws TransferException {
+        SavedState saved = SavedState.read(chosen(given), null);
+        saved.warnings().forEach(this::warn);
+        return saved;
+    }
+
     private void warn(String warning) {
         spec.commandLine().getErr().println("synod: warning: " + warning);
     }
@@ -108,8 +113,7 @@ public final class SnapshotVerb {
         Path logDirectory = dataLogDirectory != null ? dataLogDirectory : byAlias;
         return run(out -> {
             RunningZooKeeper.refuse(new DataPaths(from, logDirectory == null ? from : logDirectory));
-            MissingLog.check(from, logDirectory, this::warn);
-            SavedState saved = SavedState.read(from, logDirectory);
+            SavedState saved = SavedState.load(from, logDirectory, this::warn);
             saved.writeBackup(target);
             out.println("read " + saved.source());
             out.println(target + " contains " + summary(saved));
@@ -138,9 +142,7 @@ public final class SnapshotVerb {
             throw new ParameterException(spec.commandLine(), "--myid must not be negative");
         }
         return run(out -> {
-            Path source = chosen(from);
-            MissingLog.check(source, null, this::warn);
-            SavedState saved = SavedState.read(source, null);
+            SavedState saved = SavedState.load(chosen(from), null, this::warn);
             saved.writeZooKeeper(target, myid);
             out.println(target + " contains " + summary(saved));
             return 0;
@@ -153,7 +155,7 @@ public final class SnapshotVerb {
             description = "Prints znode and session counts, and the largest subtrees and znodes.")
     int stat(@Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file) {
         return run(out -> {
-            SavedState saved = SavedState.read(chosen(file), null);
+            SavedState saved = read(file);
             LargestZnodes largest = new LargestZnodes(saved.state().tree());
             out.println(saved.source());
             out.println(summary(saved));
@@ -182,7 +184,7 @@ public final class SnapshotVerb {
         int code = 0;
         for (Path file : files) {
             code = Math.max(code, run(out -> {
-                out.println(file + ": good, " + summary(SavedState.read(chosen(file), null)));
+                out.println(file + ": good, " + summary(read(file)));
                 return 0;
             }));
         }
@@ -269,8 +271,8 @@ public final class SnapshotVerb {
                     String path) {
         Bytes below = subtree(spec, path);
         return run(out -> {
-            SavedState one = SavedState.read(chosen(before), null);
-            SavedState other = SavedState.read(chosen(after), null);
+            SavedState one = read(before);
+            SavedState other = read(after);
             return printDifferences(one.state(), other.state(), below, out) == 0 ? 0 : FAILED;
         });
     }

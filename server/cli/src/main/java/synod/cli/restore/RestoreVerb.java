@@ -20,7 +20,6 @@ import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
-import synod.feature.migration.MissingLog;
 import synod.feature.migration.SavedState;
 import synod.kernel.Json;
 import synod.kernel.JsonPart;
@@ -128,8 +127,8 @@ public final class RestoreVerb implements Callable<Integer> {
         Map<String, SavedZnode> saved;
         try {
             Path file = BackupFiles.choose(given, context.err()::line);
-            MissingLog.check(file, null, context::warn);
-            saved = SavedZnode.subtree(SavedState.read(file, null).state().tree(), Paths.of(root));
+            saved = SavedZnode.subtree(
+                    SavedState.load(file, null, context::warn).state().tree(), Paths.of(root));
             saved.values().removeIf(SavedZnode::isEphemeral);
             if (saved.isEmpty()) {
                 throw new UsageException(file + " has no " + root);

@@ -14,6 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.feature.migration.SavedState;
 import synod.replica.migration.files.ZooKeeperImport;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.Changes;
+import synod.tree.Acl;
+import synod.tree.Paths;
+import synod.tree.Txn;
 
 /** Tests the refusals of {@code synod snapshot}. */
 class SnapshotVerbTest {
@@ -45,6 +50,23 @@ class SnapshotVerbTest {
             err.getBuffer().setLength(0);
             assertThat(run("import --from @apache" + rest)).as(rest).isZero();
             assertThat(err.toString()).contains("warning", "no transaction log", "ends at zxid 0x0");
+        }
+    }
+
+    @Test
+    void everyReaderOfADirectoryWarnsOfASnapshotThatIsAheadOfItsLog() throws Exception {
+        ZooKeeperState fuzzy = ZooKeeperImport.empty().log().finish(0);
+        fuzzy.tree().apply(new Txn.Create(9, 0, Paths.of("/late"), null, Acl.OPEN, 0, 1, false), new Changes());
+        new SavedState(fuzzy, "test").writeZooKeeper(folder.resolve("apache"), null);
+        for (String line : List.of(
+                "export --from @apache -o @1",
+                "import --from @apache -o @2",
+                "verify @apache",
+                "stat @apache",
+                "diff @apache @apache")) {
+            err.getBuffer().setLength(0);
+            assertThat(run(line)).as(line).isZero();
+            assertThat(err.toString()).as(line).contains("warning: WRITES MAY BE MISSING", "up to zxid 0x9");
         }
     }
 

@@ -44,9 +44,8 @@ final class FirstImport {
             if (!isDue(configuration)) {
                 return;
             }
-            MissingLog.check(data, journal, log::warn);
+            SavedState saved = SavedState.load(data, journal, log::warn);
             Files.deleteIfExists(backup);
-            SavedState saved = SavedState.read(data, journal.equals(data) ? null : journal);
             saved.writeBackup(backup);
             DataFolder.deleteUnfinishedSeed(data);
             SeedCommand.seed(backup, data, journal);

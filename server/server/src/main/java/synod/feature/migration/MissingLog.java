@@ -21,7 +21,7 @@ import synod.zab.Zxid;
  * The rule for data of ZooKeeper whose transaction log may be elsewhere. Files alone cannot tell a forgotten {@code dataLogDir} from a
  * follower that has just received a snapshot. So a missing log is a warning, and only evidence of another one is a refusal.
  */
-public final class MissingLog {
+final class MissingLog {
     private static final String VERSION = "version-2";
 
     private MissingLog() {}
@@ -33,8 +33,7 @@ public final class MissingLog {
      * @param logDirectory the {@code dataLogDir} that the operator has named; null for none
      * @throws TransferException if the log is elsewhere
      */
-    public static void check(Path source, @Nullable Path logDirectory, Consumer<String> warnings)
-            throws TransferException {
+    static void check(Path source, @Nullable Path logDirectory, Consumer<String> warnings) throws TransferException {
         if (Files.isRegularFile(source) && SavedState.isOfZooKeeper(source)) {
             warnings.accept(source + " is a single snapshot with no transaction log, so the data ends at "
                     + ZooKeeperFolder.zxidInName(source).map(MissingLog::text).orElse("the start of that snapshot")

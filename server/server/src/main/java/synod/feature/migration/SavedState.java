@@ -34,9 +34,24 @@ import synod.snapshot.SnapshotStore;
  *
  * @param state the data
  * @param source the files, for people
+ * @param warnings the signs in these files that data is missing
  */
-public record SavedState(ZooKeeperState state, String source) {
+public record SavedState(ZooKeeperState state, String source, List<String> warnings) {
     private static final int EPOCH_BITS = 32;
+
+    /** Creates a state without warnings. */
+    public SavedState(ZooKeeperState state, String source) {
+        this(state, source, List.of());
+    }
+
+    /** Reads data that an ensemble will use, as {@link #read} does, and reports each sign of missing writes. See {@link MissingLog}. */
+    public static SavedState load(Path path, @Nullable Path logDirectory, Consumer<String> warnings)
+            throws TransferException {
+        MissingLog.check(path, logDirectory, warnings);
+        SavedState saved = read(path, logDirectory);
+        saved.warnings.forEach(warnings);
+        return saved;
+    }
 
     /**
      * Reads a backup, a snapshot of ZooKeeper, or the data folder of a stopped ZooKeeper server. Nothing is changed.

@@ -243,7 +243,7 @@ final class ZooKeeperFolder {
                 + ", but the data with the log in " + logs + " ends at 0x" + Long.toHexString(log.zxid());
         try {
             return new SavedState(
-                    log.finish(System.currentTimeMillis()), source + " (WRITES MAY BE MISSING: " + gap + ")");
+                    log.finish(System.currentTimeMillis()), source, List.of("WRITES MAY BE MISSING: " + gap));
         } catch (MalformedBytesException e) {
             // An older snapshot would load, and hide the loss.
             throw new TransferException(

@@ -343,7 +343,10 @@ final class SavedStateTest {
     @Test
     void usableSnapshotReportsALostEndOfTheLog() throws Exception {
         writeSnapshotAheadOfItsLog(Acl.OPEN);
-        assertThat(SavedState.read(folder, null).source()).contains("WRITES MAY BE MISSING", "ends at 0x3");
+        assertThat(SavedState.read(folder, null).warnings())
+                .singleElement()
+                .asString()
+                .contains("WRITES MAY BE MISSING", "ends at 0x3");
     }
 
     @Test
