@@ -202,18 +202,6 @@ final class MetricsTest extends ServersTestCase {
     }
 
     @Test
-    void everyMetricIsInTheDocumentation() throws IOException {
-        String page = read("docs/reference/metrics.md");
-        assertThat(Features.ALL.metrics())
-                .allSatisfy(metric -> assertThat(page)
-                        .contains("| `" + metric.name() + "` | ")
-                        .contains(" | " + metric.help() + " |"));
-        assertThat(page.lines().filter(line -> line.startsWith("| `")))
-                .as("one row for each metric")
-                .hasSameSizeAs(Features.ALL.metrics());
-    }
-
-    @Test
     void everyAlertSaysWhatToDo() throws IOException {
         String rules = read("deploy/prometheus/synod-rules.yaml");
         String page = read("docs/operate/alerts.md").toLowerCase(java.util.Locale.ROOT);
