@@ -77,6 +77,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
+    <lunr.version>2.3.9</lunr.version>
     <lz4.version>1.14.1</lz4.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>

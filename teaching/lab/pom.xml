@@ -63,6 +63,12 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>lunr</artifactId>
+      <version>${lunr.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>synod</groupId>
       <artifactId>code-rules</artifactId>
       <scope>test</scope>
@@ -98,7 +104,7 @@
                 <argument>-classpath</argument>
                 <classpath></classpath>
                 <argument>synod.playground.site.SiteBuild</argument>
-                <argument>${project.basedir}/../../docs</argument>
+                <argument>${project.basedir}/../..</argument>
                 <argument>${project.build.directory}/script</argument>
                 <argument>${project.build.outputDirectory}/synod/site</argument>
               </arguments>

@@ -5,7 +5,7 @@ import {live} from '../core/live.js';
 import {attentionOf, others} from '../core/others.js';
 import {href} from '../core/route.js';
 import {Chart} from '../ui/chart.js';
-import {Card, Figures, Notice} from '../ui/parts.js';
+import {Card, Figures, Notice, SiteLink} from '../ui/parts.js';
 import {EventList} from './events.js';
 import {stateOf} from './member-rules.js';
 import {MemberState, serversOf} from './members.js';
@@ -29,6 +29,8 @@ const dataFigure = ({dataBytes, dataMemoryBytes, dataLimitBytes}) => dataLimitBy
     ? ['Data in memory', bytes(dataMemoryBytes), `${percent(dataMemoryBytes / dataLimitBytes)} of the limit, ${bytes(dataLimitBytes).replace(' ', '\u00a0')}`]
     : ['Data', bytes(dataBytes), 'ensemble-wide'];
 
+const runbook = alert => h(SiteLink, {page: `operate/alerts.html#${alert.toLowerCase()}`}, h('code', alert));
+
 export function NowPage() {
     const {now, events} = live.use();
     const {server, current} = now;
@@ -39,7 +41,7 @@ export function NowPage() {
     return [
         items.length > 0 && h(Card, {title: 'Needs attention', class: 'fresh'},
             h('div.stack', items.map(item => h(Notice, {level: item.level}, h('strong', item.text), ' ', item.advice,
-                h('p', `Reported by ${serverList(item.servers)}.`, item.alert && [' Alert ', h('code', item.alert), '.']))))),
+                h('p', `Reported by ${serverList(item.servers)}.`, item.alert && [' Alert ', runbook(item.alert), '.']))))),
         failed.length > 0 && h('p.muted', `The alerts of ${serverList(failed)} are unknown. ${answers[failed[0]].error.message}`),
         h('ul.members', serversOf(now).map(each => h(MemberCard, {key: each.id, server: each, now}))),
         h(Figures, {

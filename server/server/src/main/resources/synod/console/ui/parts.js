@@ -16,6 +16,11 @@ export const Badge = ({level, children}) => h('span.badge', {class: level}, leve
 export const Notice = ({level = 'info', children, ...rest}) =>
     h('div.notice', {class: level, ...rest}, h(Icon, {name: level}), h('div', children));
 
+export const HAS_SITE = document.documentElement.dataset.learn === 'true';
+
+/** A link to the manual or the playground. Without them, only its content remains. */
+export const SiteLink = ({page, children}) => HAS_SITE ? h('a', {href: `learn/${page}`, target: '_blank', rel: 'noopener'}, children) : children;
+
 export const Failure = ({error}) => error ? h(Notice, {level: 'critical', role: 'alert'}, error.message) : null;
 
 export const Empty = ({children}) => h('p.empty', children);

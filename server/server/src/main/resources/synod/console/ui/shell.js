@@ -14,7 +14,7 @@ import {Toast} from './dialog.js';
 import {Icon} from './icons.js';
 import {KeyHelp} from './key-help.js';
 import {Brand, LoginPage} from './login-page.js';
-import {Empty, Failure, Notice} from './parts.js';
+import {Empty, Failure, HAS_SITE, Notice, SiteLink} from './parts.js';
 import {switchTheme, ThemeSwitch} from './theme-switch.js';
 
 const useVerdict = () => verdict(live.use(), route.use().query.member, others.use());
@@ -26,9 +26,9 @@ function Navigation({current, isOpen, onHelp}) {
         h('ul', PAGES.map(page => h('li', h('a', {href: href(page.name), 'aria-current': page === current ? 'page' : null},
             h(Icon, {name: page.name}), page.title)))),
         h('div.side-end',
-            document.documentElement.dataset.learn === 'true'
-                ? h('a', {href: 'learn/', target: '_blank', rel: 'noopener'}, h(Icon, {name: 'learn'}), 'Playground and protocols')
-                : h('p.muted', 'This build has no playground and no protocol pages. A checkout builds them in its first minutes: reload then.'),
+            HAS_SITE
+                ? h(SiteLink, {page: ''}, h(Icon, {name: 'learn'}), 'Playground and manual')
+                : h('p.muted', 'This build has no playground and no manual. A checkout builds them in its first minutes: reload then.'),
             h('button', {onClick: onHelp}, h(Icon, {name: 'keys'}), 'Shortcuts'),
             h(ThemeSwitch),
             h('button', {onClick: () => leaving.run(logOut)}, h(Icon, {name: 'leave'}), 'Log out'),

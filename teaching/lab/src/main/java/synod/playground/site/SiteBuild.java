@@ -28,14 +28,15 @@ public final class SiteBuild {
             "panels.js",
             "play.js",
             "progress.js",
+            "search.js",
             "icon.svg");
 
     private SiteBuild() {}
 
-    /** Takes three folders: the documentation, a folder that keeps the compiled script, and the site. */
+    /** Takes three folders: the project, a folder that keeps the compiled script, and the site. */
     public static void main(String[] args) throws IOException, TeaVMToolException {
         if (args.length != 3) {
-            throw new IllegalArgumentException("expected the directories DOCS CACHE SITE");
+            throw new IllegalArgumentException("expected the directories PROJECT CACHE SITE");
         }
         Map<String, String> files = pages(Path.of(args[0]));
         files.put("engine.js", Files.readString(ScriptCompiler.script(Files.createDirectories(Path.of(args[1])))));
@@ -55,7 +56,7 @@ public final class SiteBuild {
     }
 
     /** Returns all files except the compiled script, by their paths. */
-    private static Map<String, String> pages(Path docs) throws IOException {
+    private static Map<String, String> pages(Path project) throws IOException {
         TreeMap<String, String> files = new TreeMap<>();
         PAGE_FILES.forEach(name -> files.put(name, Exercises.resource("page/" + name)));
         files.put("library.js", Exercises.script());
@@ -67,7 +68,7 @@ public final class SiteBuild {
                     "scenarios/" + name + ".html",
                     LabPage.linked(Lab.play(Library.scenario(name), null, 0), SitePages.scenarioLinks(name)));
         }
-        new ProtocolPages(docs.resolve("protocols"), files).addAll();
+        files.putAll(ManualSite.files(project));
         return files;
     }
 }

@@ -75,10 +75,4 @@ final class SitePages {
                 + name
                 + "\">Change this run in the playground</a></nav>\n";
     }
-
-    static String article(String title, String html) {
-        return Exercises.resource("page/article.html")
-                .replace("{title}", Markup.xml(title))
-                .replace("{article}", html);
-    }
 }

@@ -1,4 +1,4 @@
-/** Writes the static site during the build: protocol pages, scenario pages and the playground. */
+/** Writes the static site during the build: the manual with its search, the scenario pages and the playground. */
 @NullMarked
 package synod.playground.site;
 

@@ -121,6 +121,13 @@ final class ConsoleEnsembleIT {
             awaitVerdict(tab, "elections in 15 minutes.");
             tab.awaitText("Reported by servers 1, 2, 3. Alert LeaderChanges.");
             photograph(tab, "now-with-elections");
+            tab.load(tab.value("document.querySelector('.notice a[href$=leaderchanges]').href")
+                    .asText());
+            assertThat(tab.texts(":target")).containsExactly("LeaderChanges");
+            // The search must also work in the sandbox that the server puts around the manual.
+            tab.value("document.getElementById('search').focus()");
+            tab.type("DiskSlow");
+            tab.awaitText("Alerts › DiskSlow");
         }
     }
 

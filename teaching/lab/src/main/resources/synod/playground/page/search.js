@@ -1,0 +1,107 @@
+// Full-text search of the manual. It uses no form and no fetch, because it must work from a file and in the console's sandbox.
+'use strict';
+(() => {
+  const MAX_RESULTS = 30;
+  const EXCERPT_LENGTH = 220;
+  const root = new URL('.', document.currentScript.src);
+  const [input, found, article] = ['#search', '#found', 'article'].map(selector => document.querySelector(selector));
+  const [status, list] = found.children;
+  let loading = null;
+
+  const load = name => new Promise((resolve, reject) => document.head.append(Object.assign(document.createElement('script'),
+    {src: new URL(name, root), onload: resolve, onerror: () => reject(new Error(`${name} did not load`))})));
+
+  /** Splits names such as synod.durability into their parts. Chinese has no spaces, so each of its characters is a word. */
+  const wordsOf = text => text.toLowerCase().replace(/\p{Script=Han}/gu, ' $& ').match(/[\p{L}\p{N}]+/gu) ?? [];
+
+  async function buildIndex() {
+    await Promise.all([load('search/lunr.js'), load('search/sections.js')]);
+    const builder = new lunr.Builder();
+    builder.pipeline.add(lunr.stemmer);
+    builder.searchPipeline.add(lunr.stemmer);
+    builder.field('page', {boost: 2});
+    builder.field('heading', {boost: 4});
+    builder.field('text');
+    SECTIONS.forEach(([, page, heading, text], id) => builder.add({id, page: wordsOf(page), heading: wordsOf(heading), text: wordsOf(text)}));
+    return builder.build();
+  }
+
+  /** Finds the sections with all words. If there are none, the last word may be unfinished. */
+  function matches(index, words) {
+    const telling = words.filter(word => lunr.stopWordFilter(word));
+    const required = telling.length > 0 ? telling : words;
+    const presence = lunr.Query.presence.REQUIRED;
+    const whole = index.query(query => query.term(required, {presence}));
+    return whole.length > 0 ? whole : index.query(query => query.term(required.slice(0, -1), {presence})
+      .term(required.at(-1), {presence, usePipeline: false, wildcard: lunr.Query.wildcard.TRAILING}));
+  }
+
+  /** The index knows no order of words, so the exact phrase gets a bonus. Users need the internals and the changelog least. */
+  function weight([link, , heading, text], phrase) {
+    const exactness = heading.toLowerCase() === phrase ? 8 : `${heading} ${text}`.toLowerCase().includes(phrase) ? 4 : 1;
+    return /^(internals\/|architecture|changelog)/.test(link) ? exactness / 3 : exactness;
+  }
+
+  function element(name, properties, ...children) {
+    const created = Object.assign(document.createElement(name), properties);
+    created.append(...children);
+    return created;
+  }
+
+  function excerpt(text, candidates) {
+    const lower = text.toLowerCase();
+    const match = candidates.find(each => lower.includes(each)) ?? '';
+    const at = lower.indexOf(match);
+    const [from, after] = [Math.max(0, at - EXCERPT_LENGTH / 4), at + match.length];
+    const to = Math.max(after, from + EXCERPT_LENGTH);
+    return [(from > 0 ? '…' : '') + text.slice(from, at), element('mark', {}, text.slice(at, after)),
+      text.slice(after, to) + (to < text.length ? '…' : '')];
+  }
+
+  function show(index) {
+    const phrase = input.value.trim().toLowerCase();
+    const words = wordsOf(phrase);
+    const hits = (words.length > 0 ? matches(index, words) : [])
+      .map(hit => ({...hit, score: hit.score * weight(SECTIONS[hit.ref], phrase)}))
+      .sort((one, other) => other.score - one.score);
+    status.textContent = hits.length === 0 ? 'No section has all of these words.'
+      : hits.length > MAX_RESULTS ? `The best ${MAX_RESULTS} of ${hits.length} sections:` : `${hits.length} section${hits.length > 1 ? 's' : ''}:`;
+    list.replaceChildren(...hits.slice(0, MAX_RESULTS).map(hit => {
+      const [link, page, heading, text] = SECTIONS[hit.ref];
+      return element('li', {},
+        element('a', {href: new URL(link, root)}, page === heading ? page : `${page} › ${heading}`),
+        element('p', {}, ...excerpt(text, [phrase, ...Object.keys(hit.matchData.metadata)])));
+    }));
+  }
+
+  async function search() {
+    article.hidden = input.value.trim() !== '';
+    found.hidden = !article.hidden;
+    if (article.hidden) {
+      status.textContent = 'Searching…';
+      try {
+        show(await (loading ??= buildIndex()));
+      } catch (error) {
+        status.textContent = `The search failed: ${error.message}. Reload the page to try again.`;
+      }
+    }
+  }
+
+  function close() {
+    input.value = '';
+    search();
+  }
+
+  input.addEventListener('input', search);
+  input.addEventListener('keydown', event => event.key === 'Enter' && !event.isComposing && !found.hidden && list.querySelector('a')?.click());
+  // A link to a section of this page loads nothing, so the article must be back before the browser scrolls.
+  document.addEventListener('click', event => event.target.closest('a')?.pathname === location.pathname && close());
+  document.addEventListener('keydown', event => {
+    if (event.key === 'Escape') {
+      close();
+    } else if (event.key === '/' && event.target !== input) {
+      event.preventDefault();
+      input.focus();
+    }
+  });
+})();
