@@ -48,7 +48,7 @@ public record LoadedSnapshot(LogApplier applier, ZooKeeperCommands commands) {
     }
 
     /** Visits the znodes of a snapshot file with little memory, or none if the file is damaged. Fails as {@link #read} does. */
-    public static void visitZnodes(DiskFile from, String name, Consumer<StoredZnode> visitor) {
+    public static ZnodeScan.Totals visitZnodes(DiskFile from, String name, Consumer<StoredZnode> visitor) {
         SnapshotInfo info = FormatOneSnapshot.read(from, name, block -> {});
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
         StateLoader head = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
@@ -61,5 +61,6 @@ public record LoadedSnapshot(LogApplier applier, ZooKeeperCommands commands) {
                 head.block(block);
             }
         });
+        return znodes.finish();
     }
 }

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,7 @@ import synod.registry.RegistryReply;
 import synod.registry.RegistryRequest;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
+import synod.tree.Paths;
 import synod.tree.RearmedWatches;
 import synod.tree.Request;
 import synod.tree.Stat;
@@ -86,6 +88,20 @@ public final class Call<T> {
     /** Children with their details, and the Stat of their parent. */
     public record Listing(List<Child> children, Stat stat) {}
 
+    /**
+     * Some children of a znode.
+     *
+     * @param stats the Stats by name, if they were requested. It lacks the children that the caller may not read, and is empty if the
+     *     server has no paged listing
+     * @param stat Stat of the parent
+     * @param next the argument {@code after} for the next page; null if this is the last one
+     */
+    public record Page(
+            List<String> names,
+            Map<String, Stat> stats,
+            Stat stat,
+            @Nullable String next) {}
+
     /** Reads data. */
     public static Call<Data> data(String path, boolean isWatching) {
         return new Call<>(
@@ -129,6 +145,47 @@ public final class Call<T> {
                 path,
                 in -> new Children(in.readList(ReplyDecoder::readString), in.readStat()),
                 isWatching ? WatchList.CHILDREN : null);
+    }
+
+    /**
+     * Reads one page of children, at a cost that does not depend on the size of the directory. The order is not alphabetical, but the
+     * same on all servers. So consecutive pages list each child that exists throughout exactly once, also across a failover.
+     *
+     * <p>Apache ZooKeeper and Synod up to 0.3.0 have no paged listing. The client then sends getChildren, and the page has all remaining
+     * children, whatever the limit is. To find that out, the first page on each connection waits for one more round trip, also in
+     * {@link Client#send}.
+     *
+     * @param after empty for the first page, and then {@link Page#next}
+     * @param limit maximum number of children; a page also ends at 256 KiB
+     * @param isWatching true for a watch as that of {@link #children}; one on the first page covers the whole listing
+     * @throws IllegalArgumentException if the limit is less than 1
+     */
+    public static Call<Page> page(String path, String after, int limit, boolean withStats, boolean isWatching) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("the limit must be at least 1: " + limit);
+        }
+        return new Call<>(
+                new ClientRequest.ListPage(bytes(path), isWatching, bytes(after), limit, withStats),
+                path,
+                in -> PageReplies.read(in, withStats),
+                isWatching ? WatchList.CHILDREN : null);
+    }
+
+    boolean isPage() {
+        return request instanceof ClientRequest.ListPage;
+    }
+
+    /** Returns this call in a form that a server without paged listing knows. */
+    @SuppressWarnings("unchecked") // The reply to a ListPage is a Page.
+    Call<T> withoutPages() {
+        if (!(request instanceof ClientRequest.ListPage page)) {
+            return this;
+        }
+        return new Call<>(
+                new ClientRequest.GetChildren(page.path(), page.watch(), true),
+                path,
+                in -> (T) PageReplies.readRest(in, Paths.text(page.after())),
+                watch);
     }
 
     /** Creates a znode. */

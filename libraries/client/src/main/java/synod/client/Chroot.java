@@ -56,6 +56,9 @@ record Chroot(String root) {
                     list.withData());
         } else if (request instanceof ClientRequest.ListDescendants list) {
             return new ClientRequest.ListDescendants(toServer(list.path()), list.limit());
+        } else if (request instanceof ClientRequest.ListPage page) {
+            return new ClientRequest.ListPage(
+                    toServer(page.path()), page.watch(), page.after(), page.limit(), page.withStats());
         } else if (request instanceof ClientRequest.MultiRead multi) {
             return new ClientRequest.MultiRead(multi.reads().stream()
                     .map(read -> (ClientRequest.Read) toServer(read))

@@ -145,13 +145,18 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request. Waits for a connection if there is none. Replies arrive in the order of the requests. */
     public <T> CompletableFuture<T> send(Call<T> request) throws InterruptedException {
-        return awaitConnection().send(request.below(chroot), false);
+        Connection to = awaitConnection();
+        return to.send(to.adapted(request.below(chroot)), false);
     }
 
     /** Sends several requests as {@link #send} does, but with fewer system calls. */
     public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> requests) throws InterruptedException {
-        return awaitConnection()
-                .sendAll(requests.stream().map(request -> request.below(chroot)).toList());
+        Connection to = awaitConnection();
+        List<Call<T>> adapted = new ArrayList<>(requests.size());
+        for (Call<T> request : requests) {
+            adapted.add(to.adapted(request.below(chroot)));
+        }
+        return to.sendAll(adapted);
     }
 
     /**
@@ -164,6 +169,21 @@ public final class Client implements AutoCloseable {
     @SuppressWarnings("unchecked") // The reply belongs to this request.
     public <T> T call(Call<T> request) throws InterruptedException {
         return (T) calls.call(request.below(chroot));
+    }
+
+    /**
+     * Reads the names of all children with {@link Call#page}, so no reply limit applies. Unlike {@link Call#children}, a wide directory is
+     * not read in one state. The Stat and the watch are those of the first page. Fails as {@link #call} does.
+     */
+    public Call.Children children(String path, boolean isWatching) throws InterruptedException {
+        Call.Page first = call(Call.page(path, "", Integer.MAX_VALUE, false, isWatching));
+        List<String> names = new ArrayList<>(first.names());
+        for (String after = first.next(); after != null; ) {
+            Call.Page page = call(Call.page(path, after, Integer.MAX_VALUE, false, false));
+            names.addAll(page.names());
+            after = page.next();
+        }
+        return new Call.Children(names, first.stat());
     }
 
     /**
@@ -189,7 +209,8 @@ public final class Client implements AutoCloseable {
 
     private Object callOnce(Call<?> request) throws InterruptedException {
         // No timeout: the client closes a silent connection, and the request then fails.
-        return await(awaitConnection().sendRefusable(request), Long.MAX_VALUE);
+        Connection to = awaitConnection();
+        return await(to.sendRefusable(to.adapted(request)), Long.MAX_VALUE);
     }
 
     /**

@@ -20,6 +20,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.wire.zookeeper.ConnectReply;
 import synod.wire.zookeeper.ConnectRequest;
+import synod.wire.zookeeper.PagedListing;
 import synod.wire.zookeeper.ReplyDecoder;
 import synod.wire.zookeeper.RequestEncoder;
 import synod.wire.zookeeper.Xid;
@@ -49,6 +50,9 @@ final class Connection {
     private long sessionId;
     private byte[] password = new byte[0];
     private int timeoutMillis;
+    /** Null until the server was asked. */
+    private volatile @Nullable Boolean hasPages;
+
     private volatile long lastSentNanos;
     private long lastReceivedNanos;
 
@@ -118,6 +122,29 @@ final class Connection {
     /** Returns the session timeout that the server granted; 0 or less if the old session has expired. */
     int timeoutMillis() {
         return timeoutMillis;
+    }
+
+    /** Returns a call in a form that this server knows. During an upgrade or a migration, that differs between connections. */
+    <T> Call<T> adapted(Call<T> call) throws InterruptedException {
+        return call.isPage() && !hasPages() ? call.withoutPages() : call;
+    }
+
+    private boolean hasPages() throws InterruptedException {
+        Boolean known = hasPages;
+        if (known == null) {
+            try {
+                byte[] version = Client.await(send(Call.data(PagedListing.PATH, false), false), Long.MAX_VALUE)
+                        .data();
+                known = version != null && Bytes.wrap(version).equals(PagedListing.VERSION);
+            } catch (ServerErrorException e) {
+                if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {
+                    throw e;
+                }
+                known = false;
+            }
+            hasPages = known;
+        }
+        return known;
     }
 
     /** Sends a request that a busy server may refuse. */

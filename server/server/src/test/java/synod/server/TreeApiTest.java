@@ -116,6 +116,7 @@ final class TreeApiTest extends ApiTestCase {
         for (String request : List.of(
                 "tree/app/vault",
                 "tree/app/vault?op=children",
+                "tree/app/vault?op=children&order=storage&after=a",
                 "tree/app/vault?op=search&text=o&after=/app/vault",
                 "history/app/vault")) {
             assertRefused(ask(server, viewer, "GET " + request), 403, "no_auth");
@@ -232,6 +233,26 @@ final class TreeApiTest extends ApiTestCase {
                 .containsExactly("n1005123");
     }
 
+    @Test
+    void childrenComeInTheOrderOfTheStorage() throws IOException {
+        Server server = alone("");
+        List<String> paths = family("/many", 300);
+        writeAll(server, paths);
+        // A cursor with children must not lead the walk down to them.
+        writeAll(server, paths.stream().skip(1).map(path -> path + "/below").toList());
+        List<String> found = new ArrayList<>(List.of("/many"));
+        for (String after = ""; !after.equals("null"); ) {
+            Answer page = ok(server, viewer, "GET tree/many?op=children&order=storage&limit=70&after=" + after);
+            assertThat(page.all("name")).hasSizeLessThanOrEqualTo(70);
+            page.all("name").forEach(name -> found.add("/many/" + name));
+            after = page.field("next");
+        }
+        assertThat(found).containsExactlyInAnyOrderElementsOf(paths);
+        assertThat(ok(server, viewer, "GET tree/many?op=children&order=storage&match=N1000123")
+                        .all("name"))
+                .containsExactly("n1000123");
+    }
+
     /** Item 113. */
     @Test
     void subtreeIsCopiedChangedAndDeletedInPieces() throws IOException {
@@ -307,6 +328,8 @@ final class TreeApiTest extends ApiTestCase {
                 "GET tree/%00",
                 "GET tree/a?op=x",
                 "GET tree/a?op=children&limit=0",
+                "GET tree/a?op=children&order=size",
+                "GET tree/a?op=children&order=storage&after=b/c",
                 "GET tree/a?op=children&limit=99999999999",
                 "GET tree/a?op=search",
                 "GET tree/a?op=search&text=",

@@ -36,6 +36,9 @@ final class RequestPaths {
     /** A child with its Stat and data, or a whole path, counts as this many names. */
     private static final int NAMES_PER_DETAIL = 8;
 
+    /** The children in a full page with short names. */
+    private static final int PAGE_CHILDREN = 16_384;
+
     private static final int DELETES_PER_UNIT = 8;
 
     /** Keeps the sums of a turn far from an overflow. */
@@ -94,12 +97,15 @@ final class RequestPaths {
         Bytes body = frame.length() < RequestHeader.LENGTH ? Bytes.EMPTY : RequestHeader.body(frame);
         try {
             switch (type) {
-                case OpCode.MULTI_READ, OpCode.LIST_WITH_STAT_AND_DATA, OpCode.LIST_RECURSIVE -> {
+                case OpCode.MULTI_READ, OpCode.LIST_WITH_STAT_AND_DATA, OpCode.LIST_RECURSIVE, OpCode.LIST_PAGE -> {
                     ClientRequest request = READS.decode(type, body, true, true);
                     if (request instanceof ClientRequest.MultiRead multi) {
                         multi.reads().forEach(this::measureRead);
                     } else if (request instanceof ClientRequest.Read read) {
                         measureRead(read);
+                    } else if (request instanceof ClientRequest.ListPage page && mayRead(page.path())) {
+                        int children = Math.min(Math.min(page.limit(), PAGE_CHILDREN), znode.numChildren());
+                        names += (long) children * (page.withStats() ? NAMES_PER_DETAIL : 1);
                     }
                 }
                 case OpCode.MULTI ->
@@ -133,6 +139,7 @@ final class RequestPaths {
                     OpCode.GET_CHILDREN,
                     OpCode.GET_CHILDREN2,
                     OpCode.FILTERED_LIST,
+                    OpCode.LIST_PAGE,
                     OpCode.LIST_WITH_STAT_AND_DATA -> newWatch(connection, frame);
             case OpCode.MULTI_READ -> newWatchesOfParts(connection, frame);
             case OpCode.ADD_WATCH -> watches.contains(WatchKind.ANY, path(frame), connection) ? 0 : 1;

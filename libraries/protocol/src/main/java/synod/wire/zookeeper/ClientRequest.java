@@ -44,6 +44,7 @@ public sealed interface ClientRequest {
         LIST_CHILDREN,
         LIST_DESCENDANTS,
         CHECK,
+        LIST_PAGE,
         UNKNOWN
     }
 
@@ -143,6 +144,19 @@ public sealed interface ClientRequest {
         @Override
         public boolean watch() {
             return false;
+        }
+    }
+
+    /**
+     * Reads the children that follow a name in the order of {@link synod.tree.Paths#compare}. See {@link PagedListing}.
+     *
+     * @param after empty for the first page; no child needs to have this name
+     * @param limit the maximum number of children, at least 1
+     */
+    record ListPage(Bytes path, boolean watch, Bytes after, int limit, boolean withStats) implements ClientRequest {
+        @Override
+        public Kind kind() {
+            return Kind.LIST_PAGE;
         }
     }
 

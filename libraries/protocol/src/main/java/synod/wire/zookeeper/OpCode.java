@@ -119,6 +119,9 @@ public final class OpCode {
     /** Calls another service of the log, such as the outcome registry. Only Synod has this operation. */
     public static final int SERVICE_CALL = 0x5359;
 
+    /** Reads one page of children. Only Synod has this operation: see {@link PagedListing}. */
+    public static final int LIST_PAGE = 0x535a;
+
     /** Ends the session. */
     public static final int CLOSE_SESSION = -11;
 

@@ -80,6 +80,7 @@ public final class RequestDecoder {
             case OpCode.WHO_AM_I -> ClientRequest.WhoAmI.INSTANCE;
             case OpCode.RECONFIG -> reconfig(in);
             case OpCode.SERVICE_CALL -> new ClientRequest.ServiceCall(in.readInt("service"), in.readText("body"));
+            case OpCode.LIST_PAGE -> page(in);
             default -> ofKeeper(type, in, hasKeeperWrites, isKeeperClient);
         };
     }
@@ -342,6 +343,16 @@ public final class RequestDecoder {
         boolean withStats = hasDetails && in.readBoolean("withStat");
         boolean withData = hasDetails && in.readBoolean("withData");
         return new ClientRequest.ListChildren(path, watch, FILTERS.get(filter), hasDetails, withStats, withData);
+    }
+
+    private static ClientRequest page(JuteReader in) throws MalformedBytesException {
+        ClientRequest.ListPage page = new ClientRequest.ListPage(
+                in.readText("path"),
+                in.readBoolean("watch"),
+                in.readTextOrEmpty("after"),
+                in.readInt("limit"),
+                in.readBoolean("withStats"));
+        return page.limit() < 1 ? refused(ErrorCode.BAD_ARGUMENTS) : page;
     }
 
     private static ClientRequest multiRead(JuteReader in, boolean isKeeperClient) throws MalformedBytesException {

@@ -81,6 +81,7 @@ public final class RequestEncoder {
                 out.writeInt(typeOf(read));
                 readBody(out, read);
             }
+            case LIST_PAGE -> page(out, (ClientRequest.ListPage) request);
             case GET_ACL -> {
                 out.writeInt(OpCode.GET_ACL);
                 out.writeSized(((ClientRequest.GetAcl) request).path());
@@ -141,6 +142,13 @@ public final class RequestEncoder {
                 out.writeBoolean(list.withData());
             }
         }
+    }
+
+    private static void page(ByteWriter out, ClientRequest.ListPage page) {
+        out.writeInt(OpCode.LIST_PAGE);
+        pathAndFlag(out, page.path(), page.watch());
+        pathAndNumber(out, page.after(), page.limit());
+        out.writeBoolean(page.withStats());
     }
 
     private static void addWatch(ByteWriter out, ClientRequest.AddWatch add) {

@@ -18,7 +18,10 @@ import synod.cli.admin.AdminOptions;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.feature.migration.SavedState;
+import synod.feature.migration.SavedZnodes;
 import synod.server.files.TransferException;
+import synod.service.zookeeper.commands.ZnodeScan;
+import synod.service.zookeeper.commands.ZooKeeperState;
 
 /** Implements {@code synod backup}, which saves and checks backups. */
 @Command(
@@ -80,16 +83,20 @@ public final class BackupVerb {
                     .close();
             AdminClient client = server.client();
             Path file = client.download(target);
-            out.println(file + " contains " + summary(file));
+            out.println(file + " contains " + summary(file, SavedZnodes.visitBackup(file, znode -> {})));
         });
     }
 
-    private static String summary(Path file) throws TransferException {
-        SavedState saved = SavedState.read(file, null);
+    /** Builds the tree, which also checks its shape and its digest. */
+    private static ZnodeScan.Totals load(Path file) throws TransferException {
+        ZooKeeperState state = SavedState.read(file, null).state();
+        return new ZnodeScan.Totals(state.tree().nodeCount(), state.sessions().size(), state.zxid());
+    }
+
+    private static String summary(Path file, ZnodeScan.Totals totals) {
         BackupName name = BackupName.parse(file.getFileName().toString());
-        return saved.state().tree().nodeCount() + " znodes and "
-                + saved.state().sessions().size() + " sessions at zxid 0x"
-                + Long.toHexString(saved.state().zxid())
+        return totals.znodes() + " znodes and " + totals.sessions() + " sessions at zxid 0x"
+                + Long.toHexString(totals.zxid())
                 + (name == null
                         ? ""
                         : ", of ensemble " + Long.toHexString(name.ensemble()) + " at "
@@ -110,7 +117,7 @@ public final class BackupVerb {
             }));
         }
         for (Path file : all) {
-            code = Math.max(code, run(out -> out.println(file + ": good, " + summary(file))));
+            code = Math.max(code, run(out -> out.println(file + ": good, " + summary(file, load(file)))));
         }
         return code;
     }

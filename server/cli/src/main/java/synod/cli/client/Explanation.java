@@ -96,6 +96,7 @@ public final class Explanation {
             case QUOTA_EXCEEDED -> overQuota(client.servers().chroot(), path);
             case SESSION_EXPIRED, UNKNOWN_SESSION ->
                 "the session has expired; its ephemeral znodes and watches are deleted";
+            case MARSHALLING_ERROR -> marshalling(refused.path());
             case NO_WATCHER -> "there is no watch on " + path;
             case NOT_READ_ONLY -> "the server is read-only at present, because it has no quorum";
             case THROTTLED -> "the server is overloaded, or a rate limit is reached; try again later";
@@ -130,6 +131,20 @@ public final class Explanation {
             text += "; the nearest parent that exists is " + HumanText.inline(nearest);
         }
         return isCreate ? text + "; use create --parents to create it too" : text;
+    }
+
+    /** The same code stands for a malformed request and for a reply that is too long. */
+    private String marshalling(String path) throws InterruptedException {
+        Stat stat = path.isEmpty() ? null : look(path).stat();
+        boolean lists = List.of("ls", "tree", "find", "du", "delete", "export", "import", "restore")
+                .contains(verb);
+        if (lists && stat != null && stat.numChildren() > 0) {
+            return HumanText.inline(path) + " has " + HumanText.count(stat.numChildren(), "child", "children")
+                    + ", and their names exceed the server's reply limit (MarshallingError): upgrade the server to a"
+                    + " release with paged listing, or raise its heap";
+        }
+        return "the server refused " + verb + (path.isEmpty() ? "" : " of " + HumanText.inline(path))
+                + " with MarshallingError (-5): the request is malformed, or the reply exceeds the server's limit; see its log";
     }
 
     private String badVersion(String path) throws InterruptedException {

@@ -113,7 +113,7 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
         if (arguments.has("R")) {
             walk(arguments.path(), isWatching, out::println);
         } else {
-            Call.Children children = client.call(Call.children(arguments.path(), isWatching));
+            Call.Children children = client.children(arguments.path(), isWatching);
             out.println(new TreeSet<>(children.names()));
             printIfAsked(arguments, children.stat());
         }
@@ -137,7 +137,7 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
     TreeSet<String> children(String path, boolean isWatching) throws InterruptedException {
         TreeSet<String> paths = new TreeSet<>();
         try {
-            for (String name : client.call(Call.children(path, isWatching)).names()) {
+            for (String name : client.children(path, isWatching).names()) {
                 paths.add((path.equals("/") ? "" : path) + "/" + name);
             }
         } catch (ServerErrorException e) {

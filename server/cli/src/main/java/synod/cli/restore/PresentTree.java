@@ -41,10 +41,10 @@ final class PresentTree {
     PresentTree(VerbContext context, String root) throws InterruptedException {
         isLeftOut = path -> SubtreeUpdate.isLeftOut(context, root, path);
         try {
-            collect(new TreeWalk(context.client(), new Progress(context, "znodes found"))
-                    .read(root, Integer.MAX_VALUE));
+            new TreeWalk(context.client(), new Progress(context, "znodes found"), TreeWalk.Order.BY_NAME)
+                    .run(root, this::collect);
         } catch (ServerErrorException e) {
-            if (e.code() == ServerError.NO_AUTH) {
+            if (e.code() == ServerError.NO_AUTH && stats.isEmpty()) {
                 unreadable.add(root);
             } else if (e.code() != ServerError.NO_NODE) {
                 throw e;
@@ -59,10 +59,9 @@ final class PresentTree {
         Stat stat = znode.stat();
         if (stat != null) {
             stats.put(znode.path(), stat);
-        } else if (znode.refusal() != ServerError.NO_NODE) {
+        } else {
             unreadable.add(znode.path());
         }
-        znode.children().forEach(this::collect);
     }
 
     /** Returns the readable znodes, each parent before its children. */
@@ -137,7 +136,7 @@ final class PresentTree {
     }
 
     /** Reads znodes in order, without those that were deleted meanwhile. */
-    <T> void read(
+    private <T> void read(
             Client client, Collection<String> paths, Function<String, Call<T>> request, BiConsumer<String, T> replies)
             throws InterruptedException {
         Pipeline<String, T> pipeline = new Pipeline<>(client, (each, reply, refused) -> {

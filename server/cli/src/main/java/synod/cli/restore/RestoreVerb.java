@@ -20,7 +20,7 @@ import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
-import synod.feature.migration.SavedState;
+import synod.feature.migration.SavedZnodes;
 import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.files.TransferException;
@@ -127,8 +127,7 @@ public final class RestoreVerb implements Callable<Integer> {
         Map<String, SavedZnode> saved;
         try {
             Path file = BackupFiles.choose(given, context.err()::line);
-            saved = SavedZnode.subtree(
-                    SavedState.load(file, null, context::warn).state().tree(), Paths.of(root));
+            saved = SavedZnodes.subtree(file, Paths.of(root), context::warn);
             saved.values().removeIf(SavedZnode::isEphemeral);
             if (saved.isEmpty()) {
                 throw new UsageException(file + " has no " + root);

@@ -27,6 +27,9 @@ final class SubtreeText {
     /** The end of a sequential name. Higher numbers are more often times than counters. */
     private static final Pattern SEQUENTIAL = Pattern.compile("0000[0-9]{6}$");
 
+    /** The last line of an export that has failed. */
+    static final String INCOMPLETE = "{\"error\":\"the export is incomplete\"}";
+
     private SubtreeText() {}
 
     /** Returns the line of a znode. */
@@ -81,6 +84,9 @@ final class SubtreeText {
 
     private static Map<String, @Nullable Object> object(String line) {
         String needed = ", but import needs one object on each line. Convert the file with ";
+        if (line.equals(INCOMPLETE)) {
+            throw new UsageException("the export has failed here, so the file is incomplete: export it again");
+        }
         if (line.startsWith("[")) {
             throw new UsageException("this is a JSON array" + needed + "jq -c '.[]'");
         }

@@ -161,8 +161,7 @@ final class SubtreeUpdate {
         List<String> names = List.of();
         try {
             if (!changes.isEmpty() && context.servers().chroot().isEmpty()) {
-                names = Client.await(client.send(Call.children(parent, false)), Long.MAX_VALUE)
-                        .names();
+                names = client.children(parent, false).names();
             }
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {

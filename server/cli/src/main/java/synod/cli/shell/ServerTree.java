@@ -10,6 +10,7 @@ import synod.cli.client.ShellPaths;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.NotConnectedException;
+import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.tree.Stat;
 
@@ -32,8 +33,7 @@ final class ServerTree implements Completion.Tree {
         }
         long end = System.nanoTime() + TIMEOUT_NANOS;
         try {
-            List<String> names = new ArrayList<>(
-                    await(client.send(Call.children(path, false)), end).names());
+            List<String> names = new ArrayList<>(names(path, end));
             names.removeIf(name -> !name.startsWith(prefix));
             names.sort(null);
             List<CompletableFuture<Stat>> stats = new ArrayList<>();
@@ -51,6 +51,18 @@ final class ServerTree implements Completion.Tree {
             Thread.currentThread().interrupt();
         }
         return found;
+    }
+
+    /** Begins with getChildren, because only that wait has a deadline if the server hangs. */
+    private List<String> names(String path, long end) throws InterruptedException {
+        try {
+            return await(client.send(Call.children(path, false)), end).names();
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.MARSHALLING_ERROR) {
+                throw e;
+            }
+            return client.children(path, false).names();
+        }
     }
 
     private static boolean hasChildren(CompletableFuture<Stat> stat, long end) throws InterruptedException {

@@ -1,7 +1,5 @@
 package synod.cli.znodes;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -77,21 +75,16 @@ public final class DeleteVerb implements Callable<Integer> {
             context.warn("--dry-run prints one path on each line, and no JSON");
         }
         Client client = context.client();
-        int deleted = isRecursive && !isDryRun ? deleteAtOnce(client, znode) : 0;
+        if (isDryRun) {
+            list(client, znode);
+            return 0;
+        }
+        long deleted = isRecursive ? deleteAtOnce(client, znode) : 0;
         if (!isRecursive) {
             client.call(Call.delete(znode, version));
             deleted = 1;
         } else if (deleted == 0) {
-            List<String> order = new ArrayList<>();
-            TreeWalk.Znode root =
-                    new TreeWalk(client, new Progress(context, "znodes found")).read(znode, Integer.MAX_VALUE);
-            addBottomUp(root, order);
-            if (isDryRun) {
-                order.forEach(each -> context.out().line(HumanText.inline(each)));
-                AclAdvice.warnOfUnreadable(context, "the children", root.unreadable());
-                return 0;
-            }
-            deleted = delete(client, order);
+            deleted = deleteEach(client, znode);
         }
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
@@ -104,57 +97,74 @@ public final class DeleteVerb implements Callable<Integer> {
         return 0;
     }
 
+    private void list(Client client, String root) throws InterruptedException {
+        Progress progress = new Progress(context, "znodes found");
+        TreeWalk walk = new TreeWalk(client, progress, TreeWalk.Order.BY_NAME);
+        try {
+            BottomUp.run(walk, root, znode -> progress.line(HumanText.inline(znode.path())));
+        } catch (RuntimeException | InterruptedException e) {
+            walk.warnOfEarlyEnd(context);
+            throw e;
+        }
+        AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
+    }
+
     /** Deletes a subtree in one transaction, and returns its size. Returns 0 if it must be deleted znode by znode. */
-    private static int deleteAtOnce(Client client, String znode) throws InterruptedException {
-        Call<List<String>> list = Call.descendants(znode, SubtreeDeletion.MAX_ZNODES);
-        if (!client.supports(Call.deleteRecursive(znode, 1)) || !client.supports(list)) {
+    private int deleteAtOnce(Client client, String znode) throws InterruptedException {
+        if (!client.supports(Call.deleteRecursive(znode, 1))) {
             return 0;
         }
         try {
+            if (client.call(Call.count(znode)) >= SubtreeDeletion.MAX_ZNODES) {
+                return 0;
+            }
+            TreeWalk walk = new TreeWalk(client, new Progress(context, "znodes found"), TreeWalk.Order.UNSORTED);
+            walk.run(znode, each -> {});
             // The reply to the delete has no number. With this limit, it deletes no more znodes than the command
-            // reports.
-            int size = 1 + client.call(list).size();
+            // reports, and no subtree that the session may not read.
+            int size = Math.toIntExact(walk.visited() - walk.unreadable());
             client.call(Call.deleteRecursive(znode, size));
             return size;
         } catch (ServerErrorException e) {
-            if (e.code() == ServerError.NOT_EMPTY
-                    || e.code() == ServerError.NO_AUTH
-                    || e.code() == ServerError.MARSHALLING_ERROR) {
+            if (e.code() == ServerError.NOT_EMPTY || e.code() == ServerError.NO_AUTH) {
                 return 0;
             }
             throw e;
         }
     }
 
-    private static void addBottomUp(TreeWalk.Znode znode, List<String> order) {
-        for (TreeWalk.Znode child : znode.children()) {
-            addBottomUp(child, order);
-        }
-        order.add(znode.path());
-    }
-
-    /** Deletes znodes in the given order. The server executes the requests of a session in order, so children go first. */
-    private int delete(Client client, List<String> order) throws InterruptedException {
-        int[] deleted = {0};
+    /** Deletes znodes during the walk. The server executes the requests of a session in order, so children go first. */
+    private long deleteEach(Client client, String root) throws InterruptedException {
+        long[] deleted = {0};
         ServerErrorException[] first = {null};
-        Progress progress = new Progress(context, "of " + HumanText.count(order.size()) + " znodes deleted");
         Pipeline<String, Object> pipeline = new Pipeline<>(client, (each, done, refused) -> {
             if (refused == null) {
                 deleted[0]++;
-                progress.at(deleted[0]);
             } else if (refused.code() != ServerError.NO_NODE && first[0] == null) {
                 first[0] = refused;
             }
         });
-        for (String each : order) {
-            pipeline.send(each, Call.delete(each, -1));
+        TreeWalk walk = new TreeWalk(client, new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
+        try {
+            BottomUp.run(
+                    walk,
+                    root,
+                    znode -> pipeline.send(
+                            znode.path(),
+                            Call.delete(znode.path(), -1),
+                            znode.path().length()));
+            pipeline.finish();
+        } catch (RuntimeException | InterruptedException e) {
+            if (walk.visited() > 0) {
+                context.warn("the delete is incomplete, after at least "
+                        + HumanText.count(deleted[0], "znode", "znodes") + ": repeat the command for the rest");
+            }
+            throw e;
         }
-        pipeline.finish();
-        progress.end();
         ServerErrorException refused = first[0];
         if (refused != null) {
             context.err()
-                    .line(HumanText.count(deleted[0]) + " of " + HumanText.count(order.size()) + " znodes deleted");
+                    .line(HumanText.count(deleted[0]) + " of " + HumanText.count(walk.visited()) + " znodes deleted");
             throw refused;
         }
         return deleted[0];

@@ -1,5 +1,6 @@
 package synod.cli.znodes;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -17,6 +18,7 @@ import synod.client.ServerErrorException;
 import synod.kernel.Json;
 import synod.server.state.LargestSubtrees;
 import synod.tree.Paths;
+import synod.tree.Stat;
 
 /** Implements {@code du}, which lists the largest subtrees. */
 @Command(
@@ -24,7 +26,7 @@ import synod.tree.Paths;
         description = {
             "Lists the largest subtrees below a znode.",
             "MEMORY estimates the heap that a subtree needs on each server. It counts toward the memory limit. DATA is the"
-                    + " length of the values. The command sends one request for each znode, and reads no values.",
+                    + " length of the values. The command lists the whole subtree, but reads no values.",
             "With an admin token, it includes the subtrees that ACLs protect."
         },
         footer = {"", "Examples:", "  du", "  du /app --depth 1", "  du --limit 100 --json"})
@@ -58,7 +60,7 @@ public final class DuVerb implements Callable<Integer> {
         LargestSubtrees largest = new LargestSubtrees(limit);
         long unread;
         try {
-            unread = new SizeWalk(context.client(), new Progress(context, "znodes"), depth, largest).run(znode);
+            unread = sum(znode, largest);
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_AUTH && printAsAdmin(znode)) {
                 return 0;
@@ -76,6 +78,27 @@ public final class DuVerb implements Callable<Integer> {
                             + " that this session cannot read. Use an admin token or the super user");
         }
         return 0;
+    }
+
+    /** Offers the size of each subtree, and returns the number of those that the session may not read. */
+    private long sum(String root, LargestSubtrees largest) throws InterruptedException {
+        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
+        // The sum of the finished siblings at each depth.
+        Map<Integer, LargestSubtrees.Size> finished = new HashMap<>();
+        BottomUp.run(walk, root, znode -> {
+            Stat stat = znode.stat();
+            if (stat != null) {
+                LargestSubtrees.Size own = LargestSubtrees.Size.ofZnode(
+                        Paths.of(znode.path()), stat.dataLength(), stat.ephemeralOwner() != 0, stat.numChildren() > 0);
+                LargestSubtrees.Size below = finished.remove(znode.depth() + 1);
+                LargestSubtrees.Size size = below == null ? own : own.plus(below);
+                if (znode.depth() <= depth) {
+                    largest.offer(size);
+                }
+                finished.merge(znode.depth(), size, LargestSubtrees.Size::plus);
+            }
+        });
+        return walk.unreadable();
     }
 
     private boolean printAsAdmin(String znode) throws InterruptedException {

@@ -1,8 +1,6 @@
 package synod.cli.znodes;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -57,72 +55,67 @@ public final class FindVerb implements Callable<Integer> {
         this.context = context;
     }
 
-    /** The znodes with a matching name, each parent before its children. */
-    private static final class Matches {
-        final Pattern name;
-        final List<TreeWalk.Znode> znodes = new ArrayList<>();
-        int unreadable;
-
-        Matches(String wildcards) {
-            name = Pattern.compile(
-                    wildcards
-                            .replaceAll("\\*+", "*")
-                            .codePoints()
-                            .mapToObj(c -> c == '*' ? ".*" : c == '?' ? "." : Pattern.quote(Character.toString(c)))
-                            .collect(Collectors.joining()),
-                    Pattern.DOTALL);
-        }
-
-        void add(TreeWalk.Znode znode) {
-            unreadable += znode.refusal() == ServerError.NO_AUTH ? 1 : 0;
-            if (znode.refusal() != ServerError.NO_NODE
-                    && name.matcher(ShellPaths.name(znode.path())).matches()) {
-                znodes.add(znode);
-            }
-            znode.children().forEach(this::add);
-        }
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         String root = context.path(path);
         if (name.contains("/")) {
             throw new UsageException("--name is compared with the last name of a path, which has no slash");
         }
-        Matches matches = new Matches(name);
-        matches.add(new TreeWalk(context.client(), new Progress(context, "znodes")).read(root, Integer.MAX_VALUE));
-        if (text.isEmpty()) {
-            matches.znodes.forEach(znode -> print(znode.path()));
-        } else {
-            searchData(matches);
+        Progress progress = new Progress(context, "znodes");
+        TreeWalk walk = new TreeWalk(context.client(), progress, TreeWalk.Order.BY_NAME);
+        int unreadableData;
+        try {
+            unreadableData = search(walk, root, progress);
+        } catch (RuntimeException | InterruptedException e) {
+            walk.warnOfEarlyEnd(context);
+            throw e;
         }
-        AclAdvice.warnOfUnreadable(context, "the data and the children", matches.unreadable);
+        AclAdvice.warnOfUnreadable(context, "the data and the children", walk.unreadable() + unreadableData);
         return 0;
     }
 
-    private void searchData(Matches matches) throws InterruptedException {
+    /** Prints the matches. Returns the number of znodes that became unreadable between the listing and the read of their data. */
+    private int search(TreeWalk walk, String root, Progress progress) throws InterruptedException {
+        Pattern names = pattern(name);
         // One character for each byte lets the search work in binary data too.
         String wanted = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        int[] unreadable = {0};
         Pipeline<String, Call.Data> pipeline = new Pipeline<>(context.client(), (each, reply, refused) -> {
             byte[] data = reply == null ? null : reply.data();
             if (data != null && new String(data, StandardCharsets.ISO_8859_1).contains(wanted)) {
-                print(each);
+                print(progress, each);
             } else if (refused != null && refused.code() == ServerError.NO_AUTH) {
-                matches.unreadable++;
+                unreadable[0]++;
             } else if (refused != null && refused.code() != ServerError.NO_NODE) {
                 throw refused;
             }
         });
-        for (TreeWalk.Znode znode : matches.znodes) {
+        walk.run(root, znode -> {
             Stat stat = znode.stat();
-            if (stat != null && stat.dataLength() >= wanted.length()) {
+            boolean isNamed = names.matcher(ShellPaths.name(znode.path())).matches();
+            if (context.out().isClosed()) {
+                walk.stop();
+            } else if (isNamed && wanted.isEmpty()) {
+                print(progress, znode.path());
+            } else if (isNamed && stat != null && stat.dataLength() >= wanted.length()) {
                 pipeline.send(znode.path(), Call.data(znode.path(), false), stat.dataLength());
             }
-        }
+        });
         pipeline.finish();
+        return unreadable[0];
     }
 
-    private void print(String found) {
-        context.out().line(isJson ? Json.compact(JsonText.of(found)) : HumanText.inline(found));
+    private static Pattern pattern(String wildcards) {
+        return Pattern.compile(
+                wildcards
+                        .replaceAll("\\*+", "*")
+                        .codePoints()
+                        .mapToObj(c -> c == '*' ? ".*" : c == '?' ? "." : Pattern.quote(Character.toString(c)))
+                        .collect(Collectors.joining()),
+                Pattern.DOTALL);
+    }
+
+    private void print(Progress progress, String found) {
+        progress.line(isJson ? Json.compact(JsonText.of(found)) : HumanText.inline(found));
     }
 }

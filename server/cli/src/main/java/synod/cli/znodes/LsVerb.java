@@ -63,7 +63,7 @@ public final class LsVerb implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         String znode = context.path(path);
         Client client = context.client();
-        Call.Children children = client.call(Call.children(znode, isWatching));
+        Call.Children children = client.children(znode, isWatching);
         List<String> names = new ArrayList<>(children.names());
         names.sort(null);
         Set<String> unreadable = new TreeSet<>();

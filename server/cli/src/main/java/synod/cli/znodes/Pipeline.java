@@ -24,7 +24,7 @@ public final class Pipeline<K, T> {
 
     private long openBytes;
 
-    private record Pending<K, T>(K key, CompletableFuture<T> reply, long bytes) {}
+    private record Pending<K, T>(K key, CompletableFuture<? extends T> reply, long bytes) {}
 
     /** Receives the replies, in the order of the requests. */
     public interface Replies<K, T> {
@@ -37,17 +37,17 @@ public final class Pipeline<K, T> {
         this.replies = replies;
     }
 
-    public void send(K key, Call<T> call) throws InterruptedException {
+    public void send(K key, Call<? extends T> call) throws InterruptedException {
         send(key, call, 0);
     }
 
     /** @param bytes the length of the data in the request, or the expected length of the data in its reply */
-    public void send(K key, Call<T> call, long bytes) throws InterruptedException {
+    public void send(K key, Call<? extends T> call, long bytes) throws InterruptedException {
         while (open.size() >= WINDOW || openBytes >= WINDOW_BYTES) {
             awaitOldest();
         }
         openBytes += bytes;
-        open.add(new Pending<>(key, client.send(call), bytes));
+        open.add(new Pending<K, T>(key, client.send(call), bytes));
     }
 
     /** Waits for all replies. */

@@ -11,6 +11,7 @@ public final class Progress {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final Printer out;
     private final Printer err;
     private final boolean isShown;
     private final String noun;
@@ -18,8 +19,9 @@ public final class Progress {
     private boolean isPrinted;
 
     public Progress(VerbContext context, String noun) {
+        this.out = context.out();
         this.err = context.err();
-        this.isShown = context.isTerminal() && TerminalStream.isTerminal('e');
+        this.isShown = TerminalStream.isTerminal('e');
         this.noun = noun;
     }
 
@@ -30,6 +32,8 @@ public final class Progress {
     /** @param total negative if it is unknown */
     public void at(long count, long total) {
         if (isShown && System.nanoTime() - next > 0) {
+            // The counter must not land inside a line of the result.
+            out.flush();
             err.control("\r");
             err.text(HumanText.count(count) + (total < 0 ? "" : " of " + HumanText.count(total)) + " " + noun + " ...");
             err.flush();
@@ -38,9 +42,16 @@ public final class Progress {
         }
     }
 
+    /** Prints a line of the result while the counter runs. */
+    public void line(String text) {
+        end();
+        out.line(text);
+    }
+
     /** Removes the counter from the terminal. */
     public void end() {
         if (isPrinted) {
+            isPrinted = false;
             err.control("\r\033[K");
             err.flush();
         }

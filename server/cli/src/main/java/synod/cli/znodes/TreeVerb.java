@@ -70,76 +70,89 @@ public final class TreeVerb implements Callable<Integer> {
             throw new UsageException("--depth must be at least 0, and --max-children at least 1");
         }
         String znode = context.path(path);
-        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"));
-        TreeWalk.Znode root = walk.read(znode, depth);
+        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.BY_NAME, depth);
+        // The shown ancestors of the visited znode.
+        List<Branch> open = new ArrayList<>();
+        walk.run(znode, each -> add(each, open));
+        Branch root = open.get(0);
         if (isJson) {
             context.out().line(Json.compact(json(root)));
         } else {
-            lines(root, maxChildren).forEach(context.out()::line);
+            context.out().line(HumanText.inline(znode) + details(root));
+            draw(root, "");
+            context.out().line("");
+            context.out().line(HumanText.count(walk.visited(), "znode", "znodes"));
         }
-        AclAdvice.warnOfUnreadable(context, "the children", root.unreadable());
+        AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
         return 0;
     }
 
-    private static Map<String, @Nullable Object> json(TreeWalk.Znode znode) {
-        Map<String, @Nullable Object> object = JsonText.of(znode.path());
-        Stat stat = znode.stat();
-        ServerError refusal = znode.refusal();
-        if (refusal != null) {
-            object.put("error", refusal.apiName());
+    /** A znode that the result shows. */
+    private static final class Branch {
+        final TreeWalk.Znode znode;
+        final List<Branch> children = new ArrayList<>();
+        int omittedChildren;
+
+        Branch(TreeWalk.Znode znode) {
+            this.znode = znode;
+        }
+    }
+
+    /** Keeps a znode only if the result shows it. */
+    private void add(TreeWalk.Znode znode, List<Branch> open) {
+        if (znode.depth() > open.size()) {
+            return;
+        }
+        open.subList(znode.depth(), open.size()).clear();
+        Branch branch = new Branch(znode);
+        if (!open.isEmpty()) {
+            Branch parent = open.get(open.size() - 1);
+            if (!isJson && parent.children.size() == maxChildren) {
+                parent.omittedChildren++;
+                return;
+            }
+            parent.children.add(branch);
+        }
+        open.add(branch);
+    }
+
+    private static Map<String, @Nullable Object> json(Branch branch) {
+        Map<String, @Nullable Object> object = JsonText.of(branch.znode.path());
+        Stat stat = branch.znode.stat();
+        if (stat == null) {
+            object.put("error", ServerError.NO_AUTH.apiName());
         }
         object.put("stat", stat == null ? null : JsonText.stat(stat));
-        object.put("children", present(znode).stream().map(TreeVerb::json).toList());
+        object.put("children", branch.children.stream().map(TreeVerb::json).toList());
         return object;
     }
 
-    /** Returns the children without those that were deleted during the walk. */
-    private static List<TreeWalk.Znode> present(TreeWalk.Znode znode) {
-        return znode.children().stream()
-                .filter(child -> child.refusal() != ServerError.NO_NODE)
-                .toList();
-    }
-
-    static List<String> lines(TreeWalk.Znode root, int max) {
-        List<String> lines = new ArrayList<>();
-        lines.add(HumanText.inline(root.path()) + details(root));
-        int znodes = 1 + draw(root, "", max, lines);
-        lines.add("");
-        lines.add(HumanText.count(znodes, "znode", "znodes"));
-        return lines;
-    }
-
-    /** Draws the znodes below a znode. Returns their number. */
-    private static int draw(TreeWalk.Znode znode, String indent, int max, List<String> lines) {
-        List<TreeWalk.Znode> children = present(znode);
-        int below = children.size();
-        for (int i = 0; i < children.size(); i++) {
-            TreeWalk.Znode child = children.get(i);
-            boolean isLast = i == children.size() - 1;
-            List<String> drawn = i < max ? lines : new ArrayList<>();
-            drawn.add(indent
-                    + (isLast ? "└── " : "├── ")
-                    + HumanText.inline(ShellPaths.name(child.path()))
-                    + details(child));
-            below += draw(child, indent + (isLast ? "    " : "│   "), max, drawn);
+    private void draw(Branch branch, String indent) {
+        for (int i = 0; i < branch.children.size(); i++) {
+            Branch child = branch.children.get(i);
+            boolean isLast = i == branch.children.size() - 1 && branch.omittedChildren == 0;
+            context.out()
+                    .line(indent
+                            + (isLast ? "└── " : "├── ")
+                            + HumanText.inline(ShellPaths.name(child.znode.path()))
+                            + details(child));
+            draw(child, indent + (isLast ? "    " : "│   "));
         }
-        if (children.size() > max) {
-            lines.add(indent + "└── ... and " + HumanText.count(children.size() - max) + " more");
+        if (branch.omittedChildren > 0) {
+            context.out().line(indent + "└── ... and " + HumanText.count(branch.omittedChildren) + " more");
         }
-        return below;
     }
 
-    private static String details(TreeWalk.Znode znode) {
-        ServerError refusal = znode.refusal();
-        Stat stat = znode.stat();
+    private static String details(Branch branch) {
+        Stat stat = branch.znode.stat();
         if (stat == null) {
-            return refusal == null ? "" : "  (" + refusal.apiName() + ")";
+            return "  (" + ServerError.NO_AUTH.apiName() + ")";
         }
         List<String> parts = new ArrayList<>();
         if (stat.dataLength() > 0) {
             parts.add(HumanText.size(stat.dataLength()));
         }
-        if (stat.numChildren() > 0 && znode.children().isEmpty()) {
+        if (stat.numChildren() > 0 && branch.children.isEmpty()) {
             parts.add(HumanText.count(stat.numChildren(), "child", "children"));
         }
         if (stat.ephemeralOwner() != 0) {

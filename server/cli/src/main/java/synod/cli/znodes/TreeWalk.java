@@ -3,133 +3,204 @@ package synod.cli.znodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.ShellPaths;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
 import synod.client.Call;
 import synod.client.Client;
+import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.tree.Stat;
 
-/** Reads a znode and the znodes below it, level by level, with many requests at a time. */
+/**
+ * Visits a subtree, each parent before its children, with many requests at a time. It forgets what it has visited, so a large tree fits a
+ * small heap. It continues after a failover.
+ */
 public final class TreeWalk {
-    private final Client client;
-    private final Progress progress;
-    private int found;
+    /** The number of znodes that the walk looks ahead. */
+    private static final int WINDOW = 256;
 
-    /** Znode with its children. The walk adds the children when it reads the next level. */
-    public static final class Znode {
-        private final String path;
-        private final List<Znode> children = new ArrayList<>();
-        private @Nullable Stat stat;
-        private @Nullable ServerError refusal;
+    /** The first page is short, because the walk holds one for each znode in its window. */
+    private static final int FIRST_PAGE = 64;
 
-        Znode(String path) {
-            this.path = path;
-        }
-
-        public String path() {
-            return path;
-        }
-
-        public List<Znode> children() {
-            return children;
-        }
-
-        /** Returns the Stat, or null if the znode could not be read. */
-        public @Nullable Stat stat() {
-            return stat;
-        }
-
-        /** Returns the reason why the znode could not be read, or null. */
-        public @Nullable ServerError refusal() {
-            return refusal;
-        }
-
-        /** Returns the number of znodes in this subtree whose ACLs hide their children. */
-        int unreadable() {
-            int count = refusal == ServerError.NO_AUTH ? 1 : 0;
-            for (Znode child : children) {
-                count += child.unreadable();
-            }
-            return count;
-        }
-    }
-
-    public TreeWalk(Client client, Progress progress) {
-        this.client = client;
-        this.progress = progress;
+    /** The order of the visits. */
+    public enum Order {
+        /** Depth first, with siblings in any order. It holds only a page of a wide directory. */
+        UNSORTED,
+        /** Depth first, with siblings sorted by name. */
+        BY_NAME,
+        /** Sorted by whole paths, where {@code /a-b} comes between {@code /a} and {@code /a/c}. */
+        BY_PATH
     }
 
     /**
-     * Reads a tree. Znodes that cannot be read have a {@link Znode#refusal}.
+     * A visited znode.
      *
-     * @param depth number of levels below {@code path}
-     * @throws ServerErrorException if {@code path} itself cannot be read
+     * @param depth 0 for the root of the walk
+     * @param stat null if the session may not read the znode; the walk then does not know its children
      */
-    public Znode read(String path, int depth) throws InterruptedException {
-        Znode root = new Znode(path);
-        List<Znode> level = List.of(root);
-        boolean hasListings = depth > 0 && client.supports(Call.list(path, false, false));
-        for (int at = 0; at <= depth && !level.isEmpty(); at++) {
-            boolean isDeeper = at < depth;
-            // The list of its parent may have shown all that is wanted of a znode.
-            List<Znode> unread = level.stream()
-                    .filter(znode -> znode.stat == null || (isDeeper && znode.stat.numChildren() > 0))
-                    .toList();
-            readNames(root, hasListings && isDeeper ? readListings(unread) : unread, isDeeper);
-            found += level.size();
-            progress.at(found);
-            level = level.stream().flatMap(znode -> znode.children.stream()).toList();
-        }
-        progress.end();
-        return root;
+    public record Znode(String path, int depth, @Nullable Stat stat) {}
+
+    /** Receives the znodes, except those that were found deleted. */
+    public interface Visitor {
+        void visit(Znode znode) throws InterruptedException;
     }
 
-    /** Adds the children with their Stats. Returns the znodes for which the server has refused that, for example because of one child. */
-    private List<Znode> readListings(List<Znode> level) throws InterruptedException {
-        List<Znode> refusedZnodes = new ArrayList<>();
-        Pipeline<Znode, Call.Listing> pipeline = new Pipeline<>(client, (znode, listing, refused) -> {
-            if (listing == null) {
-                refusedZnodes.add(znode);
-                return;
-            }
-            znode.stat = listing.stat();
-            List<Call.Child> children = new ArrayList<>(listing.children());
-            children.sort(Comparator.comparing(Call.Child::name));
-            for (Call.Child child : children) {
-                Znode below = new Znode(ShellPaths.child(znode.path, child.name()));
-                below.stat = child.stat();
-                znode.children.add(below);
-            }
-        });
-        for (Znode znode : level) {
-            pipeline.send(znode, Call.list(znode.path, false, false));
-        }
-        pipeline.finish();
-        return refusedZnodes;
+    /** A place in the order of the walk. No znode that it stands for has a lower key. */
+    private sealed interface Place {
+        String key();
     }
 
-    private void readNames(Znode root, List<Znode> level, boolean isDeeper) throws InterruptedException {
-        Pipeline<Znode, Call.Children> pipeline = new Pipeline<>(client, (znode, children, refused) -> {
-            if (children != null) {
-                znode.stat = children.stat();
-                if (isDeeper) {
-                    List<String> names = new ArrayList<>(children.names());
-                    names.sort(null);
-                    names.forEach(name -> znode.children.add(new Znode(ShellPaths.child(znode.path, name))));
+    /** A znode whose Stat and children are not known yet. */
+    private record Unread(String key, String path, int depth) implements Place {}
+
+    private record Ready(String key, Znode znode) implements Place {}
+
+    /** The remaining children of a znode, of which {@code taken} came before. */
+    private record Rest(String key, Unread parent, ChildList children, int taken) implements Place {}
+
+    private final Client client;
+    private final Progress progress;
+    private final Order order;
+    private final int maxDepth;
+    private final PriorityQueue<Place> places = new PriorityQueue<>(Comparator.comparing(Place::key));
+    private long visited;
+    private int unreadable;
+
+    public TreeWalk(Client client, Progress progress, Order order) {
+        this(client, progress, order, Integer.MAX_VALUE);
+    }
+
+    /** @param maxDepth the number of levels below the root */
+    TreeWalk(Client client, Progress progress, Order order, int maxDepth) {
+        this.client = client;
+        this.progress = progress;
+        this.order = order;
+        this.maxDepth = maxDepth;
+    }
+
+    /**
+     * Walks a subtree.
+     *
+     * @throws ServerErrorException if the root cannot be read, or another znode for a reason other than its ACL
+     */
+    public void run(String root, Visitor visitor) throws InterruptedException {
+        places.add(new Unread(root, root, 0));
+        try {
+            while (!places.isEmpty()) {
+                if (places.peek() instanceof Unread) {
+                    readAhead();
+                    continue;
                 }
-            } else if (refused != null) {
-                if (znode == root) {
-                    throw refused;
+                Place first = places.remove();
+                if (first instanceof Ready ready) {
+                    progress.at(++visited);
+                    unreadable += ready.znode.stat == null ? 1 : 0;
+                    visitor.visit(ready.znode);
+                } else {
+                    takeChild((Rest) first);
                 }
-                znode.stat = null;
-                znode.refusal = refused.code();
             }
-        });
-        for (Znode znode : level) {
-            pipeline.send(znode, Call.children(znode.path, false));
+        } finally {
+            progress.end();
         }
-        pipeline.finish();
+    }
+
+    /** Ends the walk after the current visit. */
+    public void stop() {
+        places.clear();
+    }
+
+    /** Warns after a failure that the printed result is only a part, unless the walk had not begun. */
+    void warnOfEarlyEnd(VerbContext context) {
+        if (visited > 0) {
+            context.out().flush();
+            context.warn("the result is incomplete: it ends after " + HumanText.count(visited, "znode", "znodes"));
+        }
+    }
+
+    /** Returns the number of visited znodes. */
+    long visited() {
+        return visited;
+    }
+
+    /** Returns the number of visited znodes that the session may not read. */
+    int unreadable() {
+        return unreadable;
+    }
+
+    private void takeChild(Rest rest) throws InterruptedException {
+        ChildList.Child child = rest.children.next();
+        if (child == null) {
+            return;
+        }
+        String path = ShellPaths.child(rest.parent.path, child.name());
+        // The position among the siblings, as two characters, makes the order of the keys depth first.
+        String key = order == Order.BY_PATH ? path : rest.parent.key + (char) (rest.taken >>> 16) + (char) rest.taken;
+        int depth = rest.parent.depth + 1;
+        Stat stat = child.stat();
+        boolean isKnown = stat != null && (stat.numChildren() == 0 || depth == maxDepth);
+        places.add(isKnown ? new Ready(key, new Znode(path, depth, stat)) : new Unread(key, path, depth));
+        places.add(new Rest(key + '\0', rest.parent, rest.children, rest.taken + 1));
+    }
+
+    /** Reads all unread znodes in the window with one round trip. */
+    private void readAhead() throws InterruptedException {
+        List<Place> ready = new ArrayList<>();
+        List<Unread> unread = new ArrayList<>();
+        while (ready.size() + unread.size() < WINDOW && !places.isEmpty()) {
+            Place next = places.remove();
+            if (next instanceof Rest rest) {
+                takeChild(rest);
+            } else if (next instanceof Unread znode) {
+                unread.add(znode);
+            } else {
+                ready.add(next);
+            }
+        }
+        places.addAll(ready);
+        List<CompletableFuture<Call.Page>> replies =
+                client.sendAll(unread.stream().map(this::firstPage).toList());
+        for (int i = 0; i < unread.size(); i++) {
+            Unread znode = unread.get(i);
+            try {
+                onPage(znode, await(znode, replies.get(i)));
+            } catch (ServerErrorException e) {
+                if (znode.depth == 0 || (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH)) {
+                    throw e;
+                }
+                if (e.code() == ServerError.NO_AUTH) {
+                    places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, null)));
+                }
+            }
+        }
+    }
+
+    private Call<Call.Page> firstPage(Unread znode) {
+        return Call.page(znode.path, "", znode.depth == maxDepth ? 1 : FIRST_PAGE, true, false);
+    }
+
+    /** Waits for a page. After a lost connection or a refusal by a busy server, it asks again within the client's retry budget. */
+    private Call.Page await(Unread znode, CompletableFuture<Call.Page> reply) throws InterruptedException {
+        try {
+            return Client.await(reply, Long.MAX_VALUE);
+        } catch (NotConnectedException | ServerErrorException e) {
+            if (e instanceof ServerErrorException refused && refused.code() != ServerError.THROTTLED) {
+                throw e;
+            }
+            return client.call(firstPage(znode));
+        }
+    }
+
+    private void onPage(Unread znode, Call.Page page) {
+        places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, page.stat())));
+        if (znode.depth < maxDepth && !page.names().isEmpty()) {
+            String key = order == Order.BY_PATH && znode.depth > 0 ? znode.key + '/' : znode.key + '\0';
+            places.add(new Rest(key, znode, new ChildList(client, znode.path, page, order != Order.UNSORTED), 0));
+        }
     }
 }

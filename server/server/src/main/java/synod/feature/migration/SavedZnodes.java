@@ -4,18 +4,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.LoadedSnapshot;
 import synod.replica.wire.quorum.SnapshotStreamReader;
 import synod.server.files.TransferException;
+import synod.service.zookeeper.commands.ZnodeScan;
+import synod.service.zookeeper.restore.SavedZnode;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.service.zookeeper.tree.TreeExport;
 import synod.tree.Acl;
+import synod.tree.Paths;
 import synod.tree.Stat;
 
 /** Reader for the znodes of a file, in the order of the file. */
@@ -39,10 +44,7 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
             return;
         }
         if (!SavedState.isOfZooKeeper(file)) {
-            SavedState.readBackup(file, backup -> {
-                LoadedSnapshot.visitZnodes(backup, file.toString(), visitor);
-                return file;
-            });
+            visitBackup(file, visitor);
             return;
         }
         try {
@@ -52,6 +54,31 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
         } catch (IOException e) {
             throw new TransferException(file + " cannot be read: " + e.getMessage());
         }
+    }
+
+    /** Like {@link #visit}, for a backup of Synod. */
+    public static ZnodeScan.Totals visitBackup(Path file, Consumer<StoredZnode> visitor) throws TransferException {
+        return SavedState.readBackup(file, backup -> LoadedSnapshot.visitZnodes(backup, file.toString(), visitor));
+    }
+
+    /**
+     * Returns the znodes at and below a path, each parent before its children. Of a backup, only these stay in memory. The files of
+     * ZooKeeper are loaded completely, because only the whole tree shows if a snapshot needs its log.
+     */
+    public static Map<String, SavedZnode> subtree(Path file, Bytes root, Consumer<String> warnings) throws TransferException {
+        if (!Files.isRegularFile(file) || SavedState.isOfZooKeeper(file)) {
+            return SavedZnode.subtree(SavedState.load(file, null, warnings).state().tree(), root);
+        }
+        Map<Bytes, SavedZnode> sorted = new TreeMap<>(Paths::compare);
+        visitBackup(file, znode -> {
+            Bytes path = znode.path().length() == 0 ? Paths.ROOT : znode.path();
+            if (Paths.contains(root, path)) {
+                sorted.put(path, new SavedZnode(znode.data(), znode.acl(), znode.lifetime(), znode.creates()));
+            }
+        });
+        Map<String, SavedZnode> znodes = new LinkedHashMap<>();
+        sorted.forEach((path, znode) -> znodes.put(Paths.text(path), znode));
+        return znodes;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import synod.client.Call;
 import synod.client.Client;
+import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.feature.migration.LiveComparison.View;
 import synod.kernel.Bytes;
@@ -94,14 +95,24 @@ final class ZnodeReader implements LiveComparison.Source {
             CompletableFuture<Call.Children> listing = found.hasChildren() ? children.get(parents++) : null;
             try {
                 Call.Data value = await(values.get(i));
-                List<String> names = listing == null
-                        ? new ArrayList<>()
-                        : new ArrayList<>(await(listing).names());
+                List<String> names = listing == null ? new ArrayList<>() : new ArrayList<>(names(found.path, listing));
                 Collections.sort(names);
                 views[found.index] = new View(List.of(kept(value.data()), value.stat(), found.list), names);
             } catch (ServerErrorException e) {
                 views[found.index] = View.of(e.code());
             }
+        }
+    }
+
+    /** Reads pages only if the names exceed the reply limit, because getChildren shows one state. */
+    private List<String> names(String path, CompletableFuture<Call.Children> listing) throws InterruptedException {
+        try {
+            return await(listing).names();
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.MARSHALLING_ERROR) {
+                throw e;
+            }
+            return client.children(path, false).names();
         }
     }
 

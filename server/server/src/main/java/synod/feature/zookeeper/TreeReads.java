@@ -1,6 +1,7 @@
 package synod.feature.zookeeper;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +46,13 @@ final class TreeReads {
 
     void answer(ApiCall call) {
         switch (call.arguments().word("op", "read", "children", "search", "count", "usage", "export", "recipes")) {
-            case "children" -> children(call);
+            case "children" -> {
+                if (call.arguments().word("order", "name", "storage").equals("name")) {
+                    children(call);
+                } else {
+                    storedChildren(call);
+                }
+            }
             case "search" -> search(call);
             case "count" -> count(call);
             case "usage" -> usage(call);
@@ -121,16 +128,48 @@ final class TreeReads {
             }
             return true;
         };
-        new VisibleWalk(call).flat().run(work, collect, () -> {
-            boolean hasMore = beyond[0] != null;
-            Supplier<List<JsonObject>> children =
-                    () -> first.values().stream().map(TreeReads::child).toList();
-            call.answer(JsonObject.of("children", children)
-                    .with(
-                            "numChildren",
-                            call.caller().read(work.node().tree(), call.path()).children())
-                    .with("next", hasMore ? first.lastKey() : null));
+        new VisibleWalk(call)
+                .flat()
+                .run(
+                        work,
+                        collect,
+                        () -> answerChildren(call, first.values(), beyond[0] == null ? null : first.lastKey()));
+    }
+
+    /** Lists children in the order of the tree, where a page costs only its own size. */
+    private void storedChildren(ApiCall call) {
+        int limit = call.arguments().number("limit", 500, 1, MAX_CHILDREN);
+        String after = call.arguments().text("after", "");
+        TextSearch match = new TextSearch(call.arguments().text("match", ""));
+        List<ZnodeRow> page = new ArrayList<>();
+        int[] searched = {0};
+        long[] bytes = {0};
+        VisibleWalk.Visitor collect = row -> {
+            if (page.size() == limit || searched[0] == MAX_SEARCHED || bytes[0] >= PAGE_BYTES) {
+                return false;
+            }
+            searched[0]++;
+            if (!row.path().equals(call.path()) && match.indexIn(ZnodeFields.name(row.path())) >= 0) {
+                page.add(row);
+                bytes[0] += row.path().length();
+            }
+            return true;
+        };
+        VisibleWalk walk = after.isEmpty() ? new VisibleWalk(call).flat() : new VisibleWalk(call).flatAfter(after);
+        walk.run(work, collect, () -> {
+            String last = walk.next();
+            answerChildren(call, page, last == null ? null : last.substring(last.lastIndexOf('/') + 1));
         });
+    }
+
+    private void answerChildren(ApiCall call, Collection<ZnodeRow> page, @Nullable String next) {
+        Supplier<List<JsonObject>> children =
+                () -> page.stream().map(TreeReads::child).toList();
+        call.answer(JsonObject.of("children", children)
+                .with(
+                        "numChildren",
+                        call.caller().read(work.node().tree(), call.path()).children())
+                .with("next", next));
     }
 
     private static JsonObject child(ZnodeRow row) {

@@ -104,7 +104,7 @@ public final class ZooKeeperFeature implements Feature {
             AdminCommand.Handler writes = api.handler(
                     new TreeWrites(api.work(), new WriteSender(context.gateway(), maxBytes), maxBytes)::answer);
             return Route.of(
-                            "/api/v1/tree/ op=children after=a match=b limit=500 text=c in=both depth=2",
+                            "/api/v1/tree/ op=children after=a match=b limit=500 order=name text=c in=both depth=2",
                             RouteRole.LOGIN,
                             "Reads the znode after the prefix; op is read, children, search, count, usage, export or recipes",
                             api.handler(new TreeReads(api.work())::answer))

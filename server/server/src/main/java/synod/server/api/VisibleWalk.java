@@ -60,6 +60,17 @@ public final class VisibleWalk {
         return this;
     }
 
+    /** Visits only the children of the root that follow a name. No child needs to have that name. */
+    public VisibleWalk flatAfter(String name) {
+        Bytes child = Paths.of((root.length() == 1 ? "" : Paths.text(root)) + "/" + name);
+        if (name.contains("/") || !Paths.isValid(child)) {
+            throw new IllegalArgumentException("after must be the field next of the previous answer");
+        }
+        at = child;
+        descends = false;
+        return flat();
+    }
+
     /** Returns the number of znodes that were left out. */
     public long hidden() {
         return hidden;

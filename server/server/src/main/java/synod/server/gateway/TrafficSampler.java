@@ -71,9 +71,10 @@ public final class TrafficSampler {
                 || type == OpCode.GET_CHILDREN2;
         // These lists have further fields after the flag of the watch.
         int flagAt = pathAt + Integer.BYTES + pathLength;
-        boolean isWatchingList = (type == OpCode.FILTERED_LIST || type == OpCode.LIST_WITH_STAT_AND_DATA)
-                && flagAt < end
-                && array[flagAt] != 0;
+        boolean isWatchingList =
+                (type == OpCode.LIST_PAGE || type == OpCode.FILTERED_LIST || type == OpCode.LIST_WITH_STAT_AND_DATA)
+                        && flagAt < end
+                        && array[flagAt] != 0;
         TrafficSample.Kind kind = OpCode.isWrite(type) ? TrafficSample.Kind.WRITE : TrafficSample.Kind.READ;
         if (type == OpCode.ADD_WATCH || isWatchingList || (mayWatch && array[end - 1] != 0)) {
             kind = TrafficSample.Kind.WATCH;

@@ -6,7 +6,10 @@ import {childOf, lineage, nameOf, parentOf} from '../core/format.js';
 const FIRST_PIECE = 200;
 const LATER_PIECES = 5_000;
 
-/** The open znodes by path: {children, total, next, match, sent, isLoading, error}. sent is the filter that the server has got. */
+/** For each sorted piece, the server looks at all children. So a wider znode is listed in the order of its storage. */
+const MAX_SORTED = 100_000;
+
+/** The open znodes by path: {children, total, next, order, match, sent, isLoading, error}. sent is the filter that the server has got. */
 export const branches = store({open: new Map()});
 
 function put(path, branch) {
@@ -19,12 +22,18 @@ function put(path, branch) {
     branches.set({open});
 }
 
+async function orderOf(path) {
+    const {numChildren} = await get(treePath(path), {op: 'children', order: 'storage', limit: 1});
+    return numChildren > MAX_SORTED ? 'storage' : 'name';
+}
+
 async function load(path, known, after) {
     const waiting = {...known, isLoading: true, error: null};
     put(path, waiting);
     let loaded;
     try {
-        const read = match => get(treePath(path), {op: 'children', after, match, limit: after ? LATER_PIECES : FIRST_PIECE});
+        const order = after ? known.order : await orderOf(path);
+        const read = match => get(treePath(path), {op: 'children', order, after, match, limit: after ? LATER_PIECES : FIRST_PIECE});
         let sent = after ? known.sent : known.match;
         let piece = await read(sent);
         // The tree shows URL-encoded names as text, so a filter that finds nothing may be a part of such a text.
@@ -34,7 +43,7 @@ async function load(path, known, after) {
             after = null;
             piece = await read(sent);
         }
-        loaded = {sent, children: after ? known.children.concat(piece.children) : piece.children, total: piece.numChildren, next: piece.next};
+        loaded = {sent, order, children: after ? known.children.concat(piece.children) : piece.children, total: piece.numChildren, next: piece.next};
     } catch (error) {
         loaded = {error, ...(error.code === 'no_node' && {children: [], total: 0, error: null})};
     }
@@ -74,7 +83,7 @@ export function rowsOf(opened, selected) {
     function add(path, child, level, place, siblings) {
         const branch = opened.get(path);
         const total = branch?.total ?? child.numChildren;
-        rows.push({path, kind: child.kind, level, place, siblings, total, isOpen: Boolean(branch), match: branch?.match});
+        rows.push({path, kind: child.kind, level, place, siblings, total, isOpen: Boolean(branch), match: branch?.match, order: branch?.order});
         if (!branch) {
             return;
         }

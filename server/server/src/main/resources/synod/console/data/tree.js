@@ -38,6 +38,7 @@ function Row({row, top, height, isCursor, isSelected, onSelect}) {
     decoded != null && h('span.tag', 'decoded'),
     row.kind && row.kind !== 'persistent' && h('span.tag', row.kind),
     row.match && h('span.tag', 'filtered'),
+    row.order === 'storage' && h('span.tag', 'unsorted'),
     hasChildren && h('span.total', count(row.total)));
 }
 

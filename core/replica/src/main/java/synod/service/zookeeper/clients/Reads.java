@@ -60,6 +60,7 @@ final class Reads {
 
     private final KeeperZnodes keeper;
     private final Listings listings;
+    private final ChildPages pages;
     private final Replies replies;
 
     Reads(ServerContext server, ClientWatches desk, Authentication authentication, Replies replies) {
@@ -75,6 +76,7 @@ final class Reads {
         this.sizes = new ReplySizes(tree, settings.limits());
         this.watchBudget = new WatchBudget(server.loans, desk.watches(), port);
         this.listings = new Listings(tree, longestBytes);
+        this.pages = new ChildPages(longestBytes);
         this.desk = desk;
         this.watches = desk.watches();
         this.authentication = authentication;
@@ -103,6 +105,7 @@ final class Reads {
                     MULTI_READ,
                     LIST_CHILDREN,
                     LIST_DESCENDANTS,
+                    LIST_PAGE,
                     CHECK -> mode != ReadMode.LOCAL;
             case WRITE,
                     REFUSED,
@@ -144,6 +147,7 @@ final class Reads {
             }
             case LIST_CHILDREN, LIST_DESCENDANTS ->
                 answerList(connection, out, xid, zxid, (ClientRequest.Read) request);
+            case LIST_PAGE -> answerPage(connection, out, xid, zxid, (ClientRequest.ListPage) request);
             case CHECK -> {
                 Caller caller = new Caller(connection.session, connection.identities());
                 ReplyEncoder.failed(out, xid, zxid, tree.check(((ClientRequest.Check) request).check(), caller));
@@ -292,6 +296,24 @@ final class Reads {
         int namesAt = out.length() + REPLY_HEADER_BYTES;
         ReplyEncoder.children(out, xid, zxid, znode, read.withStat());
         count(read, out.length() - namesAt);
+    }
+
+    private void answerPage(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.ListPage page) {
+        ErrorCode refusal = lookUp(connection, page.path(), Acl.READ);
+        if (refusal == ErrorCode.OK && pages.measure(page, znode) > longestBytes) {
+            refusal = tooLong(connection);
+        }
+        if (refusal == ErrorCode.OK && page.watch()) {
+            refusal = watch(connection, WatchKind.CHILDREN, page.path());
+        }
+        if (refusal != ErrorCode.OK) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        int start = ReplyEncoder.begin(out, xid, zxid);
+        pages.write(out, page, znode, connection.identities());
+        ReplyEncoder.end(out, start);
+        server.meter.onRead(page.path(), out.length() - start - REPLY_HEADER_BYTES);
     }
 
     /** Counts a successful read of the znode that was looked up last. Its result has this length, without a header. */

@@ -23,6 +23,7 @@ final class ReplySizes {
     private final long longestBatchBytes;
     private final Znode znode = new Znode();
     private final Listings listings;
+    private final ChildPages pages;
 
     private long nameBytes;
 
@@ -31,6 +32,7 @@ final class ReplySizes {
         this.longestBatchBytes = limits.longestBatchBytes();
         this.tree = tree;
         this.listings = new Listings(tree, longestBytes);
+        this.pages = new ChildPages(longestBytes);
     }
 
     /** Returns the maximum length of the reply to a multi read. The measuring ends above it. */
@@ -51,6 +53,8 @@ final class ReplySizes {
             return tree.find(list.path(), znode)
                     ? WorkMeter.DESCENDANT * Math.min(Integer.toUnsignedLong(list.limit()), znode.descendants())
                     : 0;
+        } else if (request instanceof ClientRequest.ListPage page) {
+            return tree.find(page.path(), znode) ? Math.min(page.limit(), znode.numChildren()) : 0;
         } else if (request instanceof ClientRequest.GetEphemerals) {
             return tree.ephemeralsOf(connection.session);
         } else if (request instanceof ClientRequest.SetWatches set) {
@@ -79,6 +83,7 @@ final class ReplySizes {
                     case LIST_CHILDREN -> listings.measure((ClientRequest.ListChildren) request);
                     case LIST_DESCENDANTS ->
                         listings.measure((ClientRequest.ListDescendants) request, connection.identities());
+                    case LIST_PAGE -> ofPage((ClientRequest.ListPage) request);
                     case MULTI_READ -> ofParts(connection, ((ClientRequest.MultiRead) request).reads());
                     case GET_EPHEMERALS -> of(tree.ephemerals(connection.session, Bytes.EMPTY));
                     case WHO_AM_I -> connection.encodedIdentities().length();
@@ -135,6 +140,10 @@ final class ReplySizes {
         }
         long rough = roughly(znode);
         return rough <= ROUGH_BYTES ? rough : exactly(znode);
+    }
+
+    private long ofPage(ClientRequest.ListPage page) {
+        return tree.find(page.path(), znode) ? pages.measure(page, znode) : 0;
     }
 
     private long roughly(Znode parent) {

@@ -180,6 +180,7 @@ final class RequestRouter {
                     REMOVE_WATCHES,
                     LIST_CHILDREN,
                     LIST_DESCENDANTS,
+                    LIST_PAGE,
                     CHECK,
                     WHO_AM_I -> defer(connection, header.xid(), request);
             case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
@@ -231,6 +232,7 @@ final class RequestRouter {
                     REMOVE_WATCHES,
                     LIST_CHILDREN,
                     LIST_DESCENDANTS,
+                    LIST_PAGE,
                     CHECK,
                     WHO_AM_I,
                     SYNC -> false;

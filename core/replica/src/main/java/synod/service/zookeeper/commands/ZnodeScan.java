@@ -11,10 +11,21 @@ import synod.service.zookeeper.tree.StoredZnode;
 public final class ZnodeScan {
     private final ZooKeeperLoader loader = new ZooKeeperLoader(ZooKeeperSettings.DEFAULT_SESSION_SECRET);
     private boolean isComplete;
+    private long znodes;
+
+    /**
+     * The size of a state, and the zxid of its last change.
+     *
+     * @param znodes with the root counted twice, as in ZooKeeper's metric
+     */
+    public record Totals(long znodes, int sessions, long zxid) {}
 
     /** @param visitor receives the znodes; a child can come before its parent */
     public ZnodeScan(Consumer<StoredZnode> visitor) {
-        loader.divertZnodesTo(visitor);
+        loader.divertZnodesTo(znode -> {
+            znodes++;
+            visitor.accept(znode);
+        });
     }
 
     /**
@@ -29,8 +40,25 @@ public final class ZnodeScan {
                 loader.accept(block);
             }
         } catch (MalformedBytesException e) {
-            throw new UnusableStateException("the znodes cannot be read (" + e.getMessage()
-                    + "): another version of Synod wrote them; use that version");
+            throw unreadable(e);
         }
+    }
+
+    /**
+     * Returns the totals after the last block.
+     *
+     * @throws UnusableStateException if blocks are missing
+     */
+    public Totals finish() {
+        try {
+            return loader.totals(znodes + 1);
+        } catch (MalformedBytesException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static UnusableStateException unreadable(MalformedBytesException cause) {
+        return new UnusableStateException("the znodes cannot be read (" + cause.getMessage()
+                + "): another version of Synod wrote them; use that version");
     }
 }

@@ -45,6 +45,18 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
         tree.divertTo(visitor);
     }
 
+    /** Returns the totals of a section whose znodes were diverted. */
+    ZnodeScan.Totals totals(long znodes) throws MalformedBytesException {
+        if (!tree.isComplete()) {
+            throw new MalformedBytesException("the snapshot ends before its last znode");
+        }
+        try {
+            return new ZnodeScan.Totals(znodes, sessions.finish().size(), zxid);
+        } catch (MalformedSnapshotException e) {
+            throw new MalformedBytesException(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** See {@link TreeLoader#partial}. */
     public Tree partialTree() {
         return tree.partial();

@@ -10,6 +10,7 @@ import synod.service.zookeeper.tree.ConfigZnode;
 import synod.tree.Paths;
 import synod.tree.Request;
 import synod.wire.zookeeper.KeeperFlag;
+import synod.wire.zookeeper.PagedListing;
 
 /**
  * The znodes below {@code /keeper} in which a client finds the abilities of its server. They are not in the tree: only getData without a
@@ -20,6 +21,7 @@ public final class KeeperZnodes {
     private static final Bytes API_VERSION = Paths.of(KeeperFlag.API_VERSION_PATH);
     private static final Bytes ZONE = Paths.of("/keeper/availability_zone");
     private static final Bytes MAX_REQUEST_SIZE = Paths.of("/keeper/max_request_size");
+    private static final Bytes PAGED_LISTING = Paths.of(PagedListing.PATH);
 
     private final CommandLog log;
     private final ZooKeeperSettings settings;
@@ -56,6 +58,9 @@ public final class KeeperZnodes {
         }
         if (path.equals(MAX_REQUEST_SIZE)) {
             return Paths.of(Integer.toString(settings.protocol().maxBatchBytes()));
+        }
+        if (path.equals(PAGED_LISTING)) {
+            return PagedListing.VERSION;
         }
         String zone = settings.protocol().zone();
         return path.equals(ZONE) && !zone.isEmpty() ? Paths.of(zone) : null;

@@ -12,6 +12,7 @@ import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Acl;
 import synod.tree.Lifetime;
 import synod.tree.NameSink;
+import synod.tree.Paths;
 import synod.tree.ReadableZnode;
 import synod.tree.Stat;
 
@@ -189,6 +190,34 @@ public final class Znode implements ReadableZnode {
                 child.tree = tree;
                 child.record = Page.record(entry);
                 child.directory = entry instanceof Directory below ? below : null;
+                if (!test.test(child)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Like {@link #allChildren}, but only for the children that follow a name. Earlier children cost no time.
+     *
+     * @param name empty for all children; no child needs to have this name
+     */
+    public boolean childrenAfter(Bytes name, Znode child, Predicate<Znode> test) {
+        if (directory == null) {
+            return true;
+        }
+        Directory.Spot spot = new Directory.Spot();
+        int hash = Paths.hash(name.array(), name.offset(), name.length());
+        boolean exists = name.length() > 0 && directory.find(hash, name.array(), name.offset(), name.length(), spot);
+        int first = exists ? spot.index + 1 : spot.index;
+        for (int i = spot.pageIndex; i < directory.pageCount(); i++, first = 0) {
+            Page page = directory.page(i);
+            for (int j = first; j < page.used; j++) {
+                Tree owner = java.util.Objects.requireNonNull(tree);
+                owner.work().add(1);
+                Object entry = page.entries[j];
+                child.show(owner, Page.record(entry), entry instanceof Directory below ? below : null);
                 if (!test.test(child)) {
                     return false;
                 }

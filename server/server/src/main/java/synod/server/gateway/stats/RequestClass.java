@@ -68,6 +68,7 @@ public enum RequestClass {
             case OpCode.GET_ACL -> GET_ACL;
             case OpCode.GET_CHILDREN,
                     OpCode.GET_CHILDREN2,
+                    OpCode.LIST_PAGE,
                     OpCode.FILTERED_LIST,
                     OpCode.LIST_WITH_STAT_AND_DATA,
                     OpCode.LIST_RECURSIVE -> GET_CHILDREN;
