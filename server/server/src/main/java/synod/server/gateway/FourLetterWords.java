@@ -295,15 +295,12 @@ final class FourLetterWords {
         if (watches != null) {
             long[] last = {-1};
             watches.eachByConnection((path, connection) -> {
-                if (isFull(out)) {
-                    return;
-                }
                 if (connection != last[0]) {
                     last[0] = connection;
                     out.append(session(connection)).append('\n');
                 }
                 out.append('\t').append(text(path)).append('\n');
-            });
+            }, () -> isFull(out));
         }
         return endList(out);
     }
@@ -322,7 +319,7 @@ final class FourLetterWords {
                     out.append(text(path)).append('\n');
                 }
                 out.append('\t').append(session(connection)).append('\n');
-            });
+            }, () -> isFull(out));
         }
         return endList(out);
     }

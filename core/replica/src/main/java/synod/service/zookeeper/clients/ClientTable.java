@@ -163,6 +163,13 @@ final class ClientTable {
         connections.forEach(visitor);
     }
 
+    /** Removes a slice of the watches that closed connections have left. */
+    void removeLeftoverWatches() {
+        if (watches.hasLeftovers()) {
+            work.add((long) WorkMeter.LOOKUP * watches.removeLeftovers());
+        }
+    }
+
     private void forget(ClientState connection) {
         joining -= connection.state == ClientState.State.JOINING ? 1 : 0;
         connection.gone = true;
@@ -172,8 +179,7 @@ final class ClientTable {
         if (connection.session != 0 && bySession.find(connection.session) == connection) {
             bySession.remove(connection.session);
         }
-        work.add((long) WorkMeter.LOOKUP * (1 + watches.countOf(connection.id)));
-        watches.removeConnection(connection.id);
+        work.add((long) WorkMeter.LOOKUP * (1 + watches.removeConnection(connection.id)));
         authentication.onGone(connection);
         backpressure.add(-connection.outstanding());
         connection.forgetDeferred();

@@ -331,6 +331,7 @@ public final class ZooKeeperClients implements ClientSide {
         budget.check(server.now, connection -> control.keepAlive(connection.id));
         budget.serve(router::onRoom);
         connections.backpressure().release(this::onFrame);
+        clients.removeLeftoverWatches();
         router.dataLimit().check(clients, server.isServing());
         if (reconfigurations != null) {
             reconfigurations.onTick();
@@ -372,6 +373,6 @@ public final class ZooKeeperClients implements ClientSide {
     public long deadline() {
         return Math.min(
                 Math.min(lifetimes.deadline(), leases.deadline()),
-                connections.backpressure().isDue() ? server.now : budget.deadline(server.now));
+                connections.backpressure().isDue() || clients.watches().hasLeftovers() ? server.now : budget.deadline(server.now));
     }
 }

@@ -2,6 +2,7 @@ package synod.service.zookeeper.watch;
 
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.access.BytesComparator;
@@ -114,15 +115,22 @@ final class WatchedPaths {
         return (long) OVERFLOW_BYTES * overflow.size();
     }
 
-    void forEach(Consumer<WatchedPath> visitor) {
+    /** Visits the paths until the visitor returns false. */
+    void visitWhile(Predicate<WatchedPath> visitor) {
         for (@Nullable WatchedPath[] chains : tables) {
             for (WatchedPath first : chains) {
                 for (WatchedPath path = first; path != null; path = path.next) {
-                    visitor.accept(path);
+                    if (!visitor.test(path)) {
+                        return;
+                    }
                 }
             }
         }
-        overflow.values().forEach(visitor);
+        for (WatchedPath path : overflow.values()) {
+            if (!visitor.test(path)) {
+                return;
+            }
+        }
     }
 
     /** Chooses by the high bits, because a table chooses its chain by the low ones. */

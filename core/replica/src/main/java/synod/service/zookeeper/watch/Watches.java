@@ -1,5 +1,6 @@
 package synod.service.zookeeper.watch;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MemoryBudget;
@@ -36,6 +38,16 @@ public final class Watches {
     /** A connection whose watches have needed more than this is remembered when its last watch ends. */
     private static final int SMALL_PEAK_BYTES = 1 << 10;
 
+    /** A closed connection with a longer list of paths loses its watches in slices. */
+    private static final int REMOVED_AT_ONCE = 1_024;
+
+    /** The paths in such a slice, a few milliseconds of work. */
+    private static final int REMOVED_PER_SLICE = 4_096;
+
+    /** A closed connection, with the paths that it still watches. */
+    private record Leftover(long connection, Watcher watcher) {}
+
+    private final ArrayDeque<Leftover> leftovers = new ArrayDeque<>();
     private final WatchedPaths paths = new WatchedPaths();
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final LongList told = new LongList();
@@ -114,21 +126,57 @@ public final class Watches {
         return true;
     }
 
-    /** Removes all watches of a connection. The time is proportional to their number. */
-    public void removeConnection(long connection) {
+    /**
+     * Removes all watches of a closed connection. If it has many, they stay for {@link #removeLeftovers}. Until then they count in the sizes
+     * and the memory, and a {@link WatchFilter} must refuse their events.
+     *
+     * @return the number of paths that were visited
+     */
+    public int removeConnection(long connection) {
         Watcher watcher = watchers.remove(connection);
         if (watcher == null) {
-            return;
+            return 0;
         }
-        for (int i = 0; i < watcher.size; i++) {
+        if (watcher.size > REMOVED_AT_ONCE) {
+            leftovers.addLast(new Leftover(connection, watcher));
+            return 0;
+        }
+        int live = watcher.live;
+        removeLast(watcher, connection, watcher.size);
+        return live;
+    }
+
+    /** Returns true if closed connections still have watches. */
+    public boolean hasLeftovers() {
+        return !leftovers.isEmpty();
+    }
+
+    /** Removes a slice of the watches of closed connections. Returns the number of paths that were visited. */
+    public int removeLeftovers() {
+        Leftover first = leftovers.peekFirst();
+        if (first == null) {
+            return 0;
+        }
+        int count = Math.min(REMOVED_PER_SLICE, first.watcher.size);
+        removeLast(first.watcher, first.connection, count);
+        if (first.watcher.size == 0) {
+            leftovers.removeFirst();
+        }
+        return count;
+    }
+
+    private void removeLast(Watcher watcher, long connection, int count) {
+        for (int i = watcher.size - count; i < watcher.size; i++) {
             WatchedPath watched = watcher.paths[i];
-            if (!watched.isWatchedBy(connection)) {
-                // This entry may be stale: the path may have been removed and added again as another object.
-                continue;
+            // This entry may be stale: the path may have been removed and added again as another object.
+            if (watched.isWatchedBy(connection)) {
+                put(watched, connection, watched.modesOf(connection), 0);
+                forgetUnwatched(watched);
             }
-            put(watched, connection, watched.modesOf(connection), 0);
-            forgetUnwatched(watched);
         }
+        // The memory of the paths counts as free, so the list must not keep them.
+        Arrays.fill(watcher.paths, watcher.size - count, watcher.size, null);
+        watcher.size -= count;
     }
 
     private static int modes(WatchKind kind) {
@@ -144,9 +192,17 @@ public final class Watches {
     private void put(WatchedPath watched, long connection, int before, int after) {
         recursiveWatches +=
                 Integer.signum(after & WatchedPath.RECURSIVE) - Integer.signum(before & WatchedPath.RECURSIVE);
+        countData(connection, Integer.signum(after & WatchedPath.DATA) - Integer.signum(before & WatchedPath.DATA));
         count(watched, -1);
         watched.put(connection, after);
         count(watched, 1);
+    }
+
+    private void countData(long connection, int change) {
+        Watcher watcher = change == 0 ? null : watchers.get(connection);
+        if (watcher != null) {
+            watcher.dataPaths += change;
+        }
     }
 
     /** Takes the watches of a path out of the sums before a change, with the sign -1, and adds them after it, with 1. */
@@ -355,6 +411,11 @@ public final class Watches {
         if (watched.sizeOf(table) == 0) {
             return;
         }
+        for (int i = 0; table == WatchedPath.DATA && i < watched.size(); i++) {
+            if ((watched.modes(i) & table) == oneShot) {
+                countData(watched.connection(i), -1);
+            }
+        }
         gone.clear();
         count(watched, -1);
         watched.consume(oneShot, gone);
@@ -416,34 +477,49 @@ public final class Watches {
      */
     public Summary summary() {
         int connections = 0;
-        for (Map.Entry<Long, Watcher> entry : watchers.entrySet()) {
-            if (entry.getValue().hasData(entry.getKey())) {
-                connections++;
-            }
+        for (Watcher watcher : watchers.values()) {
+            connections += Integer.signum(watcher.dataPaths);
         }
         return new Summary(connections, dataPaths, dataWatches);
     }
 
-    /** Visits every data watch, grouped by path, for the command {@code wchp}. The paths are in no special order. */
+    /** Visits every data watch, grouped by path. The paths are in no special order. */
     public void eachByPath(Visitor visitor) {
-        paths.forEach(watched -> {
-            Bytes path = watched.path();
+        eachByPath(visitor, () -> false);
+    }
+
+    /** Like {@link #eachByPath(Visitor)}, but ends early when the answer to {@code wchp} is full. */
+    public void eachByPath(Visitor visitor, BooleanSupplier isFull) {
+        int[] left = {dataPaths};
+        paths.visitWhile(watched -> {
+            left[0] -= Integer.signum(watched.sizeOf(WatchedPath.DATA));
             for (int i = 0; i < watched.size(); i++) {
-                if ((watched.modes(i) & WatchedPath.DATA) != 0) {
-                    visitor.onWatch(path, watched.connection(i));
+                long connection = watched.connection(i);
+                if ((watched.modes(i) & WatchedPath.DATA) != 0
+                        && (leftovers.isEmpty() || watchers.containsKey(connection))) {
+                    visitor.onWatch(watched.path(), connection);
                 }
             }
+            return left[0] > 0 && !isFull.getAsBoolean();
         });
     }
 
-    /** Visits every data watch, grouped by connection, for the command {@code wchc}. */
+    /** Visits every data watch, grouped by connection. */
     public void eachByConnection(Visitor visitor) {
+        eachByConnection(visitor, () -> false);
+    }
+
+    /** Like {@link #eachByConnection(Visitor)}, but ends early when the answer to {@code wchc} is full. */
+    public void eachByConnection(Visitor visitor, BooleanSupplier isFull) {
         for (Map.Entry<Long, Watcher> entry : watchers.entrySet()) {
             Watcher watcher = entry.getValue();
             long connection = entry.getKey();
-            watcher.cleanUp(connection);
-            for (int i = 0; i < watcher.size; i++) {
+            if (watcher.dataPaths > 0 && watcher.size > watcher.live && !isFull.getAsBoolean()) {
+                watcher.cleanUp(connection);
+            }
+            for (int i = 0, left = watcher.dataPaths; left > 0 && !isFull.getAsBoolean(); i++) {
                 if ((watcher.paths[i].modesOf(connection) & WatchedPath.DATA) != 0) {
+                    left--;
                     visitor.onWatch(watcher.paths[i].path(), connection);
                 }
             }
@@ -475,6 +551,7 @@ public final class Watches {
         private WatchedPath[] paths = new WatchedPath[FIRST_CAPACITY];
         private int size;
         private int live;
+        private int dataPaths;
         private long bytes;
         private long peakBytes;
 
@@ -510,15 +587,6 @@ public final class Watches {
             }
             size = kept;
             paths = Arrays.copyOf(paths, Math.max(FIRST_CAPACITY, size));
-        }
-
-        boolean hasData(long connection) {
-            for (int i = 0; i < size; i++) {
-                if ((paths[i].modesOf(connection) & WatchedPath.DATA) != 0) {
-                    return true;
-                }
-            }
-            return false;
         }
     }
 }
