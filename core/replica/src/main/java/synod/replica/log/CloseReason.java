@@ -26,7 +26,7 @@ public enum CloseReason {
     AUTHENTICATION_REQUIRED("the client has not authenticated, which this server requires"),
     /** This server has no leader. */
     NOT_SERVING("this server is not serving"),
-    /** The leader has not confirmed the session in time, or too many bytes have waited for that. */
+    /** The leader has not confirmed the session in time, or the port had no room for the bytes that waited for that. */
     LEASE_ENDED("the session was not renewed in time, because its client or the leader was silent"),
     /** The client has seen a later state than this server has. */
     CLIENT_AHEAD("the client has seen a later zxid than this server has"),

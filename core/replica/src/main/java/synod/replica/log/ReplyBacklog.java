@@ -1,5 +1,7 @@
 package synod.replica.log;
 
+import org.jspecify.annotations.Nullable;
+
 /** The bytes that were written to the connections of clients, and that the network has not taken yet. */
 public interface ReplyBacklog {
     /** The backlog of connections that take all bytes at once. */
@@ -36,4 +38,19 @@ public interface ReplyBacklog {
 
     /** Returns false while a connection has enough bytes to send. The end of this state arrives as an input of its own. */
     boolean isWritable(long connection);
+
+    /**
+     * Stores bytes that must not leave yet, outside the heap. They count as backlog until {@link #unpark} or the end of the connection.
+     *
+     * @param write an argument for {@link ClientPort#reply}
+     * @return false if this port has no such memory
+     */
+    default boolean park(long connection, byte[] write) {
+        return false;
+    }
+
+    /** Takes the oldest parked bytes of a connection, which are one or more whole writes. Returns null if there are none. */
+    default byte @Nullable [] unpark(long connection) {
+        return null;
+    }
 }

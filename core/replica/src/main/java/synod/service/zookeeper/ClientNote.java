@@ -78,7 +78,11 @@ public sealed interface ClientNote extends Note {
     record ConnectionEnded(long session, @Nullable CloseReason reason) implements ClientNote {
         @Override
         public LogLine logLine() {
-            return LogLine.debug("{}", this);
+            if (reason == null || reason == CloseReason.SESSION_CLOSED) {
+                return LogLine.debug("{}", this);
+            }
+            return LogLine.info("disconnected the client of session 0x{}: {}", Long.toHexString(session), reason.text())
+                    .limitedBy(new LogLine.Limit(reason.name(), 10, true));
         }
     }
 

@@ -508,6 +508,7 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
             blocks.clear();
         }
         addUnsent(-unsentBytes);
+        gateway.unsent().dropParked(number);
         gateway.requests().forget(this);
     }
 

@@ -8,6 +8,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.HostPort;
 import synod.replica.log.CloseReason;
+import synod.replica.log.ReplyBacklog;
 import synod.server.net.Sockets;
 import synod.testkit.Await;
 import synod.testkit.Wire;
@@ -100,6 +103,24 @@ final class BacklogTest {
         run(() -> node.order(port -> port.resumeSending(connection.number())));
         wire.read(REPLY_BYTES + Integer.BYTES - taken);
         await(connection::isWritable);
+    }
+
+    @ParameterizedTest
+    @MethodSource("synod.server.gateway.Transports#available")
+    void parkedBytesCountAsBacklogUntilTheyAreTakenOrDropped(Sockets.Kind kind) throws IOException {
+        fill(kind);
+        long id = connection.number();
+        byte[] large = new byte[100_000];
+        List<Object> seen = get(() -> {
+            ReplyBacklog backlog = gateway.backlog();
+            long before = backlog.bytes();
+            Stream.of(new byte[] {1}, new byte[] {2, 3}, large, new byte[] {4}).forEach(write -> backlog.park(id, write));
+            return Arrays.asList(backlog.bytes(id) - before, backlog.unpark(id), backlog.unpark(id), backlog.bytes() - before);
+        });
+        assertThat(seen).containsExactly(100_004L, new byte[] {1, 2, 3}, large, 1L);
+
+        run(() -> node.order(port -> port.close(id, CloseReason.NOT_READING)));
+        assertThat(get(() -> gateway.backlog().bytes())).isZero();
     }
 
     static Stream<Arguments> closes() {

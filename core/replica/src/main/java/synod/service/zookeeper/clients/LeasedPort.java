@@ -27,6 +27,9 @@ final class LeasedPort implements ClientPort {
         long bytes;
         boolean hasOverflowed;
 
+        /** True if the port has bytes that precede {@link #writes}. */
+        boolean hasParked;
+
         Waiting(ClientState connection) {
             this.connection = connection;
         }
@@ -44,7 +47,7 @@ final class LeasedPort implements ClientPort {
     private long recentUntil;
     private long now;
 
-    /** @param limitBytes the bytes that may wait */
+    /** @param limitBytes the bytes that may wait in the heap. Further ones join the backlog, whose limit {@link UnreadReplies} keeps */
     LeasedPort(ClientPort port, long limitBytes, long now) {
         this.port = port;
         this.limitBytes = limitBytes;
@@ -138,10 +141,14 @@ final class LeasedPort implements ClientPort {
 
     private void send(Waiting held) {
         ClientState connection = held.connection;
-        if (!held.writes.isEmpty()) {
+        if (held.hasParked || !held.writes.isEmpty()) {
             onOutput(connection);
         }
         port.resumeSending(connection.id);
+        ReplyBacklog backlog = port.backlog();
+        for (byte[] write = backlog.unpark(connection.id); write != null; write = backlog.unpark(connection.id)) {
+            port.reply(connection.id, write, 0, write.length);
+        }
         held.writes.forEach(write -> port.reply(connection.id, write, 0, write.length));
         connection.hasUnsentReply = connection.out != null && !connection.hasOnlyEvents;
         free(held);
@@ -194,12 +201,19 @@ final class LeasedPort implements ClientPort {
             List<Waiting> largest = new ArrayList<>(waiting.values());
             largest.sort((one, other) -> Long.compare(other.bytes, one.bytes));
             for (int i = 0; bytes > limitBytes - limitBytes / 4; i++) {
-                Waiting dropped = largest.get(i);
-                free(dropped);
-                dropped.hasOverflowed = true;
-                blocked.add(dropped.connection);
+                moveOutOfHeap(largest.get(i));
             }
         }
+    }
+
+    private void moveOutOfHeap(Waiting held) {
+        if (held.writes.stream().allMatch(write -> port.backlog().park(held.connection.id, write))) {
+            held.hasParked = true;
+        } else {
+            held.hasOverflowed = true;
+            blocked.add(held.connection);
+        }
+        free(held);
     }
 
     @Override

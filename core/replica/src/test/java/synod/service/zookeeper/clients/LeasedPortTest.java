@@ -3,12 +3,14 @@ package synod.service.zookeeper.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.LogLine;
 import synod.replica.log.CloseReason;
 
 /** Bytes pass only with a lease and a recent state. The client's lease ends at 5 s, and the state is recent until 20 s. */
@@ -181,6 +183,42 @@ final class LeasedPortTest extends SessionFixture {
         assertThat(port.hasOverflowed(last)).isFalse();
         assertThat(port.hasOverflowed(client)).isFalse();
         assertThat(port.takeBlocked()).containsExactlyInAnyOrder(last, all.get(1), all.get(3));
+    }
+
+    @Test
+    void outputBeyondTheHeapWaitsInTheBacklogAndKeepsItsOrder() {
+        sockets.parked = new TreeMap<>();
+        at(5_000);
+        String large = "x".repeat(HELD_BYTES);
+        List.of("a", large, "b").forEach(text -> write(client, text));
+        assertThat(port.hasOverflowed(client)).isFalse();
+        assertThat(port.release()).isEmpty();
+        assertThat(sockets.calls).isEmpty();
+        assertThat(renew()).containsExactly(client);
+        assertThat(sockets.calls).containsExactly("1 resumes", "1 gets a", "1 gets " + large, "1 gets b");
+    }
+
+    @Test
+    void onlyTheLimitForUnreadRepliesDisconnectsAWaitingClient() {
+        sockets.parked = new TreeMap<>();
+        for (int i = 0; i < 8; i++) {
+            write(connect(), "x".repeat(HELD_BYTES));
+            server.unread.onWritten();
+        }
+        assertThat(sockets.closed).isEmpty();
+        ClientState largest = holding(2 * HELD_BYTES + 32);
+        server.unread.onWritten();
+        assertThat(sockets.closed).containsEntry(largest.id, CloseReason.NOT_READING);
+        assertThat(sockets.notes).anyMatch(note -> note.logLine().text().contains("unread replies"));
+    }
+
+    @Test
+    void serverLogsWhyItDisconnects() {
+        connections.clients().close(client, CloseReason.LEASE_ENDED);
+        assertThat(sockets.notes).singleElement().satisfies(note -> {
+            assertThat(note.logLine().level()).isEqualTo(LogLine.Level.INFO);
+            assertThat(note.logLine().text()).contains(Long.toHexString(client.session), "not renewed in time");
+        });
     }
 
     @Test
