@@ -24,7 +24,7 @@ import synod.kernel.JsonPart;
 record RecipeLocks(List<JsonPart> recipes, Map<String, String> addresses, boolean isComplete) {
     static final int MAX_RECIPES = 10_000;
 
-    /** Asks a server, which walks the subtree in slices. */
+    /** Asks a server, which scans its ephemerals in slices. */
     static RecipeLocks below(AdminClient client, String root, Consumer<String> warnings) throws InterruptedException {
         JsonPart now = client.stateForReading(warnings);
         Map<String, JsonPart> byPath = new HashMap<>();

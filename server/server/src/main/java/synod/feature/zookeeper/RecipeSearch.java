@@ -20,20 +20,21 @@ import synod.server.recipes.RecipeContender;
 import synod.server.recipes.RecipeLayout;
 import synod.server.recipes.RecipePaths;
 import synod.server.recipes.RecipeScan;
+import synod.service.zookeeper.access.BytesComparator;
+import synod.service.zookeeper.tree.EphemeralScan;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Paths;
 
 /**
- * One answer of {@code GET /api/v1/tree/PATH?op=recipes}: the locks and elections of client libraries in a subtree. A walk finds their
- * znodes by the names of the ephemeral children. A second pass orders the children of each, also those that the caller may not read, so
+ * One answer of {@code GET /api/v1/tree/PATH?op=recipes}: the locks and elections of client libraries in a subtree. A scan of the ephemerals finds
+ * their znodes by the names of these children. A second pass orders the children of each, also those that the caller may not read, so
  * that a waiter never appears as the holder. For the event loop only.
  */
 final class RecipeSearch {
     private static final int MAX_RECIPES = 100;
     private static final int MAX_SHOWN = 20;
-    private static final int MAX_SEARCHED = 200_000;
     private static final int LABEL_BYTES = 80;
     private static final Pattern WORD = Pattern.compile("[-.\\w]{2,}");
 
@@ -44,7 +45,16 @@ final class RecipeSearch {
     private final SlicedWork work;
     private final ApiCall call;
     private final int limit;
-    private final Set<RecipePaths> found = new LinkedHashSet<>();
+
+    /** The page begins after this parent; empty for the first page. */
+    private final Bytes after;
+
+    /** The first parents of contenders. The index is ordered by session, so each page scans all of it. */
+    private final TreeMap<Bytes, RecipePaths> found = new TreeMap<>(BytesComparator.BY_BYTES);
+
+    /** The first parent for which the page had no room. */
+    private @Nullable Bytes beyond;
+
     private final List<JsonObject> recipes = new ArrayList<>();
     private int searched;
     private long bytes;
@@ -60,41 +70,62 @@ final class RecipeSearch {
         this.work = work;
         this.call = call;
         this.limit = call.arguments().number("limit", 50, 1, MAX_RECIPES);
+        this.after = call.arguments().has("after") ? call.arguments().path("after") : Bytes.EMPTY;
+        if (after.length() > 0 && !Paths.contains(call.path(), after)) {
+            throw new IllegalArgumentException("after must be the field next of the previous answer");
+        }
     }
 
     void start() {
-        VisibleWalk walk = new VisibleWalk(call).resumed();
-        walk.run(work, this::look, () -> {
-            ArrayDeque<RecipePaths> open = new ArrayDeque<>(found);
-            work.start(call, node -> {
-                if (open.isEmpty()) {
-                    call.answer(JsonObject.of("recipes", recipes)
-                            .with("searched", searched)
-                            .with("next", walk.next()));
-                    return true;
-                }
-                if (step(node.tree(), open.getFirst())) {
-                    open.removeFirst();
-                }
-                return false;
-            });
+        call.caller().read(work.node().tree(), call.path());
+        EphemeralScan ephemerals = new EphemeralScan(call.path());
+        work.start(call, node -> {
+            boolean isDone = ephemerals.step(node.tree(), path -> look(node.tree(), path));
+            if (isDone) {
+                describeFound();
+            }
+            return isDone;
         });
     }
 
-    private boolean look(ZnodeRow row) {
-        // The parent of the root of the walk is outside the subtree.
-        RecipePaths paths = row.path().equals(call.path())
-                ? null
-                : RecipePaths.of(work.node().tree(), row);
-        boolean isNew = paths != null && !found.contains(paths);
-        if (searched == MAX_SEARCHED || (isNew && (found.size() == limit || bytes >= SlicedWork.PAGE_BYTES))) {
+    private void describeFound() {
+        // Both halves of a semaphore lead to the same recipe.
+        ArrayDeque<RecipePaths> open = new ArrayDeque<>(new LinkedHashSet<>(found.values()));
+        work.start(call, node -> {
+            if (open.isEmpty()) {
+                call.answer(JsonObject.of("recipes", recipes)
+                        .with("searched", searched)
+                        .with("next", beyond == null ? null : Paths.text(found.lastKey())));
+                return true;
+            }
+            if (step(node.tree(), open.getFirst())) {
+                open.removeFirst();
+            }
             return false;
-        }
+        });
+    }
+
+    private void look(Tree tree, Bytes path) {
         searched++;
-        if (paths != null && found.add(paths)) {
-            bytes += (paths.queue() == null ? 1L : 2L) * row.path().length();
+        Bytes parent = Paths.parent(path);
+        if (BytesComparator.BY_BYTES.compare(parent, after) <= 0
+                || (beyond != null && BytesComparator.BY_BYTES.compare(parent, beyond) >= 0)
+                || found.containsKey(parent)) {
+            return;
         }
-        return true;
+        RecipePaths paths = RecipePaths.of(tree, Objects.requireNonNull(tree.rows().find(path)));
+        if (paths == null || !isVisible(tree, path)) {
+            return;
+        }
+        found.put(parent, paths);
+        bytes += parent.length();
+        // A semaphore has two paths of about that length.
+        while (found.size() > limit || (2 * bytes > SlicedWork.PAGE_BYTES && found.size() > 1)) {
+            Bytes last = found.lastKey();
+            found.remove(last);
+            bytes -= last.length();
+            beyond = last;
+        }
     }
 
     /** Looks at the next child. Returns true after the last one. */

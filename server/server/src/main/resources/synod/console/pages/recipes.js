@@ -78,7 +78,7 @@ export function Recipes({query, onEnd}) {
                 (after || next) && h('div.tools',
                     after && page('First page', null),
                     next && page('Continue searching', next),
-                    h('span.muted', `This part has ${count(searched)} znodes.`)),
+                    h('span.muted', `Searched ${count(searched)} ephemeral znodes.`)),
             ];
         }));
 }

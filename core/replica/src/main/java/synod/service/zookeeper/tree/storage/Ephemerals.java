@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.work.WorkMeter;
 
@@ -80,6 +81,18 @@ public final class Ephemerals {
         }
         found.removeIf(isForeign);
         return found;
+    }
+
+    /** Returns the lowest session with ephemerals above this one, or the lowest of all for null. Returns null if there is none. */
+    public @Nullable Long ownerAfter(@Nullable Long session) {
+        return session == null ? bySession.ceilingKey(Long.MIN_VALUE) : bySession.higherKey(session);
+    }
+
+    /** Returns the next path of a session in ascending order of bytes; null if there is none. */
+    public @Nullable Bytes pathAfter(long session, Bytes path) {
+        TreeSet<byte[]> paths = bySession.get(session);
+        byte[] next = paths == null ? null : paths.higher(path.toArray());
+        return next == null ? null : Bytes.wrap(next);
     }
 
     /** Returns the number of a session's ephemerals. */
