@@ -21,6 +21,15 @@ final class ZnodeExpiry {
     /** The number of znodes that are checked between two batches of inputs. */
     private static final int LOOKS = 1_000;
 
+    /**
+     * A pass with this many removals races the clients. It then leaves znodes that have changed since its start to the next pass, because
+     * new containers with ascending names would keep it from ever reaching the paths behind them. It also makes up for late turns.
+     */
+    private static final int LONG_PASS = 32;
+
+    /** A long pass makes up for at most this delay, so a pause is not followed by a flood of removals. */
+    private static final long CATCH_UP_NANOS = 100_000_000L;
+
     private static final long MINUTE_NANOS = 60_000_000_000L;
 
     private final ZnodeExpirySettings settings;
@@ -30,6 +39,11 @@ final class ZnodeExpiry {
     private boolean leading;
     private long nextPassAt;
     private long nextRemovalAt;
+
+    /** The last zxid at the start of the pass. */
+    private long passZxid;
+
+    private long passRemovals;
 
     /** The last path that was checked; null between two passes. */
     private @Nullable Bytes seen;
@@ -57,15 +71,18 @@ final class ZnodeExpiry {
         }
         if (seen == null && now >= nextPassAt) {
             seen = Bytes.EMPTY;
+            passZxid = tree.lastZxid();
+            passRemovals = 0;
             nextPassAt = now + settings.checkNanos();
         }
         for (int looks = 0; looks < LOOKS && seen != null; looks++) {
             Bytes next = tree.nextLapsing(seen);
-            if (next != null && isLapsed(next, wallMillis)) {
+            if (next != null && isLapsed(next, wallMillis) && !waitsForNextPass()) {
                 if (now < nextRemovalAt) {
                     return;
                 }
-                nextRemovalAt = now + spacingNanos;
+                long dueAt = passRemovals++ < LONG_PASS ? now : Math.max(nextRemovalAt, now - CATCH_UP_NANOS);
+                nextRemovalAt = dueAt + spacingNanos;
                 removal.remove(next, node.mzxid(), node.pzxid());
             }
             seen = next;
@@ -74,6 +91,10 @@ final class ZnodeExpiry {
 
     private boolean isLapsed(Bytes path, long wallMillis) {
         return tree.find(path, node) && node.isLapsed(wallMillis, settings.unusedMillis());
+    }
+
+    private boolean waitsForNextPass() {
+        return passRemovals >= LONG_PASS && Math.max(node.mzxid(), node.pzxid()) > passZxid;
     }
 
     /** Returns the time at which {@link #onTick} is due; {@code now} if there is more to check. */

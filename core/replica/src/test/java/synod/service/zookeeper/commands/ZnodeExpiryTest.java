@@ -13,9 +13,12 @@ import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
+import synod.tree.Reply;
 import synod.tree.Request;
 
 final class ZnodeExpiryTest {
+    private static final long MILLISECOND = 1_000_000;
+
     /** The command names the state that the leader saw, so that a later change makes it void. */
     @Test
     void findsAnEmptyContainerOnceWhileItLeads() {
@@ -49,6 +52,47 @@ final class ZnodeExpiryTest {
         expiry.onSteppedDown();
         expiry.onElected(50);
         assertThat(expiry.deadline(50)).isEqualTo(60);
+    }
+
+    @Test
+    void newContainersWithAscendingNamesDoNotStarveOtherZnodes() {
+        Tree tree = new Tree();
+        execute(tree, new Request.Create(path("/service"), null, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL, 1, false));
+        ZnodeExpiry expiry = new ZnodeExpiry(new ZnodeExpirySettings(1_000 * MILLISECOND, 10_000, 0), tree, 0);
+        expiry.onElected(0);
+        // 200 locks a second, which is more than the limit for removals.
+        for (long millis = 0; millis < 3_000; millis += 5) {
+            abandonContainer(tree, "/lock-" + (100_000 + millis));
+            expiry.onTick(millis * MILLISECOND, millis, (path, mzxid, pzxid) -> execute(tree, new Request.Delete(path, -1)));
+        }
+        assertThat(tree.rows().find(path("/service"))).isNull();
+    }
+
+    @Test
+    void longTurnsDoNotLowerTheRateOfRemovals() {
+        Tree tree = new Tree();
+        for (int i = 0; i < 3_000; i++) {
+            abandonContainer(tree, "/c" + i);
+        }
+        // Ten removals are due in each millisecond, and a turn takes two.
+        ZnodeExpiry expiry = new ZnodeExpiry(new ZnodeExpirySettings(1, 600_000, 0), tree, -1);
+        expiry.onElected(0);
+        int[] removals = {0};
+        for (long millis = 0; millis <= 264; millis += 2) {
+            expiry.onTick(millis * MILLISECOND, millis, (path, mzxid, pzxid) -> removals[0]++);
+        }
+        assertThat(removals[0]).isBetween(2_000, 2_640);
+    }
+
+    private static void abandonContainer(Tree tree, String name) {
+        execute(tree, new Request.Create(path(name), null, Acl.OPEN, CreateMode.CONTAINER, false));
+        execute(tree, new Request.Create(path(name + "/x"), null, Acl.OPEN, CreateMode.PERSISTENT, false));
+        execute(tree, new Request.Delete(path(name + "/x"), -1));
+    }
+
+    private static void execute(Tree tree, Request request) {
+        assertThat(tree.execute(request, new Caller(1, List.of()), tree.lastZxid() + 1, 0, new Changes()))
+                .isNotInstanceOf(Reply.Failed.class);
     }
 
     private static Bytes path(String text) {
