@@ -1,7 +1,10 @@
 package synod.replica.snapshot;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+
 /**
- * Decides whether enough has happened since the last snapshot to take another.
+ * Decides whether enough has happened since the last snapshot to take another, and how fast the running one must advance.
  *
  * <p>The number of requests alone would write a large tree all the time, and the cost of filling a tree would grow with the square of
  * its size. So the log must also have a fair share of the last snapshot's length, and some time must have passed. This does not
@@ -20,6 +23,15 @@ public final class SnapshotInterval {
     private static final int EARLIER_LOG = 5;
 
     private static final long MIN_EARLIER_LOG_BYTES = 4L << 20;
+
+    /** A running snapshot saves this many bytes for each one that the log gains, which bounds the log of a restart. */
+    private static final int SAVED_PER_LOGGED = 4;
+
+    /** So little log does not lengthen a restart, and short slices are better for the latency of writes. */
+    private static final long UNPACED_LOG_BYTES = 4L << 20;
+
+    /** A snapshot that is behind the log writes up to this many slices in a turn, each with this multiple of the usual items. */
+    private static final int CATCH_UP = 8;
 
     private final SnapshotSettings settings;
     private final int requestsBetween;
@@ -64,6 +76,22 @@ public final class SnapshotInterval {
     /** Counts a block of the running snapshot. */
     public void onWritten(int blockBytes) {
         snapshotBytes += blockBytes;
+    }
+
+    /**
+     * Writes the slices of the running snapshot for one turn. It writes more and longer ones while the snapshot is behind the log.
+     *
+     * @param slices the number of slices otherwise
+     * @param slice takes the maximum number of items, and must report its blocks to {@link #onWritten}
+     */
+    public void writeSlices(int slices, BooleanSupplier canAdvance, IntConsumer slice) {
+        for (int i = 0; (i < slices || (i < CATCH_UP && isBehind())) && canAdvance.getAsBoolean(); i++) {
+            slice.accept(isBehind() ? CATCH_UP * settings.sliceItems() : settings.sliceItems());
+        }
+    }
+
+    private boolean isBehind() {
+        return snapshotBytes < SAVED_PER_LOGGED * (logBytes - UNPACED_LOG_BYTES);
     }
 
     /** @param isDelayed true if the number of requests alone is no reason for a snapshot now */

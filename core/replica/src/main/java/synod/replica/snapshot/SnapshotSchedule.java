@@ -2,6 +2,7 @@ package synod.replica.snapshot;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -177,14 +178,16 @@ public final class SnapshotSchedule {
         }
         boolean isUrgent = log.memory().needsSnapshot()
                 || (snapshot != null && snapshot.waitingBytes() >= settings.memoryBytes() / 4);
-        int slices = isUrgent ? URGENT_SLICES : 1;
-        for (int i = 0; i < slices && snapshot != null && canAdvance(); i++) {
-            boolean isComplete = snapshot.advance(settings.sliceItems(), this::write);
-            if (isComplete) {
-                snapshot = null;
-                saving = true;
-                disk.commitSnapshot();
-            }
+        if (snapshot != null) {
+            interval.writeSlices(isUrgent ? URGENT_SLICES : 1, this::canAdvance, this::writeSlice);
+        }
+    }
+
+    private void writeSlice(int items) {
+        if (Objects.requireNonNull(snapshot).advance(items, this::write)) {
+            snapshot = null;
+            saving = true;
+            disk.commitSnapshot();
         }
     }
 

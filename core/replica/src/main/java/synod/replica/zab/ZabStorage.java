@@ -1,6 +1,7 @@
 package synod.replica.zab;
 
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -253,17 +254,20 @@ final class ZabStorage {
         if (isRunning()) {
             interval.onRunning(now);
         }
-        SnapshotSection current = section;
-        if (current != null && canAdvance()) {
-            boolean isComplete = current.write(settings.sliceItems(), block -> {
-                interval.onWritten(block.length());
-                write(block);
-            });
-            if (isComplete) {
-                section = null;
-                isSaving = true;
-                ports.commitSnapshot();
-            }
+        if (section != null) {
+            interval.writeSlices(1, this::canAdvance, this::writeSlice);
+        }
+    }
+
+    private void writeSlice(int items) {
+        boolean isComplete = Objects.requireNonNull(section).write(items, block -> {
+            interval.onWritten(block.length());
+            write(block);
+        });
+        if (isComplete) {
+            section = null;
+            isSaving = true;
+            ports.commitSnapshot();
         }
     }
 

@@ -2,6 +2,10 @@ package synod.replica.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 
 class SnapshotIntervalTest {
@@ -13,6 +17,33 @@ class SnapshotIntervalTest {
         interval.onBegun(0, 0);
         interval.onWritten(snapshotBytes);
         return interval;
+    }
+
+    /** Returns the length of the log that arrives during a snapshot of 400 MiB, with znodes of 100 bytes. */
+    private static long logDuringSnapshot(int loggedPerTurn, IntConsumer slices) {
+        SnapshotInterval interval = afterSnapshot(100_000, 0);
+        BooleanSupplier isRunning = () -> interval.snapshotBytes() < 400 * MIB;
+        long logged = 0;
+        while (isRunning.getAsBoolean()) {
+            interval.onApplied(loggedPerTurn);
+            logged += loggedPerTurn;
+            interval.writeSlices(1, isRunning, slices.andThen(items -> interval.onWritten(100 * items)));
+        }
+        return logged;
+    }
+
+    @Test
+    void aSnapshotOutrunsABusyLog() {
+        for (int loggedPerTurn : new int[] {10_000, 50_000, 300_000}) {
+            assertThat(logDuringSnapshot(loggedPerTurn, items -> {})).isLessThan(105L * MIB);
+        }
+    }
+
+    @Test
+    void aSnapshotKeepsItsShortSlicesUnderALightLoad() {
+        Set<Integer> sizes = new TreeSet<>();
+        logDuringSnapshot(5_000, sizes::add);
+        assertThat(sizes).containsExactly(SnapshotSettings.DEFAULTS.sliceItems());
     }
 
     @Test
