@@ -43,13 +43,15 @@ final class RecipePagesTest {
             }
             for (String path : parents.subList(2, parents.size())) {
                 for (Client client : List.of(one, other)) {
-                    client.call(Call.create(path + CONTENDER, null, AccessRule.OPEN, new CreateOptions(true, true, false, 0)));
+                    client.call(Call.create(
+                            path + CONTENDER, null, AccessRule.OPEN, new CreateOptions(true, true, false, 0)));
                 }
             }
             Http console = Http.at(site.adminPort(1)).as(Site.SUPER.replaceFirst(":", " "));
             List<String> listed = new ArrayList<>();
             for (String after = ""; !after.equals("&after=null"); ) {
-                String page = console.send("GET", "/api/v1/tree/a?op=recipes&limit=2" + after).body();
+                String page = console.send("GET", "/api/v1/tree/a?op=recipes&limit=2" + after)
+                        .body();
                 assertThat(fields(page, "searched")).containsExactly("10");
                 assertThat(fields(page, "numContenders")).containsOnly("2");
                 listed.addAll(fields(page, "path"));

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -15,7 +14,6 @@ import synod.kernel.Bytes;
 import synod.server.api.ApiCall;
 import synod.server.api.JsonObject;
 import synod.server.api.SlicedWork;
-import synod.server.api.VisibleWalk;
 import synod.server.recipes.RecipeContender;
 import synod.server.recipes.RecipeLayout;
 import synod.server.recipes.RecipePaths;
@@ -113,7 +111,8 @@ final class RecipeSearch {
                 || found.containsKey(parent)) {
             return;
         }
-        RecipePaths paths = RecipePaths.of(tree, Objects.requireNonNull(tree.rows().find(path)));
+        RecipePaths paths =
+                RecipePaths.of(tree, Objects.requireNonNull(tree.rows().find(path)));
         if (paths == null || !isVisible(tree, path)) {
             return;
         }

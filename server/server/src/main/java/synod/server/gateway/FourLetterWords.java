@@ -294,13 +294,15 @@ final class FourLetterWords {
         Watches watches = data.watches();
         if (watches != null) {
             long[] last = {-1};
-            watches.eachByConnection((path, connection) -> {
-                if (connection != last[0]) {
-                    last[0] = connection;
-                    out.append(session(connection)).append('\n');
-                }
-                out.append('\t').append(text(path)).append('\n');
-            }, () -> isFull(out));
+            watches.eachByConnection(
+                    (path, connection) -> {
+                        if (connection != last[0]) {
+                            last[0] = connection;
+                            out.append(session(connection)).append('\n');
+                        }
+                        out.append('\t').append(text(path)).append('\n');
+                    },
+                    () -> isFull(out));
         }
         return endList(out);
     }
@@ -310,16 +312,18 @@ final class FourLetterWords {
         Watches watches = data.watches();
         if (watches != null) {
             Bytes[] last = {Bytes.EMPTY};
-            watches.eachByPath((path, connection) -> {
-                if (isFull(out)) {
-                    return;
-                }
-                if (!path.equals(last[0])) {
-                    last[0] = path;
-                    out.append(text(path)).append('\n');
-                }
-                out.append('\t').append(session(connection)).append('\n');
-            }, () -> isFull(out));
+            watches.eachByPath(
+                    (path, connection) -> {
+                        if (isFull(out)) {
+                            return;
+                        }
+                        if (!path.equals(last[0])) {
+                            last[0] = path;
+                            out.append(text(path)).append('\n');
+                        }
+                        out.append('\t').append(session(connection)).append('\n');
+                    },
+                    () -> isFull(out));
         }
         return endList(out);
     }

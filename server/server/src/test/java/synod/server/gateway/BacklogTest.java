@@ -114,8 +114,10 @@ final class BacklogTest {
         List<Object> seen = get(() -> {
             ReplyBacklog backlog = gateway.backlog();
             long before = backlog.bytes();
-            Stream.of(new byte[] {1}, new byte[] {2, 3}, large, new byte[] {4}).forEach(write -> backlog.park(id, write));
-            return Arrays.asList(backlog.bytes(id) - before, backlog.unpark(id), backlog.unpark(id), backlog.bytes() - before);
+            Stream.of(new byte[] {1}, new byte[] {2, 3}, large, new byte[] {4})
+                    .forEach(write -> backlog.park(id, write));
+            return Arrays.asList(
+                    backlog.bytes(id) - before, backlog.unpark(id), backlog.unpark(id), backlog.bytes() - before);
         });
         assertThat(seen).containsExactly(100_004L, new byte[] {1, 2, 3}, large, 1L);
 

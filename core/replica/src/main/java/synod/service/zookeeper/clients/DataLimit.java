@@ -128,7 +128,8 @@ final class DataLimit {
         loans.adjust(memory.dataBytes() + memory.sessionBytes(), memory.agreedCapacity(), watches.memoryBytes());
         // The log cannot wait for room, and a client can move to another server.
         // The watches of a connection that is closed already may free enough.
-        ClientState largest = loans.isOverdrawn() && !watches.hasLeftovers() ? clients.find(watches.largestConnection()) : null;
+        ClientState largest =
+                loans.isOverdrawn() && !watches.hasLeftovers() ? clients.find(watches.largestConnection()) : null;
         if (largest != null) {
             port.note(new ClientNote.LimitReached(ClientLimit.WATCHES, largest.address(), loans.watchRoom()));
             clients.close(largest, CloseReason.TOO_MANY_WATCHES);

@@ -373,6 +373,8 @@ public final class ZooKeeperClients implements ClientSide {
     public long deadline() {
         return Math.min(
                 Math.min(lifetimes.deadline(), leases.deadline()),
-                connections.backpressure().isDue() || clients.watches().hasLeftovers() ? server.now : budget.deadline(server.now));
+                connections.backpressure().isDue() || clients.watches().hasLeftovers()
+                        ? server.now
+                        : budget.deadline(server.now));
     }
 }

@@ -1,7 +1,6 @@
 package synod.service.zookeeper.watch;
 
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;

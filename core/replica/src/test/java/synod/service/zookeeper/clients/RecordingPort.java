@@ -36,7 +36,9 @@ final class RecordingPort implements ClientPort {
     private final ReplyBacklog backlog = new ReplyBacklog() {
         @Override
         public long bytes() {
-            return parked == null ? 0 : parked.keySet().stream().mapToLong(this::bytes).sum();
+            return parked == null
+                    ? 0
+                    : parked.keySet().stream().mapToLong(this::bytes).sum();
         }
 
         @Override
@@ -56,7 +58,8 @@ final class RecordingPort implements ClientPort {
 
         @Override
         public boolean park(long id, byte[] write) {
-            return parked != null && parked.computeIfAbsent(id, unused -> new ArrayDeque<>()).add(write);
+            return parked != null
+                    && parked.computeIfAbsent(id, unused -> new ArrayDeque<>()).add(write);
         }
 
         @Override

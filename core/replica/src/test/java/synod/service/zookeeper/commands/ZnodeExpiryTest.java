@@ -63,7 +63,8 @@ final class ZnodeExpiryTest {
         // 200 locks a second, which is more than the limit for removals.
         for (long millis = 0; millis < 3_000; millis += 5) {
             abandonContainer(tree, "/lock-" + (100_000 + millis));
-            expiry.onTick(millis * MILLISECOND, millis, (path, mzxid, pzxid) -> execute(tree, new Request.Delete(path, -1)));
+            expiry.onTick(
+                    millis * MILLISECOND, millis, (path, mzxid, pzxid) -> execute(tree, new Request.Delete(path, -1)));
         }
         assertThat(tree.rows().find(path("/service"))).isNull();
     }
