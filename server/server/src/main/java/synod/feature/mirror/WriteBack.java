@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.AccessRule;
 import synod.client.Call;
@@ -495,11 +494,17 @@ public final class WriteBack {
     }
 
     private static List<String> children(Client client, String parent) throws InterruptedException {
-        return Stream.ofNullable(orNull(client.send(Call.children(parent, false))))
-                .flatMap(children -> children.names().stream())
-                .map(name -> child(parent, name))
-                .filter(path -> !isReserved(path))
-                .toList();
+        try {
+            return client.children(parent, false).names().stream()
+                    .map(name -> child(parent, name))
+                    .filter(path -> !isReserved(path))
+                    .toList();
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.NO_NODE) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private static String child(String parent, String name) {
