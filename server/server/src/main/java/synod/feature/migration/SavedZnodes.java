@@ -65,9 +65,11 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
      * Returns the znodes at and below a path, each parent before its children. Of a backup, only these stay in memory. The files of
      * ZooKeeper are loaded completely, because only the whole tree shows if a snapshot needs its log.
      */
-    public static Map<String, SavedZnode> subtree(Path file, Bytes root, Consumer<String> warnings) throws TransferException {
+    public static Map<String, SavedZnode> subtree(Path file, Bytes root, Consumer<String> warnings)
+            throws TransferException {
         if (!Files.isRegularFile(file) || SavedState.isOfZooKeeper(file)) {
-            return SavedZnode.subtree(SavedState.load(file, null, warnings).state().tree(), root);
+            return SavedZnode.subtree(
+                    SavedState.load(file, null, warnings).state().tree(), root);
         }
         Map<Bytes, SavedZnode> sorted = new TreeMap<>(Paths::compare);
         visitBackup(file, znode -> {
