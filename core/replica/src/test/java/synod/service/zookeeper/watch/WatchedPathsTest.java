@@ -36,7 +36,7 @@ final class WatchedPathsTest {
             }
         }
         List<WatchedPath> left = new ArrayList<>();
-        paths.forEach(left::add);
+        paths.visitWhile(left::add);
         assertThat(left).containsExactlyInAnyOrderElementsOf(model.values());
         left.forEach(paths::remove);
         assertThat(paths.isEmpty()).isTrue();
