@@ -19,8 +19,8 @@ import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 
-/** Derives the state of a running server, with its reason and remedy, from the facts of one moment. */
-record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, ForeignClusters foreign, QuorumLoss loss) {
+/** Explains to an operator why a running server does or does not serve, with a remedy. It decides nothing. */
+record Diagnosis(long now, NodeId self, IdentityState state, PaxosReplica node, LinkTable links, ForeignClusters foreign, QuorumLoss loss) {
     /** A shorter time without a quorum is a failover. */
     static final long LASTING_NANOS = 5_000_000_000L;
 
@@ -138,7 +138,7 @@ record Diagnosis(long now, NodeId self, PaxosReplica node, LinkTable links, Fore
 
     private IdentityStatus classify() {
         boolean hasQuorum = QuorumLoss.hasQuorum(now, node);
-        if (foreign.isConflict() || (!hasQuorum && foreign.isLasting() && loss.lostNanos(now) >= LASTING_NANOS)) {
+        if (state == IdentityState.FOREIGN || (!hasQuorum && foreign.isLasting() && loss.lostNanos(now) >= LASTING_NANOS)) {
             return new IdentityStatus(State.FOREIGN, ForeignClusters.cause(foreign.voters()), Remedy.CHOOSE_CLUSTER);
         }
         Status status = node.status();

@@ -1,19 +1,17 @@
 package synod.replica.identity;
 
+import synod.replica.identity.IdentityFacts.Rival;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.replica.Services;
 import synod.replica.identity.links.LinkOwner;
 import synod.replica.identity.links.LinkTable;
 import synod.replica.members.MemberChanges;
@@ -87,7 +85,8 @@ final class ForeignClusters {
     private List<NodeId> foreign = List.of();
     private long startedAt;
     private boolean isStarting = true;
-    private boolean isConflict;
+    private boolean hasRunAlone;
+    private Rival rival = Rival.NONE;
 
     /** True if the members were no quorum of a current file at the start. */
     private boolean wasOutnumbered;
@@ -125,12 +124,19 @@ final class ForeignClusters {
         return file.find(server) != null;
     }
 
-    boolean isConflict() {
-        return isConflict || !removed.foreign().isEmpty();
+    Rival rival() {
+        if (removed.foreign().isEmpty()) {
+            return rival;
+        }
+        return rival == Rival.NONE ? Rival.REMOVED : Rival.LASTING;
     }
 
-    boolean holdsClients() {
-        return isConflict() || isStarting;
+    boolean awaitsAnswers() {
+        return isStarting;
+    }
+
+    boolean hasRunAlone() {
+        return hasRunAlone;
     }
 
     void onAnswer(long now, LinkOwner.Answer answer) {
@@ -166,54 +172,49 @@ final class ForeignClusters {
         wasOutnumbered |= isStarting;
     }
 
-    /** Compares the answers with the node. Returns the step by which this server should yield, or null. */
-    StartStep.@Nullable Quarantine review(long now, PaxosReplica node, Supplier<Services.Use> use) {
+    /** Compares the answers with the node. */
+    void review(long now, PaxosReplica node, IdentityState state) {
         long own = node.ensembleId();
         foreign = answers.values().stream()
-                .filter(seen -> own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(now, seen, node)))
+                .filter(seen -> own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(now, seen, node, state)))
                 .filter(seen -> !seen.isOutrankedBy(node) || seen.keepsServing())
                 .map(Seen::from)
                 .filter(peer -> node.membership().contains(peer) || isFileCurrent(node))
                 .toList();
-        isConflict = !foreign.isEmpty()
-                && (holdsClients() || isLasting())
+        boolean hasRival = !foreign.isEmpty()
                 && (isOutnumbered(node)
                         || mayHaveRealData(node)
                         || ofForeign().anyMatch(seen -> seen.servesBeside(node)));
-        StartStep.Quarantine step =
-                !holdsClients() || node.isBehind() || node.log().cluster().isRecovered()
-                        ? null
-                        : yieldOf(node, use.get());
+        rival = !hasRival ? Rival.NONE : isLasting() ? Rival.LASTING : Rival.NEW;
+        hasRunAlone = isStarting && wasAlone(node);
         isStarting &= !unasked.isEmpty() && now - startedAt < ANSWER_NANOS;
-        wasOutnumbered &= holdsClients();
-        return step;
+    }
+
+    void onState(IdentityState state) {
+        wasOutnumbered &= state == IdentityState.STARTING || state == IdentityState.FOREIGN;
     }
 
     /**
      * A copy of a cluster keeps its id, and the start histories keep the two from connecting and matching their logs. Returns true if a
      * voter of the file serves without this server's side, which is no quorum of that file.
      */
-    private boolean isOtherCopy(long now, Seen seen, PaxosReplica node) {
+    private boolean isOtherCopy(long now, Seen seen, PaxosReplica node, IdentityState state) {
         return seen.isLasting()
                 && removed.isThisList(seen.servedList, seen.from(), node)
                 && node.lineOf(seen.from()) == null
                 && node.members().isMember()
-                && (isConflict || node.hasWorkingLeader(now))
+                && (state == IdentityState.FOREIGN || node.hasWorkingLeader(now))
                 && isOutnumbered(node);
     }
 
-    private StartStep.@Nullable Quarantine yieldOf(PaxosReplica node, Services.Use use) {
-        if (use == Services.Use.UNWRITTEN && (isConflict || hasRunAlone(node))) {
-            String cause =
-                    isConflict ? cause(foreign) : "this server has run alone, and its lines name other voters now";
-            return new StartStep.Quarantine(
-                    StartStep.Cause.UNWRITTEN,
-                    cause + ". No client has written to the ensemble of this server, so it yields");
-        }
-        return use == Services.Use.EMPTY && isConflict && isOutnumbered(node)
-                ? new StartStep.Quarantine(
-                        StartStep.Cause.EMPTY_TREE, cause(foreign) + ". The tree of this server is empty, so it yields")
-                : null;
+    /** Returns the step by which this server makes room for the voters in its file. */
+    StartStep.Quarantine yieldFor(StartStep.Cause cause) {
+        String found = rival == Rival.NONE ? "this server has run alone, and its lines name other voters now" : cause(foreign);
+        return new StartStep.Quarantine(
+                cause,
+                found + (cause == StartStep.Cause.UNWRITTEN
+                        ? ". No client has written to the ensemble of this server, so it yields"
+                        : ". The tree of this server is empty, so it yields"));
     }
 
     /** Returns true if a foreign voter has had the time to yield. */
@@ -264,7 +265,7 @@ final class ForeignClusters {
     }
 
     /** Returns true if the voters of the own ensemble are no quorum of the file. ZooKeeper would not let them serve alone either. */
-    private boolean isOutnumbered(PaxosReplica node) {
+    boolean isOutnumbered(PaxosReplica node) {
         Membership members = node.membership();
         return isFileCurrent(node)
                 && !file.membership().isQuorum(voter -> members.indexOf(voter) >= 0 && !foreign.contains(voter));
@@ -301,17 +302,16 @@ final class ForeignClusters {
                         // At a start, the applied members are still those of the snapshot.
                         || (node.lineOf(self) == null && !members.isMember())
                         // A change that was open at the start can be older than the file.
-                        || (wasOutnumbered && holdsClients()));
+                        || wasOutnumbered);
     }
 
     /**
-     * Returns true at the start of a server that was an ensemble of one, and has no session. Its new voters may have done the same, and may
+     * Returns true for a server that was an ensemble of one, and has no session. Its new voters may have done the same, and may
      * be out of reach. A standalone server is left to grow, if its members follow the files.
      */
-    private boolean hasRunAlone(PaxosReplica node) {
+    private boolean wasAlone(PaxosReplica node) {
         MemberChanges members = node.members();
-        return isStarting
-                && members.isAlone()
+        return members.isAlone()
                 && members.isMember()
                 && members.newestVersion() == 0
                 && (node.lineOf(self) != null || !members.settings().followsFiles())

@@ -1,5 +1,6 @@
 package synod.replica.identity;
 
+import synod.replica.identity.IdentityFacts.Quorum;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,14 @@ final class QuorumLoss {
     }
 
     static boolean hasQuorum(long now, PaxosReplica node) {
-        return node.hasWorkingLeader(now) && !NewTimeline.awaitsVoters(node);
+        return quorumOf(now, node) == Quorum.WORKING;
+    }
+
+    static Quorum quorumOf(long now, PaxosReplica node) {
+        if (NewTimeline.awaitsVoters(node)) {
+            return Quorum.FORMING;
+        }
+        return node.hasWorkingLeader(now) ? Quorum.WORKING : Quorum.NONE;
     }
 
     static PeerMessage.CopyReport reportOf(long now, PaxosReplica node) {

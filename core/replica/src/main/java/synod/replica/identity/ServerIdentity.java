@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
-import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
@@ -17,7 +16,6 @@ import synod.multipaxos.LineageNote;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
-import synod.replica.identity.IdentityStatus.Remedy;
 import synod.replica.identity.IdentityStatus.State;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.links.LinkEvents;
@@ -39,7 +37,6 @@ import synod.replica.wire.peer.PeerMessage;
  */
 public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     private static final int REVIEW_MILLIS = 200;
-    private static final long REMINDER_NANOS = 60_000_000_000L;
 
     /** The event loop of the node, which gets the events of admitted links. */
     public interface Host extends LinkEvents {
@@ -62,15 +59,11 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     private final ForeignClusters foreign;
     private final LinkTable links;
     private final QuorumLoss loss;
+    private final StateLog log;
 
+    private IdentityState state = IdentityState.STARTING;
     private PeerHello.Standing standing = new PeerHello.Standing(ClusterId.UNKNOWN, true, false);
     private boolean isReviewPlanned;
-    private boolean isHeld;
-    private boolean wasOvertaken;
-    private boolean isStopping;
-    private String logged = "";
-    private long loggedAt;
-    private long explainedAt;
 
     /** Records a start, and waits for the disk. The links have a scheduler of their own, because their lines go to another log. */
     public ServerIdentity(
@@ -94,6 +87,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                 network,
                 linkLoop);
         this.loss = new QuorumLoss(links, settings.zookeeper().maxSessionTimeoutMillis());
+        this.log = new StateLog(loop);
     }
 
     public LinkTable links() {
@@ -118,11 +112,14 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         return foreign.voters();
     }
 
-    private @Nullable Diagnosis diagnose() {
+    private @Nullable PaxosReplica loadedNode() {
         PaxosReplica node = host.replica();
-        return node == null || isStopping || node.log().isPartlyLoaded()
-                ? null
-                : new Diagnosis(loop.now(), self, node, links, foreign, loss);
+        return node == null || state == IdentityState.STOPPING || node.log().isPartlyLoaded() ? null : node;
+    }
+
+    private @Nullable Diagnosis diagnose() {
+        PaxosReplica node = loadedNode();
+        return node == null ? null : new Diagnosis(loop.now(), self, state, node, links, foreign, loss);
     }
 
     /** Returns what {@link #recover} would do; null while the server loads its data. */
@@ -165,8 +162,10 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         links.expect(new TreeMap<>());
         links.forEachLinked(this::onLinkUp);
         foreign.onInstalled(loop.now(), node);
-        isHeld = false;
-        updateHold(node);
+        state = state.become(IdentityRules.decide(state, factsOf(node)).state());
+        if (!state.admitsClients()) {
+            host.input("hold", installed -> installed.hold(true));
+        }
         foreign.seek(loop.now(), node, links);
         planReview();
     }
@@ -183,11 +182,11 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     /** The node has ended for good, or has left its protocol. */
     public void stop() {
-        isStopping = true;
+        state = state.become(IdentityState.STOPPING);
     }
 
     private void planReview() {
-        if (!isReviewPlanned && !isStopping) {
+        if (!isReviewPlanned && state != IdentityState.STOPPING) {
             isReviewPlanned = true;
             loop.after(REVIEW_MILLIS, this::review);
         }
@@ -195,80 +194,60 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     private void review() {
         isReviewPlanned = false;
-        Diagnosis facts = diagnose();
-        if (facts == null) {
+        PaxosReplica node = loadedNode();
+        if (node == null) {
             planReview();
             return;
         }
-        PaxosReplica node = facts.node();
         foreign.seek(loop.now(), node, links);
         starts.review();
-        loss.review(facts.now(), node);
-        StartStep yields = foreign.review(facts.now(), node, host::use);
-        if (yields != null && stopFor(yields)) {
+        loss.review(loop.now(), node);
+        foreign.review(loop.now(), node, state);
+        IdentityRules.Decision decision = IdentityRules.decide(state, factsOf(node));
+        StartStep.Cause cause = decision.quarantine();
+        if (cause != null && stopFor(foreign.yieldFor(cause))) {
             foreign.answers().forEach(answer -> supervisor.replacedLogs().onYield(node.ensembleId(), answer));
             return;
         }
-        updateHold(node);
+        enter(decision.state());
         if (NewTimeline.awaitsVoters(node)) {
             host.input("promote voters", NewTimeline::promoteVoters);
         }
-        IdentityStatus status = facts.status();
-        report(facts.now(), status);
-        if (wasOvertaken && !node.isOvertaken()) {
-            loop.log(
-                    LogLine.warn(
-                            "the other side of the split brain no longer stops this server, so it may serve its own history again. If that history is to be discarded, stop this server"));
-        }
-        wasOvertaken = node.isOvertaken();
+        Diagnosis diagnosis = new Diagnosis(loop.now(), self, state, node, links, foreign, loss);
+        IdentityStatus status = diagnosis.status();
+        log.report(diagnosis, status);
         boolean isHealthy = status.state() == State.VOTING || status.state() == State.OBSERVING;
         if (!isHealthy || node.log().membershipSlot() != node.log().newestMembershipSlot()) {
             planReview();
         }
     }
 
-    /** Logs a problem when it begins or changes, and once a minute. */
-    private void report(long now, IdentityStatus status) {
-        boolean needsAdmin = status.state() == State.FOREIGN
-                || status.state() == State.STUCK
-                || status.remedy() == Remedy.CHOOSE_SIDE;
-        boolean isUnexplained = status.remedy() == Remedy.INVESTIGATE || status.remedy() == Remedy.COMPARE_SEEDS;
-        explainedAt = isUnexplained ? explainedAt : now;
-        // After the last voter has connected, the election needs a moment.
-        boolean isSettling = isUnexplained && now - explainedAt < Diagnosis.LASTING_NANOS;
-        boolean isProblem = needsAdmin
-                || (status.remedy() != Remedy.NONE && !isSettling && loss.lostNanos(now) >= Diagnosis.LASTING_NANOS);
-        String text = isProblem
-                ? status.text()
-                : foreign.isLasting()
-                        ? ForeignClusters.cause(foreign.voters()) + ". " + Remedy.CHOOSE_CLUSTER.advice()
-                        : "";
-        if (!text.isEmpty() && (!text.equals(logged) || now - loggedAt >= REMINDER_NANOS)) {
-            loggedAt = now;
-            boolean isUsual = (status.state() == State.BOOTSTRAPPING && status.remedy() != Remedy.FIND_CLUSTER)
-                    || status.state() == State.NON_MEMBER;
-            LogLine.Level level = needsAdmin ? LogLine.Level.ERROR : isUsual ? LogLine.Level.INFO : LogLine.Level.WARN;
-            loop.log(LogLine.of(level, "state {}: {}", status.state().word(), text)
-                    .limitedPer(text));
-        }
-        logged = text;
+    private IdentityFacts factsOf(PaxosReplica node) {
+        // A server that is behind does not know yet what its ensemble holds.
+        boolean mayHoldData = node.isBehind() || node.log().cluster().isRecovered();
+        return new IdentityFacts(
+                QuorumLoss.quorumOf(loop.now(), node),
+                foreign.rival(),
+                mayHoldData ? Services.Use.HOLDS_DATA : host.use(),
+                foreign.isOutnumbered(node),
+                foreign.awaitsAnswers(),
+                foreign.hasRunAlone());
     }
 
-    private void updateHold(PaxosReplica node) {
-        boolean holds = isStopping || foreign.holdsClients() || NewTimeline.awaitsVoters(node);
-        if (holds != isHeld) {
-            isHeld = holds;
-            host.input("hold", running -> running.hold(holds));
+    private void enter(IdentityState next) {
+        boolean hadClients = state.admitsClients();
+        state = state.become(next);
+        foreign.onState(state);
+        if (state.admitsClients() != hadClients) {
+            host.input("hold", node -> node.hold(hadClients));
         }
     }
 
     private boolean stopFor(StartStep step) {
-        isStopping = isStopping || supervisor.stopFor(step);
-        PaxosReplica node = host.replica();
-        if (node != null) {
-            updateHold(node);
+        if (state != IdentityState.STOPPING && supervisor.stopFor(step)) {
+            enter(IdentityState.STOPPING);
         }
-        return isStopping;
+        return state == IdentityState.STOPPING;
     }
 
     // ---- events of the links

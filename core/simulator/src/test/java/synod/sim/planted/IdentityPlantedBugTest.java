@@ -14,9 +14,9 @@ final class IdentityPlantedBugTest {
                 PlantedBug.of(
                         "a server ignores the clusters of the voters in its file",
                         "fork:",
-                        "ForeignClusters",
-                        "return isConflict() || isStarting;",
-                        "return false;"),
+                        "IdentityRules",
+                        "isConflict = isConflict(state, facts.rival());",
+                        "isConflict = false;"),
                 PlantedBug.of(
                         "a late voter with an empty tree counts as one with data",
                         "an outsider has stopped",

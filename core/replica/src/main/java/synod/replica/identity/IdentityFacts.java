@@ -1,0 +1,38 @@
+package synod.replica.identity;
+
+import synod.replica.Services;
+
+/**
+ * Everything that {@link IdentityRules} may know at one moment.
+ *
+ * @param use the use of the data. It is {@code HOLDS_DATA} in doubt, and for a recovered timeline, which an admin has chosen
+ * @param isOutnumbered true if the voters of the own ensemble are no quorum of the file
+ * @param awaitsAnswers true at the start of an outnumbered server, until the voters in its file have answered or are overdue
+ * @param hasRunAlone true at the start of a server that was an ensemble of one, and now lists other voters
+ */
+record IdentityFacts(
+        Quorum quorum,
+        Rival rival,
+        Services.Use use,
+        boolean isOutnumbered,
+        boolean awaitsAnswers,
+        boolean hasRunAlone) {
+
+    /** The quorum of the own log. */
+    enum Quorum {
+        NONE,
+        /** The log is a new timeline whose voters do not have their votes yet. */
+        FORMING,
+        WORKING
+    }
+
+    /** Another ensemble in the file beside which this server must not serve. {@link ForeignClusters} finds it. */
+    enum Rival {
+        NONE,
+        /** It has just appeared, and may still yield. */
+        NEW,
+        LASTING,
+        /** It consists of servers that commands have removed. Their addresses may have other owners, so no data yields to it. */
+        REMOVED
+    }
+}
