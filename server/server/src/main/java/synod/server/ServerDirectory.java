@@ -11,6 +11,7 @@ import synod.replica.identity.DataDirectory;
 import synod.replica.identity.NewTimeline;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.data.DataVolumes;
+import synod.replica.identity.data.Previewed;
 import synod.replica.identity.data.Remains;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
@@ -91,6 +92,7 @@ final class ServerDirectory extends ConfiguredData implements DataDirectory {
             timeline.write(journal, snapshots, NodeConfiguration.journal(configuration));
         }
         MemberFiles.recordIn(to.root(), lines().text());
+        new FileVolumes(to).write(Previewed.FILE, timeline.previewedText());
         DataFolder.complete(to, self());
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -20,7 +21,15 @@ import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 
 /** Explains to an operator why a running server does or does not serve, with a remedy. It decides nothing. */
-record Diagnosis(long now, NodeId self, IdentityState state, PaxosReplica node, LinkTable links, ForeignClusters foreign, QuorumLoss loss) {
+record Diagnosis(
+        long now,
+        NodeId self,
+        IdentityState state,
+        PaxosReplica node,
+        LinkTable links,
+        ForeignClusters foreign,
+        OtherTimelines timelines,
+        QuorumLoss loss) {
     /** A shorter time without a quorum is a failover. */
     static final long LASTING_NANOS = 5_000_000_000L;
 
@@ -138,7 +147,12 @@ record Diagnosis(long now, NodeId self, IdentityState state, PaxosReplica node, 
 
     private IdentityStatus classify() {
         boolean hasQuorum = QuorumLoss.hasQuorum(now, node);
-        if (state == IdentityState.FOREIGN || (!hasQuorum && foreign.isLasting() && loss.lostNanos(now) >= LASTING_NANOS)) {
+        IdentityStatus ofTimelines = ofTimelines(hasQuorum);
+        if (ofTimelines != null) {
+            return ofTimelines;
+        }
+        if (state == IdentityState.FOREIGN
+                || (!hasQuorum && foreign.isLasting() && loss.lostNanos(now) >= LASTING_NANOS)) {
             return new IdentityStatus(State.FOREIGN, ForeignClusters.cause(foreign.voters()), Remedy.CHOOSE_CLUSTER);
         }
         Status status = node.status();
@@ -167,6 +181,31 @@ record Diagnosis(long now, NodeId self, IdentityState state, PaxosReplica node, 
                     State.BOOTSTRAPPING, "this server has no cluster yet. ", missing(), links, Remedy.START_VOTERS);
         }
         return withoutQuorum();
+    }
+
+    private @Nullable IdentityStatus ofTimelines(boolean hasQuorum) {
+        if (state == IdentityState.SUPERSEDED) {
+            return new IdentityStatus(
+                    State.FOREIGN,
+                    "a later timeline, from synod recover quorum, has had a working quorum. This server keeps its data, and neither serves nor votes",
+                    Remedy.JOIN_TIMELINE);
+        }
+        if (state == IdentityState.SUSPENDED) {
+            return new IdentityStatus(
+                    State.FOREIGN,
+                    "the timeline that a recovery on this server was to replace has had a working quorum, so that recovery is suspended",
+                    Remedy.RENEW_CONSENT);
+        }
+        List<NodeId> later = timelines.later(now, node);
+        // A failover beside a rehearsed server ends by itself.
+        boolean isLasting = state == IdentityState.FOREIGN || loss.lostNanos(now) >= LASTING_NANOS;
+        return hasQuorum || later.isEmpty() || !isLasting || loss.hasOtherQuorum(now)
+                ? null
+                : new IdentityStatus(
+                        State.FOREIGN,
+                        "neither the timeline of this server nor the later one of " + IdentityStatus.servers(later)
+                                + " has a quorum. This process was not in the preview of that recovery, so it keeps its data",
+                        Remedy.CHOOSE_TIMELINE);
     }
 
     /** Returns the status of a server that follows a leader, or leads. */

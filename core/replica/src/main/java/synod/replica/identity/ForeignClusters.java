@@ -1,6 +1,5 @@
 package synod.replica.identity;
 
-import synod.replica.identity.IdentityFacts.Rival;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,6 +11,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.replica.identity.IdentityFacts.Rival;
 import synod.replica.identity.links.LinkOwner;
 import synod.replica.identity.links.LinkTable;
 import synod.replica.members.MemberChanges;
@@ -34,9 +34,6 @@ final class ForeignClusters {
     /** A start waits at most this time for the answers of the voters. */
     private static final long ANSWER_NANOS = 5 * SECOND;
 
-    /** No list has this checksum, because all are odd. Unlike 0, it replaces the one that a peer remembers. */
-    private static final int OUTNUMBERED = 2;
-
     /** @param servedList the last list under which the ensemble of the answer has served. An election there does not end a conflict */
     private record Seen(LinkOwner.Answer answer, long firstAt, long lastAt, int servedList) {
         Seen next(long now, LinkOwner.Answer later) {
@@ -54,15 +51,20 @@ final class ForeignClusters {
             return lastAt - firstAt >= GRACE_NANOS;
         }
 
+        boolean hasGivenWay() {
+            return answer.hello().standing().servedList() == PeerHello.Standing.OUTNUMBERED;
+        }
+
         boolean isOutrankedBy(PaxosReplica node) {
             return node.log().cluster().outranks(answer.hello().ensembleId());
         }
 
-        /** Returns true if the node has a recovered timeline, and another timeline of its cluster has a quorum too. */
+        /** Returns true if the node has a recovered timeline, and an earlier or a sibling timeline has a quorum too. */
         boolean servesBeside(PaxosReplica node) {
             ClusterId own = node.log().cluster();
             return own.isRecovered()
                     && keepsServing()
+                    && !answer.outranks(node.ensembleId())
                     && answer.hello().standing().cluster().id() == own.id();
         }
 
@@ -175,9 +177,12 @@ final class ForeignClusters {
     /** Compares the answers with the node. */
     void review(long now, PaxosReplica node, IdentityState state) {
         long own = node.ensembleId();
+        // A one-server rehearsal has the file of production, whose servers rely on it to stop.
+        boolean isStray = isOutnumbered(node) && !NewTimeline.awaitsVoters(node);
         foreign = answers.values().stream()
-                .filter(seen -> own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(now, seen, node, state)))
-                .filter(seen -> !seen.isOutrankedBy(node) || seen.keepsServing())
+                .filter(seen ->
+                        own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(now, seen, node, state)))
+                .filter(seen -> !seen.isOutrankedBy(node) || seen.keepsServing() || (isStray && !seen.hasGivenWay()))
                 .map(Seen::from)
                 .filter(peer -> node.membership().contains(peer) || isFileCurrent(node))
                 .toList();
@@ -209,12 +214,14 @@ final class ForeignClusters {
 
     /** Returns the step by which this server makes room for the voters in its file. */
     StartStep.Quarantine yieldFor(StartStep.Cause cause) {
-        String found = rival == Rival.NONE ? "this server has run alone, and its lines name other voters now" : cause(foreign);
+        String found =
+                rival == Rival.NONE ? "this server has run alone, and its lines name other voters now" : cause(foreign);
         return new StartStep.Quarantine(
                 cause,
-                found + (cause == StartStep.Cause.UNWRITTEN
-                        ? ". No client has written to the ensemble of this server, so it yields"
-                        : ". The tree of this server is empty, so it yields"));
+                found
+                        + (cause == StartStep.Cause.UNWRITTEN
+                                ? ". No client has written to the ensemble of this server, so it yields"
+                                : ". The tree of this server is empty, so it yields"));
     }
 
     /** Returns true if a foreign voter has had the time to yield. */
@@ -222,7 +229,7 @@ final class ForeignClusters {
         return ofForeign().anyMatch(Seen::isLasting);
     }
 
-    /** Returns the voters that keep a timeline which that of the node has replaced. They have an earlier release, or do not count it as a member. */
+    /** Returns the voters that keep a timeline which that of the node has replaced. They were not in the preview of its recovery. */
     List<NodeId> unyielding(PaxosReplica node) {
         return answers.values().stream()
                 .filter(seen -> seen.isLasting() && seen.isOutrankedBy(node))
@@ -252,7 +259,7 @@ final class ForeignClusters {
     /** Returns the value for {@link PeerHello.Standing#servedList}. An outnumbered server stops on contact, so the others need not. */
     int servedList(PaxosReplica node) {
         if (isOutnumbered(node)) {
-            return OUTNUMBERED;
+            return PeerHello.Standing.OUTNUMBERED;
         }
         return node.isServing() ? removed.ownChecksum() : 0;
     }

@@ -5,6 +5,8 @@ import synod.replica.Services;
 /**
  * Everything that {@link IdentityRules} may know at one moment.
  *
+ * @param hasConsent true if this process was in the preview of the recovery that began a later timeline, and has had no quorum since
+ * @param hearsReplacedQuorum true if this server is a voter, and a timeline that its own replaces has a working quorum
  * @param use the use of the data. It is {@code HOLDS_DATA} in doubt, and for a recovered timeline, which an admin has chosen
  * @param isOutnumbered true if the voters of the own ensemble are no quorum of the file
  * @param awaitsAnswers true at the start of an outnumbered server, until the voters in its file have answered or are overdue
@@ -12,6 +14,9 @@ import synod.replica.Services;
  */
 record IdentityFacts(
         Quorum quorum,
+        LaterTimeline later,
+        boolean hasConsent,
+        boolean hearsReplacedQuorum,
         Rival rival,
         Services.Use use,
         boolean isOutnumbered,
@@ -24,6 +29,15 @@ record IdentityFacts(
         /** The log is a new timeline whose voters do not have their votes yet. */
         FORMING,
         WORKING
+    }
+
+    /** The strongest evidence of a timeline that replaces the own one. */
+    enum LaterTimeline {
+        /** No such timeline has a quorum. A lone server proves nothing. */
+        NONE,
+        WORKING,
+        /** The other voters work in it, and are enough to give this server its data and its vote again. */
+        REPLACING
     }
 
     /** Another ensemble in the file beside which this server must not serve. {@link ForeignClusters} finds it. */

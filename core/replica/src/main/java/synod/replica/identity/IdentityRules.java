@@ -2,6 +2,7 @@ package synod.replica.identity;
 
 import org.jspecify.annotations.Nullable;
 import synod.replica.Services;
+import synod.replica.identity.IdentityFacts.LaterTimeline;
 import synod.replica.identity.IdentityFacts.Quorum;
 import synod.replica.identity.IdentityFacts.Rival;
 import synod.replica.identity.StartStep.Cause;
@@ -22,10 +23,31 @@ final class IdentityRules {
         if (state == IdentityState.STOPPING) {
             return new Decision(state, null);
         }
+        IdentityState stop = state.isRecorded() ? state : stopOf(facts);
+        Cause replacement = isReplaced(state, facts) ? Cause.OUTRANKED : null;
+        if (stop != null) {
+            return new Decision(stop, replacement);
+        }
         boolean isConflict = isConflict(state, facts.rival());
         return new Decision(
                 isConflict ? IdentityState.FOREIGN : withoutConflict(state, facts),
-                yieldOf(facts, isConflict && facts.rival() != Rival.REMOVED));
+                replacement != null ? replacement : yieldOf(facts, isConflict && facts.rival() != Rival.REMOVED));
+    }
+
+    /** A second survivor follows the recovery that it was a part of, or an old server returns after the others have formed a quorum. */
+    private static boolean isReplaced(IdentityState state, IdentityFacts facts) {
+        // A stopped sole voter still leads its own log, but nobody depends on it.
+        boolean isNeeded = facts.quorum() == Quorum.WORKING && !state.isRecorded();
+        return !isNeeded && (facts.hasConsent() || facts.later() == LaterTimeline.REPLACING);
+    }
+
+    private static @Nullable IdentityState stopOf(IdentityFacts facts) {
+        if (facts.later() != LaterTimeline.NONE) {
+            // The voters' site was dark, and observers were recovered in its place. Clients write there now.
+            return IdentityState.SUPERSEDED;
+        }
+        // A machine from a rehearsal has replaced a dead server. It must not take over the next empty one.
+        return facts.quorum() == Quorum.FORMING && facts.hearsReplacedQuorum() ? IdentityState.SUSPENDED : null;
     }
 
     /** A wrongly started server yields at once if it can, so a server that may have clients waits whether the rival lasts. */

@@ -37,7 +37,7 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
         IN_DOUBT,
         /** Another server has a conflicting history, and neither side has a quorum, or both have. */
         DIVERGED,
-        /** Voters of another cluster keep this server from serving. */
+        /** Voters of another cluster or timeline keep this server from serving. */
         FOREIGN,
         /** So many voters have lost their data that no wait can restore the quorum. */
         STUCK;
@@ -70,6 +70,16 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
         CHOOSE_CLUSTER(
                 "If a server line is wrong, correct it and restart this server. Otherwise choose the ensemble whose data stays. Stop the"
                         + " other servers, move the directory synod out of their dataDir and dataLogDir, and start them"),
+        CHOOSE_TIMELINE(
+                "Start the missing voters. If that does not help, choose the timeline that is to stay: see \"Timelines that meet\" in"
+                        + " docs/reference/recovery.md"),
+        JOIN_TIMELINE(
+                "To join that timeline, list only its members and this server in the server lines, and restart this server. If it still"
+                        + " waits, stop it, move the directory synod out of its dataDir and dataLogDir, and start it. To keep this data"
+                        + " instead, see \"Timelines that meet\" in docs/reference/recovery.md"),
+        RENEW_CONSENT(
+                "If the earlier timeline is to stay, stop this server, move the directory synod out of its dataDir and dataLogDir, and"
+                        + " start it. Otherwise empty all other servers in that way, and run synod recover quorum against this one again"),
         CHOOSE_SIDE(
                 "Keep one side, usually the one that serves clients, and empty the servers of the discarded side: see \"Split brain after a rollback\" in docs/operate/data.md"),
         RECOVER(

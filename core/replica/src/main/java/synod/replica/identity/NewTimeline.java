@@ -19,6 +19,7 @@ import synod.multipaxos.ReplicaIdentity;
 import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
 import synod.replica.StoppedServer;
+import synod.replica.identity.data.Previewed;
 import synod.replica.log.LogApplier;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.JournalEntries;
@@ -39,6 +40,7 @@ public final class NewTimeline {
     private final LogApplier state;
     private final ChosenMembership first;
     private final ReplicaIdentity identity;
+    private final Previewed previewed;
 
     /** @throws synod.replica.log.UnusableStateException if the survivor has lost a chosen value */
     NewTimeline(NodeId self, StoppedServer survivor, StartStep.Recover recovery, long diskId) {
@@ -47,6 +49,7 @@ public final class NewTimeline {
         Membership alone =
                 new Membership(List.of(new Member(self, 0)), others, new MajorityQuorums(1), members.addresses());
         NodeNumbers disks = NodeNumbers.NONE.with(self, diskId);
+        this.previewed = recovery.previewed();
         this.cluster = survivor.cluster().afterRecovery(survivor.ensembleId());
         this.state = survivor.recoverWithoutSessions(recovery.keptSlot());
         state.changeMembership(state.appliedSlot() + 1, alone);
@@ -57,6 +60,11 @@ public final class NewTimeline {
 
     ClusterId cluster() {
         return cluster;
+    }
+
+    /** Returns the content of {@link Previewed#FILE}. */
+    public String previewedText() {
+        return previewed.text();
     }
 
     /** Writes the files durably to empty disks. */

@@ -1,11 +1,14 @@
 package synod.replica.identity;
 
-import synod.replica.identity.IdentityFacts.Quorum;
+import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
+import synod.replica.identity.IdentityFacts.Quorum;
 import synod.replica.identity.links.LinkTable;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
@@ -18,7 +21,7 @@ final class QuorumLoss {
     private static final long SECOND = 1_000_000_000L;
 
     /** A report counts for this time. They follow each other every second. */
-    private static final long FRESH_NANOS = 5 * SECOND;
+    static final long FRESH_NANOS = 5 * SECOND;
 
     /** A shorter time without a quorum may be a slow failover. */
     private static final long MIN_OUTAGE_MILLIS = 10_000;
@@ -36,6 +39,10 @@ final class QuorumLoss {
     private final LinkTable links;
     private final long outageMillis;
     private final SortedMap<NodeId, Received> reports = new TreeMap<>();
+
+    /** The servers that have got a report since the last sign of a quorum. Each may have shown it to an admin. */
+    private final SortedSet<NodeId> previewers = new TreeSet<>();
+
     private boolean hadQuorum = true;
     private boolean wasForming;
     private long ownQuorumAt;
@@ -80,11 +87,14 @@ final class QuorumLoss {
         ownQuorumAt = wasForming && !isForming ? now : ownQuorumAt;
         wasForming = isForming;
         hadQuorum = hasQuorum(now, node);
-        fencedAt = hadQuorum ? NEVER : fencedAt;
+        if (hadQuorum) {
+            onOwnQuorum();
+        }
         if (!hadQuorum && now - Math.max(ownQuorumAt, reportedAt) >= SECOND) {
             reportedAt = now;
             links.forEachLinked((peer, levels) -> {
                 if (levels.supports(FeatureLevel.FIFTH)) {
+                    previewers.add(peer);
                     links.sendNow(peer, reportOf(now, node));
                 }
             });
@@ -96,9 +106,20 @@ final class QuorumLoss {
         reports.put(from, new Received(report, now));
         if (report.hasQuorum()) {
             onOtherQuorum(now);
+            onOwnQuorum();
         } else if (hasQuorum(now, node)) {
             links.sendNow(from, reportOf(now, node));
         }
+    }
+
+    /** The log of this server has a quorum, so no earlier consent holds any more. */
+    void onOwnQuorum() {
+        fencedAt = NEVER;
+        previewers.clear();
+    }
+
+    List<NodeId> previewers() {
+        return List.copyOf(previewers);
     }
 
     void onOtherQuorum(long now) {

@@ -3,6 +3,7 @@ package synod.replica.identity;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.LogLine;
 import synod.kernel.MajorityQuorums;
@@ -19,6 +20,7 @@ import synod.replica.identity.IdentityStatus.State;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.data.Remains;
 import synod.replica.identity.links.Scheduler;
+import synod.replica.wire.peer.PeerHello;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
@@ -26,7 +28,7 @@ import synod.replica.wire.peer.PeerMessage;
  * which changes nothing.
  *
  * <p>The answer is yes if a leader sends heartbeats to this member, if the voters that answer are enough for both a quorum and a recovery, and
- * if they have everything that the remains of its data have.
+ * if they have everything that the remains of its data have, or a later timeline.
  */
 final class QuorumProbe extends Probe {
     /** Servers that start together need this time to load their data. The election follows. */
@@ -82,13 +84,6 @@ final class QuorumProbe extends Probe {
     }
 
     @Override
-    public void onAnswer(Answer answer) {
-        if (!remains.ensembles().isEmpty() && remains.ensembles().stream().allMatch(answer::outranks)) {
-            end(new StartStep.Quarantine(StartStep.Cause.OUTRANKED, problem.cause(), problem.advice()));
-        }
-    }
-
-    @Override
     public void onLinkDown(NodeId peer) {
         answers.remove(peer);
     }
@@ -100,9 +95,10 @@ final class QuorumProbe extends Probe {
             answers.put(from, reply);
         } else if (content instanceof Message.Heartbeat heartbeat) {
             Message.IdentityReply leader = answers.get(from);
-            String against = leader == null ? objection : judge(leader, heartbeat.chosenUpTo());
+            String against = leader == null ? objection : judge(leader, heartbeat.chosenUpTo(), isOutrankedBy(from));
             if (against == null) {
-                end(new StartStep.Quarantine(StartStep.Cause.INCOMPLETE, problem.cause(), problem.advice()));
+                StartStep.Cause cause = isOutrankedBy(from) ? StartStep.Cause.OUTRANKED : StartStep.Cause.INCOMPLETE;
+                end(new StartStep.Quarantine(cause, problem.cause(), problem.advice()));
             } else if (against.equals(AHEAD)) {
                 // A later probe could miss this, because the log of the others grows.
                 refuse(AHEAD, AHEAD);
@@ -115,12 +111,19 @@ final class QuorumProbe extends Probe {
         }
     }
 
-    private @Nullable String judge(Message.IdentityReply leader, long chosenSlot) {
+    private boolean isOutrankedBy(NodeId peer) {
+        PeerHello said = links().helloOf(peer);
+        return said != null
+                && !remains.ensembles().isEmpty()
+                && remains.ensembles().stream().allMatch(said.standing().cluster()::outranks);
+    }
+
+    private @Nullable String judge(Message.IdentityReply leader, long chosenSlot, boolean isLaterTimeline) {
         long ensembleId = ensembleOf(leader.diskIds());
-        if (remains.ensembles().stream().anyMatch(named -> named != ensembleId)) {
+        if (!isLaterTimeline && remains.ensembles().stream().anyMatch(named -> named != ensembleId)) {
             return "the other servers belong to another ensemble than this data";
         }
-        if (remains.chosenSlot() > chosenSlot) {
+        if (!isLaterTimeline && remains.chosenSlot() > chosenSlot) {
             return AHEAD;
         }
         Membership configured = lines.membership();
@@ -129,19 +132,26 @@ final class QuorumProbe extends Probe {
         if (chosen == null && !areVoters(leader.diskIds(), configured)) {
             return "the ensemble has other voters than the server lines of this server";
         }
-        long voting = 0;
-        for (var answer : answers.entrySet()) {
-            int index = members.indexOf(answer.getKey());
-            voting |= index >= 0 && answer.getValue().diskIds().equals(leader.diskIds()) ? 1L << index : 0;
-        }
-        Quorums quorums = members.quorums();
-        int own = members.indexOf(self);
-        boolean isEnough = quorums.isPrepareQuorum(voting)
-                && quorums.isAcceptQuorum(voting)
-                && (own < 0 || quorums.isRecoveryQuorum(voting, own));
-        return isEnough
+        // The members of a later timeline may be a lone rehearsal, or a survivor that still waits for its voters.
+        Membership needed = isLaterTimeline ? configured : members;
+        Predicate<NodeId> votes = voter ->
+                answers.containsKey(voter) && answers.get(voter).diskIds().equals(leader.diskIds());
+        return canReplace(needed, self, votes)
                 ? null
                 : "too few other servers vote and reach this one, only " + IdentityStatus.servers(answers.keySet());
+    }
+
+    /** Returns true if some other voters are both a quorum, and enough for the recovery of a server. */
+    static boolean canReplace(Membership members, NodeId server, Predicate<NodeId> others) {
+        long voting = 0;
+        for (Member voter : members.voters()) {
+            voting |= others.test(voter.id()) ? 1L << members.indexOf(voter.id()) : 0;
+        }
+        Quorums quorums = members.quorums();
+        int own = members.indexOf(server);
+        return quorums.isPrepareQuorum(voting)
+                && quorums.isAcceptQuorum(voting)
+                && (own < 0 || quorums.isRecoveryQuorum(voting, own));
     }
 
     private static boolean areVoters(NodeNumbers disks, Membership members) {

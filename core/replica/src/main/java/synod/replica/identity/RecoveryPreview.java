@@ -3,16 +3,21 @@ package synod.replica.identity;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
+import synod.replica.identity.data.Previewed;
+import synod.replica.identity.links.LinkTable;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
+import synod.replica.wire.peer.PeerHello;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
@@ -87,6 +92,18 @@ public record RecoveryPreview(
                 Integer.toHexString(stake.hashCode()));
     }
 
+    /** Returns the other processes that have described their copies. */
+    Previewed previewed(LinkTable links) {
+        SortedMap<NodeId, Long> processes = new TreeMap<>();
+        for (Copy copy : copies) {
+            PeerHello said = links.helloOf(copy.server);
+            if (said != null && copy.condition != Condition.UNREPORTED && copy.condition != Condition.UNREACHABLE) {
+                processes.put(copy.server, said.incarnation());
+            }
+        }
+        return new Previewed(processes);
+    }
+
     /** An edited file counts, because replacements can have new addresses, and no quorum is left to follow the edit. */
     private static ServerList membersOf(Diagnosis facts) {
         MemberChanges changes = facts.node().members();
@@ -119,6 +136,10 @@ public record RecoveryPreview(
     }
 
     private static @Nullable String obstacleOf(Diagnosis facts, ServerList members, List<Copy> copies) {
+        if (facts.state() == IdentityState.SUPERSEDED) {
+            // Without links, the preview would miss the servers that have more data.
+            return facts.status().text();
+        }
         if (QuorumLoss.hasQuorum(facts.now(), facts.node()) || facts.loss().hasOtherQuorum(facts.now())) {
             return "a quorum works, so no recovery is needed. If a server does not join it, see synod doctor";
         }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.Quorums;
 import synod.replica.identity.links.LinkOwner;
+import synod.replica.wire.peer.PeerHello;
 
 /**
  * The logs that this process must not join, because a recovery has replaced them or because it has yielded to another one. After its
@@ -21,7 +22,8 @@ public final class ReplacedLogs {
     /** Each voter has an address in the file, and one among the members. */
     private static final int MAX_ADDRESSES = 2 * Quorums.MAX_VOTERS;
 
-    private record Successor(long ensembleId, List<Long> replaced) {}
+    /** @param isEstablished false for a timeline that has not shown a quorum. It may be a rehearsal */
+    private record Successor(long ensembleId, List<Long> replaced, boolean isEstablished) {}
 
     /** Oldest first. */
     private final Map<HostPort, Successor> found = new LinkedHashMap<>();
@@ -32,36 +34,39 @@ public final class ReplacedLogs {
             found.remove(answer.address());
         }
         if (answer.isIntended() && answer.hello().standing().cluster().isRecovered()) {
-            add(answer, answer.hello().standing().cluster().replaced());
+            add(answer, answer.hello().standing().cluster().replaced(), answer.isOfWorkingQuorum());
         }
     }
 
     /** This server gives up its log for that of a foreign voter, which has the same id if one is a copy of the other. */
     void onYield(long ensembleId, LinkOwner.Answer to) {
         if (to.hello().ensembleId() != ensembleId) {
-            add(to, List.of(ensembleId));
+            add(to, List.of(ensembleId), true);
         }
     }
 
-    private void add(LinkOwner.Answer answer, List<Long> replaced) {
+    private void add(LinkOwner.Answer answer, List<Long> replaced, boolean isEstablished) {
         found.merge(
                 answer.address(),
-                new Successor(answer.hello().ensembleId(), replaced),
+                new Successor(answer.hello().ensembleId(), replaced, isEstablished),
                 (known, next) -> new Successor(
                         next.ensembleId,
                         Stream.concat(known.replaced.stream(), replaced.stream())
                                 .distinct()
-                                .toList()));
+                                .toList(),
+                        known.isEstablished || isEstablished));
         if (found.size() > MAX_ADDRESSES) {
             found.remove(found.keySet().iterator().next());
         }
     }
 
-    /** Returns an address whose answer has ruled out a log, or null. */
+    /** Returns an address whose answer has ruled out the log of a peer, or null. */
     @Nullable
-    HostPort successorOf(long ensembleId) {
+    HostPort successorOf(PeerHello said) {
         return found.entrySet().stream()
-                .filter(entry -> entry.getValue().replaced.contains(ensembleId))
+                .filter(entry -> entry.getValue().replaced.contains(said.ensembleId()))
+                .filter(entry ->
+                        entry.getValue().isEstablished || !said.standing().hasQuorum())
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(null);

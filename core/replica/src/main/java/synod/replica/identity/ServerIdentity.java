@@ -57,11 +57,12 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     private final Supervisor supervisor;
     private final StartHistory starts;
     private final ForeignClusters foreign;
+    private final OtherTimelines timelines;
     private final LinkTable links;
     private final QuorumLoss loss;
     private final StateLog log;
 
-    private IdentityState state = IdentityState.STARTING;
+    private IdentityState state;
     private PeerHello.Standing standing = new PeerHello.Standing(ClusterId.UNKNOWN, true, false);
     private boolean isReviewPlanned;
 
@@ -80,6 +81,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         this.supervisor = supervisor;
         ServerList file = MemberLines.fileOf(settings.members());
         this.foreign = new ForeignClusters(self, file);
+        this.timelines = new OtherTimelines(self, file);
+        this.state = IdentityState.after(supervisor.stopMark());
         this.starts = history.apply(this);
         this.links = new LinkTable(
                 new LinkTable.Setup(self, MemberLines.addressesIn(file), settings.membership(), starts),
@@ -119,7 +122,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     private @Nullable Diagnosis diagnose() {
         PaxosReplica node = loadedNode();
-        return node == null ? null : new Diagnosis(loop.now(), self, state, node, links, foreign, loss);
+        return node == null ? null : new Diagnosis(loop.now(), self, state, node, links, foreign, timelines, loss);
     }
 
     /** Returns what {@link #recover} would do; null while the server loads its data. */
@@ -149,7 +152,11 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
             loss.onFenced(loop.now());
             return "clients may rely on their sessions for another " + preview.waitMillis() + " ms: try again then";
         }
-        return stopFor(new StartStep.Recover(preview.members(), preview.keptSlot(), "an admin has run synod recover"))
+        return stopFor(new StartStep.Recover(
+                        preview.members(),
+                        preview.keptSlot(),
+                        preview.previewed(links),
+                        "an admin has run synod recover"))
                 ? null
                 : "an embedded server cannot restart itself";
     }
@@ -172,7 +179,10 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     /** Takes each note of the node. It does not call the node. */
     public void onNote(Note note) {
-        if (note instanceof ConsensusNote.LeaderChanged
+        if (note instanceof ReplicaNote.Serving) {
+            // The quorum may be gone again before the next review.
+            loss.onOwnQuorum();
+        } else if (note instanceof ConsensusNote.LeaderChanged
                 || note instanceof ConsensusNote.MembershipChanged
                 || note instanceof LineageNote.Diverged
                 || note instanceof ReplicaNote.NotServing) {
@@ -203,17 +213,14 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         starts.review();
         loss.review(loop.now(), node);
         foreign.review(loop.now(), node, state);
-        IdentityRules.Decision decision = IdentityRules.decide(state, factsOf(node));
-        StartStep.Cause cause = decision.quarantine();
-        if (cause != null && stopFor(foreign.yieldFor(cause))) {
-            foreign.answers().forEach(answer -> supervisor.replacedLogs().onYield(node.ensembleId(), answer));
+        decide(node);
+        if (state == IdentityState.STOPPING) {
             return;
         }
-        enter(decision.state());
         if (NewTimeline.awaitsVoters(node)) {
             host.input("promote voters", NewTimeline::promoteVoters);
         }
-        Diagnosis diagnosis = new Diagnosis(loop.now(), self, state, node, links, foreign, loss);
+        Diagnosis diagnosis = new Diagnosis(loop.now(), self, state, node, links, foreign, timelines, loss);
         IdentityStatus status = diagnosis.status();
         log.report(diagnosis, status);
         boolean isHealthy = status.state() == State.VOTING || status.state() == State.OBSERVING;
@@ -222,11 +229,32 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         }
     }
 
+    /** Enters the next state, and takes the step that it needs. */
+    private void decide(PaxosReplica node) {
+        IdentityRules.Decision decision = IdentityRules.decide(state, factsOf(node));
+        StartStep.Cause cause = decision.quarantine();
+        long now = loop.now();
+        if (cause == StartStep.Cause.OUTRANKED) {
+            stopFor(timelines.quarantine(now, node));
+        } else if (cause != null && stopFor(foreign.yieldFor(cause))) {
+            foreign.answers().forEach(answer -> supervisor.replacedLogs().onYield(node.ensembleId(), answer));
+        } else {
+            enter(decision.state());
+        }
+        if (state.isRecorded() && supervisor.stopMark() == null) {
+            stopFor(timelines.stopFor(state, now, node));
+        }
+    }
+
     private IdentityFacts factsOf(PaxosReplica node) {
+        long now = loop.now();
         // A server that is behind does not know yet what its ensemble holds.
         boolean mayHoldData = node.isBehind() || node.log().cluster().isRecovered();
         return new IdentityFacts(
-                QuorumLoss.quorumOf(loop.now(), node),
+                QuorumLoss.quorumOf(now, node),
+                timelines.laterTimeline(now, node),
+                timelines.hasConsent(now, node, loss.previewers()),
+                !timelines.stillWorking(now, node).isEmpty(),
                 foreign.rival(),
                 mayHoldData ? Services.Use.HOLDS_DATA : host.use(),
                 foreign.isOutnumbered(node),
@@ -257,12 +285,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         PeerHello said = answer.hello();
         long own = ensembleId();
         supervisor.replacedLogs().onAnswer(answer);
-        if (answer.outranks(own)) {
-            stopFor(new StartStep.Quarantine(
-                    StartStep.Cause.OUTRANKED,
-                    "server " + said.from().value() + " has " + said.standing().cluster()
-                            + ", which has replaced the timeline of this server"));
-        } else if (own == 0) {
+        timelines.onAnswer(loop.now(), answer);
+        if (own == 0) {
             host.input("answered", node -> node.onAnswered(said.from()));
         }
         // The members can still name a machine of another cluster that the operator has taken out of the file.
@@ -270,6 +294,9 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                 || said.standing().cluster().id() == cluster().id();
         if (said.standing().hasQuorum() && (said.ensembleId() == own || (answer.isIntended() && isRelated))) {
             loss.onOtherQuorum(loop.now());
+        }
+        if (said.standing().hasQuorum() && said.ensembleId() == own) {
+            loss.onOwnQuorum();
         }
         if (!links.isConnected(said.from())) {
             // Otherwise this is the late answer of an earlier process, and no further one would correct it.
@@ -353,18 +380,32 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     public PeerHello.Standing standing() {
         PaxosReplica node = host.replica();
         if (node != null) {
-            boolean hasQuorum = QuorumLoss.hasQuorum(loop.now(), node);
+            boolean hasQuorum = !state.isRecorded() && QuorumLoss.hasQuorum(loop.now(), node);
             boolean hasUnapplied =
                     node.log().isPartlyLoaded() || (!hasQuorum && node.log().intactUpTo() > node.appliedSlot());
+            ClusterId own = node.log().cluster();
             standing = new PeerHello.Standing(
-                    node.log().cluster(),
+                    // A suspended timeline names no earlier one, because servers of 0.3.0 would give up their data for
+                    // it.
+                    state == IdentityState.SUSPENDED ? new ClusterId(own.id(), own.timeline(), List.of()) : own,
                     hasUnapplied || host.use() == Services.Use.HOLDS_DATA,
                     hasQuorum,
                     0,
                     false,
-                    foreign.servedList(node));
+                    state.isRecorded() ? PeerHello.Standing.OUTNUMBERED : foreign.servedList(node),
+                    PeerHello.Standing.NOT_PREVIEWED);
         }
         return standing;
+    }
+
+    @Override
+    public long previewed(NodeId peer) {
+        return supervisor.previewed(peer);
+    }
+
+    @Override
+    public boolean admitsPeers() {
+        return !state.isRecorded();
     }
 
     @Override
@@ -380,8 +421,10 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
-    public @Nullable HostPort successorOf(long ensembleId) {
-        return ensembleId == ensembleId() ? null : supervisor.replacedLogs().successorOf(ensembleId);
+    public @Nullable HostPort successorOf(PeerHello said) {
+        return said.ensembleId() == ensembleId()
+                ? null
+                : supervisor.replacedLogs().successorOf(said);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package synod.replica.identity;
 
 import org.jspecify.annotations.Nullable;
+import synod.replica.identity.data.Previewed;
+import synod.replica.identity.data.StopMark;
 import synod.replica.members.list.ServerList;
 
 /** The next step in the life of a server process. */
@@ -41,8 +43,11 @@ public sealed interface StartStep {
         }
     }
 
+    /** Write a mark, and run the node again without clients and links. */
+    record Stop(StopMark mark, String reason) implements StartStep {}
+
     /** Start a new timeline with the data of this server up to a slot, and with these members. */
-    record Recover(ServerList members, long keptSlot, String reason) implements StartStep {}
+    record Recover(ServerList members, long keptSlot, Previewed previewed, String reason) implements StartStep {}
 
     /**
      * End the process with the exit code for unusable data.

@@ -9,11 +9,16 @@ import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.kernel.LogLine;
+import synod.kernel.NodeId;
 import synod.replica.Services;
 import synod.replica.identity.data.DataProblem;
+import synod.replica.identity.data.DataVolumes;
+import synod.replica.identity.data.Previewed;
 import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.QuarantineVeto;
+import synod.replica.identity.data.StopMark;
 import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.PeerHello;
 
 /**
  * Decides what happens to the data of a server while its node is stopped. One object serves all starts of a process.
@@ -36,6 +41,8 @@ public final class Startup {
     private boolean mayYield = true;
 
     private @Nullable String failedRecovery;
+    private @Nullable StopMark stopMark;
+    private Previewed previewed = Previewed.NONE;
 
     public Startup(Consumer<LogLine> log, LongSupplier coins) {
         this.log = log;
@@ -65,6 +72,16 @@ public final class Startup {
             public @Nullable String failedRecovery() {
                 return failedRecovery;
             }
+
+            @Override
+            public @Nullable StopMark stopMark() {
+                return stopMark;
+            }
+
+            @Override
+            public long previewed(NodeId peer) {
+                return previewed.incarnations().getOrDefault(peer, PeerHello.Standing.NOT_PREVIEWED);
+            }
         };
     }
 
@@ -75,6 +92,8 @@ public final class Startup {
                 return inspect(data);
             } else if (step instanceof StartStep.Quarantine move) {
                 return quarantine(move, data);
+            } else if (step instanceof StartStep.Stop stop) {
+                return record(stop, data.volumes());
             } else if (step instanceof StartStep.Recover recovery) {
                 return recover(recovery, data);
             } else if (step instanceof StartStep.Refuse refusal && refusal.veto() != null) {
@@ -108,6 +127,8 @@ public final class Startup {
                     : new StartStep.Refuse(problem.text(), null);
         }
         new QuarantineVeto(data.volumes()).forget(log);
+        stopMark = StopMark.in(data.volumes());
+        previewed = Previewed.in(data.volumes());
         if (hasPeers
                 && data.ownership().needsNewNumber(data.self())
                 && data.lines().voters().size() > 1) {
@@ -115,6 +136,20 @@ public final class Startup {
             return new StartStep.Ask(new EmptyPeersProbe(data, coins.getAsLong() | 1, isEmpty, isEmpty && mayYield));
         }
         return new StartStep.Run("the data is whole");
+    }
+
+    private static StartStep record(StartStep.Stop stop, DataVolumes volumes) {
+        try {
+            volumes.write(stop.mark().file(), stop.reason() + "\n");
+            return StartStep.FIRST;
+        } catch (IOException e) {
+            // Without the mark, the node would serve until the next answer.
+            return new StartStep.Refuse(
+                    stop.reason() + ". This server must not serve, and cannot record that in "
+                            + volumes.nameOf(stop.mark().file()) + " (" + e
+                            + "). Its data is unchanged. Correct the cause, and start it again",
+                    null);
+        }
     }
 
     private StartStep askForRepair(DataProblem problem, DataDirectory data) {

@@ -46,13 +46,7 @@ final class IdentityPlantedBugTest {
                         "lacks its writes",
                         "StoppedServer",
                         "recover(undecidedWithoutGap())",
-                        "recover(new java.util.TreeMap<>())"),
-                PlantedBug.of(
-                        "a quarantine ignores a full disk",
-                        "despite an obstacle",
-                        "Quarantine",
-                        "space.freeBytes() < space.neededBytes()",
-                        "false"));
+                        "recover(new java.util.TreeMap<>())"));
     }
 
     @ParameterizedTest

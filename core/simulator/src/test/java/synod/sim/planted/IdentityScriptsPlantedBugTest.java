@@ -26,7 +26,8 @@ final class IdentityScriptsPlantedBugTest {
                         ofCopies(),
                         ofDiagnoses(),
                         ofMessages(),
-                        ofGivingUpData())
+                        ofGivingUpData(),
+                        ofTimelines())
                 .flatMap(bugs -> bugs);
     }
 
@@ -262,13 +263,94 @@ final class IdentityScriptsPlantedBugTest {
                                 "ReplicaStart",
                                 "|| !settings.members().mayBootstrap()",
                                 "")
-                        .inScript("outrankedSiteReturns"),
+                        .inScript("quarantinedServersMeet"),
                 PlantedBug.of(
                                 "ten small copies prevent a repair",
                                 "the health of a",
                                 "Quarantine",
                                 "addsCopy && known.isEmpty()",
                                 "addsCopy")
-                        .inScript("podLosesItsJournalAgainAndAgain"));
+                        .inScript("podLosesItsJournalAgainAndAgain"),
+                PlantedBug.of(
+                                "a quarantine ignores a full disk",
+                                "despite an obstacle",
+                                "Quarantine",
+                                "space.freeBytes() < space.neededBytes()",
+                                "false")
+                        .inScript("journalLossOnAFullDisk"));
+    }
+
+    private static Stream<PlantedBug> ofTimelines() {
+        return Stream.of(
+                PlantedBug.of(
+                                "a lone later timeline stops a quorum",
+                                "an outsider has stopped",
+                                "LinkOwner",
+                                "hello.standing().hasQuorum() &&",
+                                "")
+                        .inScript("finishedRehearsalReplacesADeadServer"),
+                PlantedBug.of(
+                                "an outnumbered timeline stops a quorum",
+                                "an outsider has stopped",
+                                "LinkOwner",
+                                "!= PeerHello.Standing.OUTNUMBERED",
+                                "!= 4")
+                        .inScript("servingRehearsalOfOneMeetsTheQuorum"),
+                PlantedBug.of(
+                                "an outnumbered timeline serves for a moment",
+                                "the rehearsed server serves",
+                                "ForeignClusters",
+                                "isStray = isOutnumbered(node)",
+                                "isStray = false")
+                        .inScript("rehearsalOfOneReplacesADeadServer"),
+                PlantedBug.of(
+                                "a waiting timeline stays armed",
+                                "the rehearsal has taken over",
+                                "IdentityRules",
+                                "&& facts.hearsReplacedQuorum()",
+                                "&& false")
+                        .inScript("waitingRehearsalMeetsAnEmptyServer"),
+                PlantedBug.of(
+                                "an empty server believes a lone timeline",
+                                "the empty server in the working quorum",
+                                "ReplacedLogs",
+                                "answer.isOfWorkingQuorum()",
+                                "true")
+                        .inScript("emptyServerHearsARehearsal"),
+                PlantedBug.of(
+                                "a recovery forgets its preview",
+                                "the second survivor",
+                                "Startup",
+                                "previewed = Previewed.in(data.volumes());",
+                                "")
+                        .inScript("secondSurvivorFollowsTheRecovery"),
+                PlantedBug.of(
+                                "a server number proves a consent",
+                                "without a quorum or a consent",
+                                "LinkOwner",
+                                "previewed == ownIncarnation",
+                                "true")
+                        .inScript("rehearsalTakesTheNumberOfAPreviewer"),
+                PlantedBug.of(
+                                "a consent outlasts a quorum",
+                                "without a quorum or a consent",
+                                "QuorumLoss",
+                                "previewers.clear();",
+                                "")
+                        .inScript("previewedServerServesAgain"),
+                PlantedBug.of(
+                                "a waiting timeline replaces incomplete data",
+                                "has taken incomplete data",
+                                "QuorumProbe",
+                                "isLaterTimeline ? configured : members",
+                                "members")
+                        .inScript("incompleteServerMeetsARehearsal"),
+                PlantedBug.of(
+                                "a working later timeline stops nobody",
+                                "the stop",
+                                "IdentityRules",
+                                "facts.later() != LaterTimeline.NONE",
+                                "false")
+                        .inScript("supersededSiteReturns"));
     }
 }

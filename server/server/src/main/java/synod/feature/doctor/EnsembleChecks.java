@@ -103,15 +103,23 @@ public final class EnsembleChecks {
     }
 
     static DoctorReport ofIdentity(@Nullable ServerIdentity identity) {
-        if (identity == null || identity.foreignVoters().isEmpty()) {
+        if (identity == null) {
             return DoctorReport.EMPTY;
         }
-        boolean isStopped = identity.status().state() == IdentityStatus.State.FOREIGN;
-        DoctorFinding finding = FindingKind.OTHER_ENSEMBLE.of(
-                (isStopped ? "This server serves no clients, because " : "This server still serves, but ")
-                        + "the server lines name voters of another ensemble: "
-                        + IdentityStatus.servers(identity.foreignVoters()) + ".",
-                IdentityStatus.Remedy.CHOOSE_CLUSTER.advice() + ".");
+        IdentityStatus status = identity.status();
+        DoctorFinding finding;
+        if (status.state() == IdentityStatus.State.FOREIGN) {
+            finding = FindingKind.OTHER_ENSEMBLE.of(
+                    "This server serves no clients, because " + status.reason() + ".",
+                    status.remedy().advice() + ".");
+        } else if (!identity.foreignVoters().isEmpty()) {
+            finding = FindingKind.OTHER_ENSEMBLE.of(
+                    "This server still serves, but the server lines name voters of another ensemble: "
+                            + IdentityStatus.servers(identity.foreignVoters()) + ".",
+                    IdentityStatus.Remedy.CHOOSE_CLUSTER.advice() + ".");
+        } else {
+            return DoctorReport.EMPTY;
+        }
         return new DoctorReport(List.of(CheckArea.CONFIGURATION), List.of(finding));
     }
 

@@ -16,7 +16,7 @@ public record NoRestarts(FatalExit exit, ReplacedLogs replacedLogs) implements S
                 || (step instanceof StartStep.Quarantine move && move.cause().isYield())) {
             return false;
         }
-        String advice = step instanceof StartStep.Quarantine
+        String advice = step instanceof StartStep.Quarantine || step instanceof StartStep.Stop
                 ? ". Keep its data, and start this server with an empty directory"
                 : "";
         exit.stop(ExitCode.DATA_FOLDER, step.reason() + advice, null);

@@ -14,8 +14,20 @@ public interface LinkOwner extends LinkEvents {
      * @param address the dialled address
      * @param hasMet true if a server with this number has ever exchanged messages with this data directory
      * @param isIntended false if the server has another name and does not list this one, so that a stale DNS record may have led to it
+     * @param ownIncarnation that of this process
      */
-    record Answer(PeerHello hello, HostPort address, boolean hasMet, boolean isIntended) {
+    record Answer(PeerHello hello, HostPort address, boolean hasMet, boolean isIntended, long ownIncarnation) {
+        /** Returns true if the server has a quorum, and does not stop by itself when it meets the voters in its file. */
+        public boolean isOfWorkingQuorum() {
+            return hello.standing().hasQuorum() && hello.standing().servedList() != PeerHello.Standing.OUTNUMBERED;
+        }
+
+        /** Returns true if this process was in the preview of the server's recovery, or if its release does not say. */
+        public boolean mayNameReceiver() {
+            long previewed = hello.standing().previewed();
+            return previewed == ownIncarnation || previewed == 0;
+        }
+
         /** Returns true if a forced recovery of this server's cluster has replaced a log. */
         public boolean outranks(long ensembleId) {
             return isIntended && hello.standing().cluster().outranks(ensembleId);
@@ -34,6 +46,16 @@ public interface LinkOwner extends LinkEvents {
         return PeerHello.Standing.UNKNOWN;
     }
 
+    /** Returns the value of {@link PeerHello.Standing#previewed} for a peer. */
+    default long previewed(NodeId peer) {
+        return PeerHello.Standing.NOT_PREVIEWED;
+    }
+
+    /** Returns false if this server only answers handshakes, and takes no link. */
+    default boolean admitsPeers() {
+        return true;
+    }
+
     /** Returns the address that the members have for this server, or null. */
     default @Nullable HostPort memberAddress() {
         return null;
@@ -44,8 +66,8 @@ public interface LinkOwner extends LinkEvents {
         return false;
     }
 
-    /** Returns the address of a server that has replaced a log by a forced recovery, or to which this one has yielded it; otherwise null. */
-    default @Nullable HostPort successorOf(long ensembleId) {
+    /** Returns the address of a server that has replaced the log of a peer by a forced recovery, or to which this one has yielded it; otherwise null. */
+    default @Nullable HostPort successorOf(PeerHello said) {
         return null;
     }
 

@@ -137,6 +137,12 @@ public final class LinkTable {
         return admission.linkedIncarnation(peer) != 0;
     }
 
+    /** Returns the hello of a connected peer, or null. */
+    public @Nullable PeerHello helloOf(NodeId peer) {
+        PeerLink link = links.get(peer);
+        return link == null || link.connection == null ? null : link.connection.admitted();
+    }
+
     /** Returns the reason why the process at the address of a peer is not its link, as the rest of a sentence about it; otherwise null. */
     public @Nullable String refusalOf(NodeId peer) {
         PeerLink link = links.get(peer);

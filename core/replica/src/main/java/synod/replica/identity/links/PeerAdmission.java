@@ -233,10 +233,13 @@ final class PeerAdmission {
         if (said.ensembleId() == 0 && said.voters().isEmpty()) {
             return "uses ZAB: set synod.protocol=zab here, and start with an empty data directory";
         }
-        if (owner.isReplaced(said.ensembleId())) {
-            return "has data that synod recover has replaced. It must quarantine its data, or be wiped";
+        if (!owner.admitsPeers()) {
+            return "cannot connect while this server is stopped. The line \"state foreign\" in this log has the remedy";
         }
-        HostPort successor = owner.successorOf(said.ensembleId());
+        if (owner.isReplaced(said.ensembleId())) {
+            return "has an earlier timeline, which synod recover has replaced on this server";
+        }
+        HostPort successor = owner.successorOf(said);
         if (successor != null) {
             // Only a quorum can take that address out of the members. Without one, a restart would lead there again.
             String remedy = said.standing().hasQuorum()
@@ -336,7 +339,8 @@ final class PeerAdmission {
                 own.hasQuorum(),
                 MemberAddress.nameOf(owner.memberAddress()),
                 isAtItsAddress && link != null && link.address != null,
-                own.servedList());
+                own.servedList(),
+                owner.previewed(peer));
     }
 
     /** Reports the hello on a dialled connection to the owner, unless the peer has been dropped meanwhile. */
@@ -349,7 +353,8 @@ final class PeerAdmission {
                     dialled,
                     !starts.of(said.from()).equals(PeerHello.Start.NONE),
                     said.standing().name() == MemberAddress.nameOf(dialled)
-                            || said.standing().hasFoundReceiver()));
+                            || said.standing().hasFoundReceiver(),
+                    incarnation));
         }
     }
 }

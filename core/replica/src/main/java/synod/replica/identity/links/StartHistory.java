@@ -25,7 +25,7 @@ import synod.replica.wire.peer.PeerHello.Start;
 public final class StartHistory {
     private static final String ADVICE =
             "The copy lacks promises and writes, and must not vote. Start the server with the newer"
-                    + " directory. If most voters have only old copies, move nothing: run \"synod recover\", and start this server again."
+                    + " directory. If most voters have only old copies, move nothing: the offline steps of \"synod recover\" use all of them."
                     + " If the other voters have a quorum, a server with an empty directory copies their data."
                     + " If a member has run on data of a staging system, see \"Data from a staging copy\" in docs/operate/data.md";
 

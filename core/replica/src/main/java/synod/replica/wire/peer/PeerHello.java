@@ -30,7 +30,7 @@ import synod.kernel.Quorums;
  * send zeros there, and ignore them.
  *
  * <p>Only servers without an ensemble compare their voters. Any other sends the count 0, and its {@link Standing} in their place:
- * holds data:1 has quorum:1 name:4 has found receiver:1 cluster served list:4, then zeros. Earlier releases ignore these bytes, and always send their voters.
+ * holds data:1 has quorum:1 name:4 has found receiver:1 cluster served list:4 previewed:8, then zeros. Releases before 0.3.0 ignore these bytes, and always send their voters.
  *
  * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
  *
@@ -70,7 +70,9 @@ public record PeerHello(
      * @param hasQuorum true if the sender is part of a working quorum
      * @param name as in {@link Place}, but for the line that the members have for the sender
      * @param hasFoundReceiver true if the receiver is a member for the sender, at the right address
-     * @param servedList a checksum of the member list in the sender's file; 0 if the sender serves no clients, and 2 if it would stop for a foreign voter
+     * @param servedList a checksum of the member list in the sender's file; 0 if the sender serves no clients, and {@link #OUTNUMBERED} if it has stopped for another timeline, or would stop for a foreign voter
+     * @param previewed the incarnation that the receiver had in the preview of the recovery that began the sender's timeline; otherwise
+     *     {@link #NOT_PREVIEWED}. Release 0.3.0 sends 0
      */
     public record Standing(
             ClusterId cluster,
@@ -78,12 +80,19 @@ public record PeerHello(
             boolean hasQuorum,
             int name,
             boolean hasFoundReceiver,
-            int servedList) {
+            int servedList,
+            long previewed) {
+        /** No list has this checksum, because all are odd. Unlike 0, it replaces the one that a peer remembers. */
+        public static final int OUTNUMBERED = 2;
+
+        /** No process has this incarnation, because all are odd. */
+        public static final long NOT_PREVIEWED = 2;
+
         /** The standing of an earlier release. */
         public static final Standing UNKNOWN = new Standing(ClusterId.UNKNOWN, true, false);
 
         public Standing(ClusterId cluster, boolean holdsData, boolean hasQuorum) {
-            this(cluster, holdsData, hasQuorum, 0, false, 0);
+            this(cluster, holdsData, hasQuorum, 0, false, 0, NOT_PREVIEWED);
         }
 
         private void write(ByteWriter out) {
@@ -94,6 +103,7 @@ public record PeerHello(
             out.writeBoolean(hasFoundReceiver);
             cluster.write(out);
             out.writeInt(servedList);
+            out.writeLong(previewed);
             while (out.length() < end) {
                 out.writeByte(0);
             }
@@ -105,7 +115,8 @@ public record PeerHello(
             boolean hasQuorum = in.readBoolean();
             int name = in.readInt();
             boolean hasFoundReceiver = in.readBoolean();
-            return new Standing(ClusterId.read(in), holdsData, hasQuorum, name, hasFoundReceiver, in.readInt());
+            return new Standing(
+                    ClusterId.read(in), holdsData, hasQuorum, name, hasFoundReceiver, in.readInt(), in.readLong());
         }
     }
 

@@ -177,6 +177,7 @@ final class HostFiles implements DataDirectory, Renumbering.Transfer {
         next.disk.crash(CrashStyle.LOST);
         next.format(myid);
         next.members = lines.text();
+        next.previewed = successor.previewedText();
         next.shown.or(data.shown);
         for (Place volume : List.of(Place.LOG_DIR, Place.DATA_DIR)) {
             volumes.put(volume.child(Quarantine.STAGING).child(Place.ROOT.path()), next);

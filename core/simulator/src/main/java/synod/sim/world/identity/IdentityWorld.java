@@ -34,6 +34,7 @@ final class IdentityWorld {
     final MemberPolicy policy;
     final Durability.Mode durability;
     final IdentityChecker checker = new IdentityChecker(this);
+    final TimelineChecker timelines = new TimelineChecker(this);
 
     /** The machines that no fault touches. They are a quorum, or there are none. */
     final List<SimHost> spared = new ArrayList<>();
@@ -101,6 +102,7 @@ final class IdentityWorld {
                 return false;
             }
             timeline.runUntil(Math.min(end, timeline.now() + LOOK_NANOS));
+            timelines.look();
             checker.look();
         }
         return true;

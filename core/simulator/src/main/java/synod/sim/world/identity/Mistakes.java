@@ -38,7 +38,8 @@ final class Mistakes {
         HASTY_RECOVERY,
         REMOVE_MEMBER,
         REVERT_MEMBER_CHANGE,
-        BLOCK_QUARANTINE
+        BLOCK_QUARANTINE,
+        REHEARSAL
     }
 
     private final IdentityWorld world;
@@ -114,6 +115,7 @@ final class Mistakes {
             case REMOVE_MEMBER -> remove(cluster, several);
             case REVERT_MEMBER_CHANGE -> revertMemberChange(cluster, several);
             case BLOCK_QUARANTINE -> several.forEach(this::blockQuarantine);
+            case REHEARSAL -> rehearse(host);
         }
         if (kind == Kind.STALE_DNS) {
             host.restart();
@@ -270,5 +272,16 @@ final class Mistakes {
             world.pass(IdentityWorld.SECOND);
             several.get(0).isIsolated = false;
         }
+    }
+
+    /** Recovers on a machine that reaches no other, and then connects it again. The other servers may have kept their quorum. */
+    void rehearse(SimHost host) {
+        List<SimHost> isolated =
+                world.hosts.stream().filter(each -> each.isIsolated).toList();
+        world.hosts.forEach(each -> each.isIsolated = each == host);
+        SimDirectory before = host.files.data;
+        world.passUntil(25 * IdentityWorld.SECOND, () -> host.files.data != before || Remedies.recover(host));
+        world.pass(IdentityWorld.SECOND);
+        world.hosts.forEach(each -> each.isIsolated = isolated.contains(each));
     }
 }

@@ -173,6 +173,7 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
     private void stopFor(StartStep step) {
         if (!isStopping) {
             isStopping = true;
+            host.world.timelines.onStep(host, step);
             host.world.checker.onStopping(host, step.reason());
             host.proceed(step);
         }
@@ -227,6 +228,7 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
             host.leaderBallot = changed.ballot();
         }
         host.world.checker.onNote(host, data, note);
+        host.world.timelines.onNote(this, note);
         lines.onNote(note);
         if (identity != null) {
             identity.onNote(note);

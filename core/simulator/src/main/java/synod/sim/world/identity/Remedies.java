@@ -15,6 +15,7 @@ import synod.replica.identity.RecoveryPreview;
 import synod.replica.identity.Renumbering;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.identity.data.DataCheck;
+import synod.replica.identity.data.StopMark;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.ViolationException;
@@ -116,8 +117,30 @@ final class Remedies {
                         || wipe(cluster.hosts().stream()
                                 .filter(each -> each.status().remedy() == remedy)
                                 .toList());
-            case CHOOSE_CLUSTER, CHOOSE_SIDE -> correctLines() || chooseCluster();
+            case CHOOSE_CLUSTER, CHOOSE_SIDE, CHOOSE_TIMELINE -> correctLines() || chooseCluster();
+            case JOIN_TIMELINE ->
+                correctLines()
+                        || (cluster.hosts().stream().anyMatch(SimHost::isServing)
+                                ? wipe(List.of(host))
+                                : resumeSuperseded(host));
+            case RENEW_CONSENT ->
+                correctLines() || (obstacleOf(host).contains("a quorum works") ? wipe(List.of(host)) : keepOnly(host));
         };
+    }
+
+    /** The later timeline is gone, or belongs to another deployment. */
+    private boolean resumeSuperseded(SimHost host) {
+        host.files.volumes.moveAway(StopMark.SUPERSEDED.file());
+        host.restart();
+        return true;
+    }
+
+    /** Confirms the recovery of a suspended server. */
+    private boolean keepOnly(SimHost host) {
+        return wipe(cluster.hosts().stream()
+                        .filter(each -> each != host && each.ensembleId() != 0)
+                        .toList())
+                || recover(host);
     }
 
     /** Waits until a server has rejoined, or names a further step. It names a drastic one only after three minutes. */

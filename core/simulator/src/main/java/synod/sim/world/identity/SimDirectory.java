@@ -17,6 +17,7 @@ import synod.replica.identity.data.Binding;
 import synod.replica.identity.data.DataFacts;
 import synod.replica.identity.data.Inventory;
 import synod.replica.identity.data.Stamp;
+import synod.replica.identity.data.StopMark;
 import synod.replica.identity.links.StartHistory;
 import synod.sim.disk.Chance;
 import synod.sim.disk.SimDisk;
@@ -44,6 +45,12 @@ final class SimDirectory {
     String veto;
 
     boolean forbidsBootstrap;
+
+    @Nullable
+    StopMark stopMark;
+
+    @Nullable
+    String previewed;
 
     // The volume of dataLogDir, with the journal.
     final Map<StartHistory.Part, List<Long>> starts = new TreeMap<>();
@@ -102,6 +109,8 @@ final class SimDirectory {
         mix.members = members;
         mix.veto = veto;
         mix.forbidsBootstrap = forbidsBootstrap;
+        mix.stopMark = stopMark;
+        mix.previewed = previewed;
         other.names(false).forEach(name -> mix.disk.put(name, other.disk.contents(name)));
         mix.starts.putAll(other.starts);
         mix.journalStamp = other.journalStamp;

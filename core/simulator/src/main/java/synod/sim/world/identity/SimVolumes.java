@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.replica.identity.data.DataVolumes;
 import synod.replica.identity.data.Place;
+import synod.replica.identity.data.Previewed;
+import synod.replica.identity.data.StopMark;
 
 /**
  * The file systems around the directories {@code synod} of a machine. The process can crash before each change, and a power loss then takes back
@@ -65,6 +67,13 @@ final class SimVolumes implements DataVolumes {
         return place.isInLogDir() && !isShared;
     }
 
+    private static @Nullable StopMark markAt(Place place) {
+        return Stream.of(StopMark.values())
+                .filter(mark -> mark.file().equals(place))
+                .findFirst()
+                .orElse(null);
+    }
+
     private @Nullable Entry find(Place place) {
         SimDirectory data = files.data;
         if (place.path().equals(VETO.path())) {
@@ -72,6 +81,10 @@ final class SimVolumes implements DataVolumes {
             return veto == null ? null : new Entry(veto, null);
         } else if (place.equals(Place.NO_BOOTSTRAP)) {
             return data.forbidsBootstrap ? new Entry("", null) : null;
+        } else if (place.equals(Previewed.FILE)) {
+            return data.previewed == null ? null : new Entry(data.previewed, null);
+        } else if (markAt(place) != null) {
+            return data.stopMark == markAt(place) ? new Entry("", null) : null;
         } else if (!place.path().equals(Place.ROOT.path())) {
             return entries.get(place);
         }
@@ -90,6 +103,8 @@ final class SimVolumes implements DataVolumes {
             }
         } else if (place.equals(Place.NO_BOOTSTRAP)) {
             files.data.forbidsBootstrap = entry != null;
+        } else if (markAt(place) != null) {
+            files.data.stopMark = entry == null ? null : markAt(place);
         } else if (place.path().equals(Place.ROOT.path())) {
             SimDirectory next = entry == null ? files.empty() : Objects.requireNonNull(entry.data);
             SimDirectory root = isOnLogVolume(place) ? files.data : next;

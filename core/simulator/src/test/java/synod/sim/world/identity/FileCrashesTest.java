@@ -56,6 +56,7 @@ public final class FileCrashesTest {
         } else if (occasion == Occasion.RECOVERY) {
             host.isIsolated = true;
             world.await("the recovery", 60 * SECOND, () -> host.files.copies() > 0 || Remedies.recover(host));
+            Mistakes.empty(cluster.host(1));
         }
         world.pass(SECOND);
         host.isIsolated = false;

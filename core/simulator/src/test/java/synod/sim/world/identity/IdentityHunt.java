@@ -118,8 +118,8 @@ public final class IdentityHunt {
         return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::podLosesItsJournalAgainAndAgain);
     }
 
-    public static @Nullable String outrankedSiteReturns(long seed) {
-        return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::outrankedSiteReturns);
+    public static @Nullable String quarantinedServersMeet(long seed) {
+        return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::quarantinedServersMeet);
     }
 
     public static @Nullable String followerRestartsBesideSlowPeers(long seed) {
@@ -128,5 +128,49 @@ public final class IdentityHunt {
 
     public static @Nullable String followerRestartsBesideSlowAndMissingPeers(long seed) {
         return run(new AdviceScripts(seed, STRICT), AdviceScripts::followerRestartsBesideSlowAndMissingPeers);
+    }
+
+    public static @Nullable String finishedRehearsalReplacesADeadServer(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::finishedRehearsalReplacesADeadServer);
+    }
+
+    public static @Nullable String rehearsalOfOneReplacesADeadServer(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::rehearsalOfOneReplacesADeadServer);
+    }
+
+    public static @Nullable String waitingRehearsalMeetsAnEmptyServer(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::waitingRehearsalMeetsAnEmptyServer);
+    }
+
+    public static @Nullable String emptyServerHearsARehearsal(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::emptyServerHearsARehearsal);
+    }
+
+    public static @Nullable String secondSurvivorFollowsTheRecovery(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::secondSurvivorFollowsTheRecovery);
+    }
+
+    public static @Nullable String rehearsalTakesTheNumberOfAPreviewer(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::rehearsalTakesTheNumberOfAPreviewer);
+    }
+
+    public static @Nullable String previewedServerServesAgain(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::previewedServerServesAgain);
+    }
+
+    public static @Nullable String incompleteServerMeetsARehearsal(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::incompleteServerMeetsARehearsal);
+    }
+
+    public static @Nullable String supersededSiteReturns(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::supersededSiteReturns);
+    }
+
+    public static @Nullable String servingRehearsalOfOneMeetsTheQuorum(long seed) {
+        return run(new TimelineScripts(seed, STRICT), TimelineScripts::servingRehearsalOfOneMeetsTheQuorum);
+    }
+
+    public static @Nullable String journalLossOnAFullDisk(long seed) {
+        return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::journalLossOnAFullDisk);
     }
 }

@@ -286,7 +286,7 @@ final class IdentityScriptsTest {
     }
 
     @Test
-    void newTimelineWaitsForSessionsAndVotersAndOutranksAWorkingQuorum() {
+    void newTimelineWaitsForSessionsAndVotersAndIsSuspendedBesideAWorkingQuorum() {
         Deployment cluster = running("a", 3);
         SimHost survivor = cluster.host(3);
         survivor.isIsolated = true;
@@ -301,9 +301,11 @@ final class IdentityScriptsTest {
         assertThat(cluster.host(1).isServing()).isTrue();
         survivor.isIsolated = false;
 
-        awaitHealthy(cluster);
-        assertThat(cluster.hosts())
-                .allMatch(host -> host.files.copies() == 1 && clusterOf(host).timeline() == 2);
+        world.await(
+                "the suspension", 5 * SECOND, () -> survivor.status().remedy() == IdentityStatus.Remedy.RENEW_CONSENT);
+        assertThat(cluster.hosts().subList(0, 2)).allMatch(host -> host.isServing() && host.files.copies() == 0);
+        world.pass(2 * SECOND);
+        assertThat(preview(survivor).obstacle()).contains("a quorum works");
     }
 
     @Test

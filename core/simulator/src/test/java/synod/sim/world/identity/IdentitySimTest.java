@@ -25,6 +25,8 @@ final class IdentitySimTest {
         assertThat(seen)
                 .contains(
                         "new timeline",
+                        "suspended",
+                        "replaced by consent",
                         "two quorums",
                         "lost write: disk rollback",
                         "lost write: forced recovery",

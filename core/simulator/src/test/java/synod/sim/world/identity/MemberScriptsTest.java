@@ -141,7 +141,7 @@ final class MemberScriptsTest {
         assertThat(world.passUntil(15 * SECOND, () -> !cluster.host(1).isServing()))
                 .isFalse();
 
-        assertThat(removed.status().remedy()).isEqualTo(IdentityStatus.Remedy.CHOOSE_CLUSTER);
+        assertThat(removed.status().remedy()).isEqualTo(IdentityStatus.Remedy.RENEW_CONSENT);
         Remedies.apply(world, List.of(cluster));
     }
 

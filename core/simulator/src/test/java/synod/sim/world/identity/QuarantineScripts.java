@@ -1,9 +1,9 @@
 package synod.sim.world.identity;
 
-import java.util.function.BooleanSupplier;
+import java.util.ArrayList;
+import java.util.List;
 import synod.replica.identity.IdentityStatus.Remedy;
 import synod.replica.members.MemberPolicy;
-import synod.replica.members.list.ServerList;
 import synod.sim.disk.CrashStyle;
 
 /** Scripts of what follows a quarantine. */
@@ -25,36 +25,33 @@ final class QuarantineScripts extends IdentityScript {
         require(pod.files.copies() == moves, "a move has left no copy");
     }
 
-    /** The voters' site goes dark, and two observers are recovered as the only voters. Then the first site returns. */
-    void outrankedSiteReturns() {
-        Deployment all = world.deploy("a", 5);
-        Deployment firstSite = new Deployment("a", all.hosts().subList(0, 3));
-        Deployment secondSite = new Deployment("a", all.hosts().subList(3, 5));
-        ServerList lines = ServerList.parse(
-                firstSite.lines().text() + "\n" + secondSite.lines().text().replace("participant", "observer"));
-        all.hosts().forEach(host -> restartWith(host, lines));
-        all.hosts().forEach(this::write);
-        world.pass(10 * SECOND);
+    /** A server loses its journal while its disk has no room for a second copy. */
+    void journalLossOnAFullDisk() {
+        SimHost full = running("a", 3).host(2);
+        full.files.volumes.obstacle = SimVolumes.Obstacle.FULL_DISK;
 
-        firstSite.hosts().forEach(host -> host.stop(CrashStyle.LOST));
-        secondSite.hosts().forEach(host -> restartWith(host, secondSite.lines()));
-        recover(secondSite.host(1));
-        awaitHealthy(secondSite);
+        Mistakes.replaceData(full, full.files.data.withJournalOf(full.files.empty()));
 
-        firstSite.hosts().forEach(SimHost::start);
-        await("the quarantines", () -> firstSite.hosts().stream().allMatch(host -> host.files.copies() > 0));
-        BooleanSupplier servesEmptyTree =
-                () -> firstSite.hosts().stream().anyMatch(host -> host.isServing() && !host.files.data.shown.get(0));
-        forbid("the first site serves an empty tree", servesEmptyTree);
+        await("the refusal", () -> full.refusal != null);
+    }
 
-        // The rule outlasts a power loss, and needs no contact with the new timeline.
-        secondSite.hosts().forEach(host -> host.isIsolated = true);
-        firstSite.hosts().forEach(host -> host.crash(CrashStyle.LOST));
-        forbid("the first site serves an empty tree after a restart", servesEmptyTree);
-        require(firstSite.host(1).status().remedy() == Remedy.FIND_CLUSTER, "the first site does not say why it waits");
+    /** All three servers have quarantined their data, one after the other, and the servers that had replaced it are gone. */
+    void quarantinedServersMeet() {
+        Deployment cluster = running("a", 3);
+        List<SimDirectory> emptied = new ArrayList<>();
+        for (SimHost host : cluster.hosts()) {
+            Mistakes.replaceData(host, host.files.data.withJournalOf(host.files.empty()));
+            awaitMoment("the quarantine", () -> host.files.copies() > 0);
+            emptied.add(host.files.data.copy());
+            awaitHealthy(cluster);
+        }
+        cluster.hosts().forEach(host -> host.stop(CrashStyle.KEPT));
 
-        secondSite.hosts().forEach(host -> host.isIsolated = false);
-        followAdvice(all);
-        require(firstSite.host(1).files.data.shown.get(0), "the advice has lost the data");
+        cluster.hosts().forEach(host -> Mistakes.replaceData(host, emptied.get(host.number.value() - 1)));
+
+        forbid(
+                "the cluster serves an empty tree",
+                () -> cluster.hosts().stream().anyMatch(SimHost::isServing));
+        require(cluster.host(1).status().remedy() == Remedy.FIND_CLUSTER, "the servers do not say why they wait");
     }
 }

@@ -365,8 +365,9 @@ final class SplitBrainScriptsTest {
         SimDirectory outdated = original.host(1).files.data.copy();
         cluster = stagingCopy();
         SimHost survivor = original.host(3);
-        original.hosts().subList(0, 2).forEach(host -> host.stop(CrashStyle.KEPT));
+        original.hosts().subList(0, 2).forEach(Mistakes::empty);
         world.await("the recovery", 60 * SECOND, () -> survivor.files.copies() > 0 || Remedies.recover(survivor));
+        world.await("the new timeline", 30 * SECOND, original::isHealthy);
 
         // The members in this data are the machines of the original, and the server lines do not count as edited.
         SimHost misled = cluster.host(1);
@@ -377,7 +378,9 @@ final class SplitBrainScriptsTest {
         hosts("23").forEach(host -> host.isIsolated = false);
         world.pass(20 * SECOND);
 
-        assertThat(misled.status().reason()).contains("the ensemble at a3:2888", "restart this server");
+        assertThat(misled.status().reason())
+                .containsPattern("the ensemble at a[23]:2888")
+                .contains("restart this server");
         Remedies.apply(world, List.of(cluster));
         assertThat(hosts("23")).allMatch(host -> host.files.copies() == 0);
     }

@@ -1,0 +1,32 @@
+package synod.replica.identity.data;
+
+import org.jspecify.annotations.Nullable;
+
+/** A file that keeps a server from serving and voting, also after a restart. It moves with the data, and an operator may delete it. */
+public enum StopMark {
+    /** A later timeline has had a working quorum. */
+    SUPERSEDED(Place.ROOT.child("superseded")),
+
+    /** This timeline still awaited its voters when the one that it replaces had a working quorum. */
+    SUSPENDED(Place.ROOT.child("suspended"));
+
+    private final Place file;
+
+    StopMark(Place file) {
+        this.file = file;
+    }
+
+    public Place file() {
+        return file;
+    }
+
+    /** Returns the mark in the data, or null. A file that cannot be examined counts as present. */
+    public static @Nullable StopMark in(DataVolumes volumes) {
+        for (StopMark mark : values()) {
+            if (!volumes.isMissing(mark.file)) {
+                return mark;
+            }
+        }
+        return null;
+    }
+}
