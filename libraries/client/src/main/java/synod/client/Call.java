@@ -152,8 +152,8 @@ public final class Call<T> {
      * same on all servers. So consecutive pages list each child that exists throughout exactly once, also across a failover.
      *
      * <p>Apache ZooKeeper and Synod up to 0.3.0 have no paged listing. The client then sends getChildren, and the page has all remaining
-     * children, whatever the limit is. To find that out, the first page on each connection waits for one more round trip, also in
-     * {@link Client#send}.
+     * children, whatever the limit is. To find that out, the first page on each connection and the requests behind it take one more
+     * round trip. {@link Client#send} does not wait for it.
      *
      * @param after empty for the first page, and then {@link Page#next}
      * @param limit maximum number of children; a page also ends at 256 KiB

@@ -55,6 +55,7 @@ public final class Client implements AutoCloseable {
     private final Object lock = new Object();
     private final GuardedCalls calls;
     private final ConnectionListener connectionListener = new ConnectionListener();
+    private final Thread thread = new Thread(null, this::run, "synod-client", 0, false);
 
     // Guarded by lock.
     private final List<Auth> auths = new ArrayList<>();
@@ -116,9 +117,8 @@ public final class Client implements AutoCloseable {
             Servers servers, Transport transport, int timeoutMillis, List<Auth> auths, Listener listener)
             throws InterruptedException {
         Client client = new Client(servers, transport, timeoutMillis, auths, listener);
-        Thread thread = new Thread(null, client::run, "synod-client", 0, false);
-        thread.setDaemon(true);
-        thread.start();
+        client.thread.setDaemon(true);
+        client.thread.start();
         try {
             await(client.started, Long.MAX_VALUE);
             return client;
@@ -143,20 +143,30 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /** Sends a request. Waits for a connection if there is none. Replies arrive in the order of the requests. */
+    /**
+     * Sends a request. Replies arrive in the order of the requests. Without a connection it waits for one, except on the client's own
+     * thread, where the reply fails at once with {@link NotConnectedException}.
+     */
     public <T> CompletableFuture<T> send(Call<T> request) throws InterruptedException {
-        Connection to = awaitConnection();
-        return to.send(to.adapted(request.below(chroot)), false);
+        return wouldWaitForItself() ? notConnected() : awaitConnection().send(request.below(chroot), false);
     }
 
     /** Sends several requests as {@link #send} does, but with fewer system calls. */
     public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> requests) throws InterruptedException {
-        Connection to = awaitConnection();
-        List<Call<T>> adapted = new ArrayList<>(requests.size());
-        for (Call<T> request : requests) {
-            adapted.add(to.adapted(request.below(chroot)));
+        if (wouldWaitForItself()) {
+            return requests.stream().map(request -> this.<T>notConnected()).toList();
         }
-        return to.sendAll(adapted);
+        return awaitConnection()
+                .sendAll(requests.stream().map(request -> request.below(chroot)).toList());
+    }
+
+    private boolean wouldWaitForItself() {
+        return Thread.currentThread().equals(thread) && state() == State.CONNECTING;
+    }
+
+    private <T> CompletableFuture<T> notConnected() {
+        return CompletableFuture.failedFuture(
+                new NotConnectedException("no connection to " + servers + "; the client keeps trying"));
     }
 
     /**
@@ -209,8 +219,7 @@ public final class Client implements AutoCloseable {
 
     private Object callOnce(Call<?> request) throws InterruptedException {
         // No timeout: the client closes a silent connection, and the request then fails.
-        Connection to = awaitConnection();
-        return await(to.sendRefusable(to.adapted(request)), Long.MAX_VALUE);
+        return await(awaitConnection().sendRefusable(request), Long.MAX_VALUE);
     }
 
     /**

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +51,12 @@ final class Connection {
     private long sessionId;
     private byte[] password = new byte[0];
     private int timeoutMillis;
-    /** Null until the server was asked. */
-    private volatile @Nullable Boolean hasPages;
+
+    /** Null until the server has answered. Guarded by {@link #writing}. */
+    private @Nullable Boolean hasPages;
+
+    /** The first page and all later requests, while the server is asked whether it has pages. Guarded by {@link #writing}. */
+    private @Nullable List<Pending<?>> held;
 
     private volatile long lastSentNanos;
     private long lastReceivedNanos;
@@ -68,7 +73,18 @@ final class Connection {
         void onZxid(long zxid);
     }
 
-    private record Pending<T>(int xid, Call<T> call, CompletableFuture<T> reply) {}
+    /** An open request. Its call can change until it is written. */
+    private static final class Pending<T> {
+        final int xid;
+        final CompletableFuture<T> reply;
+        volatile Call<T> call;
+
+        Pending(int xid, Call<T> call, CompletableFuture<T> reply) {
+            this.xid = xid;
+            this.call = call;
+            this.reply = reply;
+        }
+    }
 
     /** Creates a connection on a connected socket. {@link #connect} must follow. */
     Connection(Servers.Address server, Socket socket, Listener listener) throws IOException {
@@ -124,29 +140,6 @@ final class Connection {
         return timeoutMillis;
     }
 
-    /** Returns a call in a form that this server knows. During an upgrade or a migration, that differs between connections. */
-    <T> Call<T> adapted(Call<T> call) throws InterruptedException {
-        return call.isPage() && !hasPages() ? call.withoutPages() : call;
-    }
-
-    private boolean hasPages() throws InterruptedException {
-        Boolean known = hasPages;
-        if (known == null) {
-            try {
-                byte[] version = Client.await(send(Call.data(PagedListing.PATH, false), false), Long.MAX_VALUE)
-                        .data();
-                known = version != null && Bytes.wrap(version).equals(PagedListing.VERSION);
-            } catch (ServerErrorException e) {
-                if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {
-                    throw e;
-                }
-                known = false;
-            }
-            hasPages = known;
-        }
-        return known;
-    }
-
     /** Sends a request that a busy server may refuse. */
     <T> CompletableFuture<T> sendRefusable(Call<T> call) {
         return send(call, false, ConnectRequest.REFUSABLE_XID);
@@ -176,18 +169,65 @@ final class Connection {
     }
 
     private <T> CompletableFuture<T> enqueue(Call<T> call, boolean isAuth, int mark) {
+        if (call.isPage() && hasPages == null && held == null) {
+            askForPages();
+        }
         CompletableFuture<T> reply = new CompletableFuture<>();
-        int xid;
+        Pending<T> pending;
         synchronized (queues) {
             if (isBroken) {
                 reply.completeExceptionally(lost());
                 return reply;
             }
-            xid = isAuth ? Xid.AUTH : nextXid() | mark;
-            (isAuth ? logins : requests).add(new Pending<>(xid, call, reply));
+            pending = new Pending<>(isAuth ? Xid.AUTH : nextXid() | mark, call, reply);
+            (isAuth ? logins : requests).add(pending);
         }
-        write(call.frame(xid));
+        if (held == null) {
+            writeAdapted(pending);
+        } else {
+            held.add(pending);
+        }
         return reply;
+    }
+
+    /**
+     * Asks whether this server has paged listing, which differs between connections during an upgrade or a migration. The sender must not
+     * wait for the answer, because it may be the reading thread.
+     */
+    private void askForPages() {
+        CompletableFuture<Call.Data> version = enqueue(Call.data(PagedListing.PATH, false), false, 0);
+        List<Pending<?>> waiting = new ArrayList<>();
+        held = waiting;
+        // A server stops reading while its replies are unread, so the reading thread must not write these requests.
+        CompletableFuture<?> unused =
+                version.whenCompleteAsync((answer, failure) -> release(waiting, answer, failure), task -> {
+                    Thread thread = new Thread(null, task, "synod-client-send", 0, false);
+                    thread.setDaemon(true);
+                    thread.start();
+                });
+    }
+
+    /** Writes the held requests. After another failure than a missing znode, they use getChildren, and the next page asks again. */
+    private void release(List<Pending<?>> waiting, Call.@Nullable Data answer, @Nullable Throwable failure) {
+        synchronized (writing) {
+            if (answer != null) {
+                byte[] version = answer.data();
+                hasPages = version != null && Bytes.wrap(version).equals(PagedListing.VERSION);
+            } else if (failure instanceof ServerErrorException refused
+                    && (refused.code() == ServerError.NO_NODE || refused.code() == ServerError.NO_AUTH)) {
+                hasPages = false;
+            }
+            held = null;
+            waiting.forEach(this::writeAdapted);
+            flush();
+        }
+    }
+
+    private <T> void writeAdapted(Pending<T> pending) {
+        if (pending.call.isPage() && !Boolean.TRUE.equals(hasPages)) {
+            pending.call = pending.call.withoutPages();
+        }
+        write(pending.call.frame(pending.xid));
     }
 
     private int nextXid() {
@@ -247,7 +287,7 @@ final class Connection {
             logins.clear();
             requests.clear();
         }
-        open.forEach(pending -> pending.reply().completeExceptionally(lost()));
+        open.forEach(pending -> pending.reply.completeExceptionally(lost()));
     }
 
     private void onFrame(byte[] frame) throws IOException, MalformedBytesException {
@@ -264,7 +304,7 @@ final class Connection {
                 synchronized (queues) {
                     pending = (xid == Xid.AUTH ? logins : requests).poll();
                 }
-                if (pending == null || pending.xid() != xid) {
+                if (pending == null || pending.xid != xid) {
                     throw new IOException(server + " replied to the wrong request");
                 }
                 if (xid > 0 && reply.zxid() > 0) {
@@ -284,14 +324,14 @@ final class Connection {
     }
 
     private <T> void onReply(Pending<T> pending, ReplyDecoder reply) throws MalformedBytesException {
-        Call<T> call = pending.call();
+        Call<T> call = pending.call;
         WatchList watch = call.watch();
         if (reply.error() != 0) {
             ServerErrorException refused = error(pending, reply);
             if (watch == WatchList.EXISTS && refused.code() == ServerError.NO_NODE) {
                 listener.onWatch(WatchList.EXISTS, call.path());
             }
-            pending.reply().completeExceptionally(refused);
+            pending.reply.completeExceptionally(refused);
             return;
         }
         try {
@@ -300,21 +340,21 @@ final class Connection {
                 // For an existing znode, the server registers a watch on its data.
                 listener.onWatch(watch == WatchList.EXISTS ? WatchList.DATA : watch, call.path());
             }
-            pending.reply().complete(value);
+            pending.reply.complete(value);
         } catch (MalformedBytesException e) {
-            pending.reply().completeExceptionally(lost());
+            pending.reply.completeExceptionally(lost());
             throw e;
         }
     }
 
     private ServerErrorException error(Pending<?> pending, ReplyDecoder reply) throws MalformedBytesException {
         if (ServerError.of(reply.error()) != ServerError.THROTTLED || !reply.hasMore()) {
-            return new ServerErrorException(reply.error(), pending.call());
+            return new ServerErrorException(reply.error(), pending.call);
         }
         try {
-            return ServerErrorException.busy(pending.call(), reply.readInt(), reply.readInt());
+            return ServerErrorException.busy(pending.call, reply.readInt(), reply.readInt());
         } catch (MalformedBytesException e) {
-            pending.reply().completeExceptionally(lost());
+            pending.reply.completeExceptionally(lost());
             throw e;
         }
     }
