@@ -1,6 +1,7 @@
 package synod.service.zookeeper.clients;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import synod.kernel.Bytes;
 import synod.replica.log.ClientPort;
 import synod.service.zookeeper.ClientLimit;
@@ -33,6 +34,10 @@ final class WatchBudget {
 
     /** Returns true if a connection may set a watch. */
     boolean admits(ClientState connection, WatchKind kind, Bytes path) {
+        return fitsWithoutLeftovers(() -> fits(connection, kind, path)) || refuse(connection, loans.newWatchRoom());
+    }
+
+    private boolean fits(ClientState connection, WatchKind kind, Bytes path) {
         long cost = Watches.cost(path.length());
         long total = watches.memoryBytes() + cost;
         long limit = loans.newWatchRoom();
@@ -44,8 +49,7 @@ final class WatchBudget {
         boolean isRenewal = own <= watches.peakBytesOf(connection.id);
         return own <= MULTIPLE_OF_FREE * (limit - total)
                 || ((isRenewal || isFew(own)) && total <= limitAgain(own))
-                || watches.contains(kind, path, connection.id)
-                || refuse(connection, limit);
+                || watches.contains(kind, path, connection.id);
     }
 
     /** Returns true if a connection may set its watches again. It gets more room than for new ones: another server may have failed. */
@@ -56,7 +60,23 @@ final class WatchBudget {
                 + cost(lists.persistent())
                 + cost(lists.persistentRecursive());
         long limit = limitAgain(watches.memoryBytesOf(connection.id) + cost);
-        return cost == 0 || watches.memoryBytes() + cost <= limit || refuse(connection, limit);
+        return cost == 0
+                || fitsWithoutLeftovers(() -> watches.memoryBytes() + cost <= limit)
+                || refuse(connection, limit);
+    }
+
+    /**
+     * Removes watches of closed connections until a request fits. Subtracting their memory would admit too much, because open connections
+     * can watch the same paths.
+     */
+    private boolean fitsWithoutLeftovers(BooleanSupplier fits) {
+        while (!fits.getAsBoolean()) {
+            if (!watches.hasLeftovers()) {
+                return false;
+            }
+            watches.removeLeftovers();
+        }
+        return true;
     }
 
     private boolean isFew(long ownBytes) {
