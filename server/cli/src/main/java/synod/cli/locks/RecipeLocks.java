@@ -24,11 +24,11 @@ import synod.kernel.JsonPart;
 record RecipeLocks(List<JsonPart> recipes, Map<String, String> addresses, boolean isComplete) {
     static final int MAX_RECIPES = 10_000;
 
-    /** Asks a server, which scans its ephemerals in slices. */
+    /** Asks a server, which scans its ephemerals in slices. Up to 0.3.0, it ignores the order and walks the subtree. */
     static RecipeLocks below(AdminClient client, String root, Consumer<String> warnings) throws InterruptedException {
         JsonPart now = client.stateForReading(warnings);
         Map<String, JsonPart> byPath = new HashMap<>();
-        Map<String, String> arguments = new HashMap<>(Map.of("op", "recipes", "limit", "100"));
+        Map<String, String> arguments = new HashMap<>(Map.of("op", "recipes", "order", "session", "limit", "100"));
         JsonPart page;
         do {
             page = client.slowApi("GET", "tree", root, arguments);

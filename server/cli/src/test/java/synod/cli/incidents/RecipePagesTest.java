@@ -31,7 +31,7 @@ final class RecipePagesTest {
     }
 
     @Test
-    void searchReadsOnlyTheEphemeralsOfTheSubtreeAndListsEachLockOnce() throws Exception {
+    void pagesTogetherReadEachEphemeralOfTheSubtreeOnce() throws Exception {
         try (Site site = new Site(folder, 1, false, id -> "");
                 Client one = site.connect(1);
                 Client other = site.connect(1)) {
@@ -43,21 +43,64 @@ final class RecipePagesTest {
             }
             for (String path : parents.subList(2, parents.size())) {
                 for (Client client : List.of(one, other)) {
-                    client.call(Call.create(
-                            path + CONTENDER, null, AccessRule.OPEN, new CreateOptions(true, true, false, 0)));
+                    contend(client, path);
                 }
             }
             Http console = Http.at(site.adminPort(1)).as(Site.SUPER.replaceFirst(":", " "));
-            List<String> listed = new ArrayList<>();
-            for (String after = ""; !after.equals("&after=null"); ) {
-                String page = console.send("GET", "/api/v1/tree/a?op=recipes&limit=2" + after)
-                        .body();
-                assertThat(fields(page, "searched")).containsExactly("10");
-                assertThat(fields(page, "numContenders")).containsOnly("2");
-                listed.addAll(fields(page, "path"));
-                after = "&after=" + fields(page, "next").get(0);
-            }
-            assertThat(listed).isEqualTo(locks);
+            List<String> pages = pages(console, "&order=session");
+            assertThat(fields(pages.toString(), "path")).isEqualTo(locks);
+            assertThat(fields(pages.toString(), "numContenders")).containsOnly("2");
+            assertThat(fields(pages.toString(), "searched")).containsExactly("2", "2", "6");
+
+            // Without the argument, the cursor is a znode of a walk over the subtree.
+            pages = pages(console, "");
+            assertThat(fields(pages.toString(), "path")).hasSameElementsAs(locks);
+            assertThat(fields(pages.toString(), "searched").stream()
+                            .mapToInt(Integer::parseInt)
+                            .sum())
+                    .isEqualTo(17);
         }
+    }
+
+    @Test
+    void lockWhoseContendersChangeBetweenPagesIsListed() throws Exception {
+        try (Site site = new Site(folder, 1, false, id -> "");
+                Client one = site.connect(1);
+                Client other = site.connect(1)) {
+            for (String path : List.of("/a", "/a/l1", "/a/l2", "/a/l3", "/a/l4")) {
+                one.call(Call.create(path, null, AccessRule.OPEN, CreateOptions.PERSISTENT));
+            }
+            contend(one, "/a/l2");
+            contend(one, "/a/l3");
+            contend(one, "/a/l4");
+            contend(other, "/a/l1");
+            Http console = Http.at(site.adminPort(1)).as(Site.SUPER.replaceFirst(":", " "));
+            String first = page(console, "&order=session");
+            // This contender is before the cursor, but no page has seen it.
+            contend(one, "/a/l1");
+            String second = page(
+                    console, "&order=session&after=" + fields(first, "next").get(0));
+            assertThat(fields(first + second, "path")).containsExactly("/a/l2", "/a/l3", "/a/l4", "/a/l1");
+            assertThat(page(console, "&order=session&after=/a/l1")).contains("after must be the field next");
+        }
+    }
+
+    private static void contend(Client client, String lock) throws InterruptedException {
+        client.call(Call.create(lock + CONTENDER, null, AccessRule.OPEN, new CreateOptions(true, true, false, 0)));
+    }
+
+    private static String page(Http console, String arguments) throws Exception {
+        return console.send("GET", "/api/v1/tree/a?op=recipes&limit=2" + arguments)
+                .body();
+    }
+
+    private static List<String> pages(Http console, String order) throws Exception {
+        List<String> pages = new ArrayList<>();
+        for (String after = ""; !after.equals("&after=null"); ) {
+            String page = page(console, order + after);
+            pages.add(page);
+            after = "&after=" + fields(page, "next").get(0);
+        }
+        return pages;
     }
 }

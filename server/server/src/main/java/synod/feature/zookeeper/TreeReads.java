@@ -56,7 +56,7 @@ final class TreeReads {
             case "search" -> search(call);
             case "count" -> count(call);
             case "usage" -> usage(call);
-            case "recipes" -> new RecipeSearch(work, call).start();
+            case "recipes" -> RecipeSearch.answer(work, call);
             case "export" -> export(call);
             default -> call.answer(znode(work.node().tree(), call.path(), call.caller()));
         }

@@ -11,7 +11,7 @@ import {Badge, Card, Empty, Filter, Loaded, PathLink, Reload, SessionLink, Table
 
 const EVERY_MILLIS = 5_000;
 
-/** Each answer walks the subtree, so the page repeats only a short walk by itself. */
+/** Each answer scans ephemeral znodes, so the page repeats only a short scan by itself. */
 const MAX_REPEATED_ZNODES = 20_000;
 
 const IDS_PER_REQUEST = 100;
@@ -58,7 +58,7 @@ export function Recipes({query, onEnd}) {
     const {match = '', below = '', recipesAfter: after} = query;
     const [isLarge, setLarge] = useState(false);
     const root = `/${below.replace(/^\/|\/$/g, '')}`;
-    const answer = useAnswer(treePath(root), {op: 'recipes', after}, isLarge ? 0 : EVERY_MILLIS);
+    const answer = useAnswer(treePath(root), {op: 'recipes', order: 'session', after}, isLarge ? 0 : EVERY_MILLIS);
     useEffect(() => {
         if (answer.data) {
             setLarge(answer.data.searched > MAX_REPEATED_ZNODES);

@@ -1,6 +1,7 @@
 package synod.service.zookeeper.tree;
 
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.work.WorkMeter;
@@ -22,13 +23,19 @@ public final class EphemeralScan {
         this.at = prefix;
     }
 
-    /** Visits at most one ephemeral. Returns true after the last step. */
-    public boolean step(Tree tree, Consumer<Bytes> visitor) {
+    /** Skips the lower sessions, and the ephemerals of this one up to a path below the root. */
+    public void continueAfter(long owner, Bytes path) {
+        session = owner;
+        at = path;
+    }
+
+    /** Visits at most one ephemeral, with its session. Returns true after the last step. */
+    public boolean step(Tree tree, BiConsumer<Long, Bytes> visitor) {
         tree.work().add(WorkMeter.LOOKUP);
         Bytes next = session == null ? null : tree.ephemerals.pathAfter(session, at);
         if (next != null && Paths.contains(root, next)) {
             at = next;
-            visitor.accept(next);
+            visitor.accept(Objects.requireNonNull(session), next);
             return false;
         }
         session = tree.ephemerals.ownerAfter(session);
