@@ -3,6 +3,9 @@ package synod.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.SingleCommand;
+import synod.cli.restore.ExportVerb;
+import synod.cli.shell.ClientCommands;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
@@ -102,14 +109,83 @@ final class LargeTreesTest {
                     .contains("\"znodes\":12002");
 
             hidePagedListing(client);
-            for (String line : List.of("ls /a/wide", "du /a", "find /a", "export /a", "delete -r /a")) {
+            Path parentOnly = Files.writeString(
+                    folder.resolve("export"), "{\"path\":\"/a\",\"data\":null,\"acl\":[\"world:anyone:cdrwa\"]}");
+            for (String line : List.of(
+                    "ls /a/wide", "tree /a/wide", "import " + parentOnly + " --delete", "export /a", "delete -r /a")) {
                 CommandRun refused = run(line);
                 assertThat(refused.code()).as(line).isOne();
                 assertThat(refused.text()).as(line).contains("/a/wide has 12,000 children", "reply limit");
             }
-            assertThat(run("find /a").text()).contains("the result is incomplete");
             client.call(Call.delete(PagedListing.PATH, -1));
             assertThat(lines("delete -r /a")).containsExactly("deleted /a, 12,002 znodes");
+        }
+    }
+
+    @Test
+    void walksContinueAfterADirectoryThatAServerWithoutPagesCannotList() throws Exception {
+        try (Client client = start("synod.memory.budgetMiB=256")) {
+            create(client, Stream.concat(Stream.of("/a", "/a/z"), family("/a/wide", "x".repeat(1_200), 12_000)));
+            hidePagedListing(client);
+            assertThat(lines("tree --depth 1 /a")).contains("├── wide  (12,000 children)", "└── z");
+            assertThat(lines("tree --depth 0 /a/wide")).contains("/a/wide  (12,000 children)");
+            assertThat(lines("tree /a")).contains("├── wide  (MarshallingError)", "└── z");
+            assertThat(lines("tree --json /a").get(0))
+                    .contains("\"path\":\"/a/wide\",\"error\":\"MarshallingError\"", "/a/z");
+            assertThat(lines("find /a")).startsWith("/a", "/a/wide", "/a/z");
+            assertThat(lines("du /a --json").get(0)).contains("\"znodes\":2");
+            for (String line : List.of("tree /a", "find /a", "du /a")) {
+                assertThat(String.join("\n", lines(line)))
+                        .contains("the result is incomplete", "/a/wide", "reply limit")
+                        .doesNotContain("may not read", "cannot read");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export", "find", "delete"})
+    void commandThatASignalEndsSaysThatItIsIncomplete(String verb) throws Exception {
+        try (Client client = start()) {
+            create(client, family("/a", "x".repeat(1_000), 3_000));
+            Process process = verb.equals("delete") ? launch(verb, "-r", "--dry-run", "/a") : launch(verb, "/a");
+            // The pipe holds only a part of the output, so the command cannot finish.
+            int first = process.getInputStream().read();
+            process.toHandle().destroy();
+            assertThat(process.waitFor()).isNotZero();
+            assertThat(Files.readString(folder.resolve("err"))).contains("is incomplete");
+            assertThat(first).isEqualTo(verb.equals("export") ? '{' : '/');
+        }
+    }
+
+    /** A process that is killed, or halts without memory, leaves what it has written until then. */
+    @Test
+    void importRefusesAnExportAfterEachWriteButTheLast() throws Exception {
+        try (Client client = start()) {
+            create(client, family("/a", "x".repeat(1_000), 60));
+            List<byte[]> states = new ArrayList<>();
+            ByteArrayOutputStream out = new ByteArrayOutputStream() {
+                @Override
+                public synchronized void write(byte[] bytes, int offset, int length) {
+                    super.write(bytes, offset, length);
+                    states.add(toByteArray());
+                }
+            };
+            ConnectionOptions options = new ConnectionOptions();
+            try (ClientCommands commands = new ClientCommands(Verbs.ofShell(Verbs.ALL))) {
+                SingleCommand context = new SingleCommand(
+                        options, InputStream.nullInputStream(), out, OutputStream.nullOutputStream(), false);
+                assertThat(commands.single(ExportVerb::new, options, context).execute("/a", "--server", address))
+                        .isZero();
+            }
+            assertThat(states).hasSizeGreaterThan(2);
+            Path file = folder.resolve("export");
+            for (byte[] state : states.subList(0, states.size() - 1)) {
+                assertThat(run("import " + Files.write(file, state) + " --delete")
+                                .text())
+                        .contains("the file is incomplete");
+            }
+            assertThat(out.toString(StandardCharsets.UTF_8)).endsWith("}\n").hasLineCount(61);
+            lines("import " + Files.write(file, out.toByteArray()) + " --delete");
         }
     }
 
@@ -204,7 +280,7 @@ final class LargeTreesTest {
         }
     }
 
-    private List<String> inSmallHeap(String... words) throws Exception {
+    private Process launch(String... words) throws Exception {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx24m",
@@ -221,7 +297,11 @@ final class LargeTreesTest {
                 new ProcessBuilder(line).redirectError(folder.resolve("err").toFile());
         builder.environment().put("SYNOD_SERVER", address);
         builder.environment().put("XDG_STATE_HOME", folder.toString());
-        Process process = builder.start();
+        return builder.start();
+    }
+
+    private List<String> inSmallHeap(String... words) throws Exception {
+        Process process = launch(words);
         List<String> out = process.inputReader(StandardCharsets.UTF_8).lines().toList();
         assertThat(process.waitFor())
                 .as(Files.readString(folder.resolve("err")))

@@ -1,6 +1,5 @@
 package synod.cli.restore;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import synod.cli.client.AclAdvice;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
+import synod.cli.znodes.EarlyEnd;
 import synod.cli.znodes.Pipeline;
 import synod.cli.znodes.Progress;
 import synod.cli.znodes.TreeWalk;
@@ -34,12 +34,7 @@ import synod.tree.Stat;
             "  export /app"
         })
 public final class ExportVerb implements Callable<Integer> {
-    /** The output waits until it is longer than this, so a small export that fails prints nothing. */
-    private static final int HELD_CHARS = 1 << 20;
-
     private final VerbContext context;
-    private final List<String> held = new ArrayList<>();
-    private long exportedChars;
 
     @Parameters(paramLabel = "PATH", description = "Root of the subtree; not /zookeeper.")
     private String path = "";
@@ -51,30 +46,25 @@ public final class ExportVerb implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         String root = context.path(path);
-        // The shell can run this object again.
-        held.clear();
-        exportedChars = 0;
         if (SubtreeUpdate.isLeftOut(context, root, root)) {
             throw new UsageException(root + " belongs to the servers, so import could not write it: take a backup");
         }
-        try {
-            export(root, new Progress(context, "znodes"));
-        } catch (RuntimeException | InterruptedException e) {
-            if (exportedChars > HELD_CHARS && !context.out().isClosed()) {
-                // Otherwise import --delete would take the file for the whole subtree.
-                context.out().line(SubtreeText.INCOMPLETE);
-                context.warn("the export is incomplete, and import refuses it");
-            }
-            throw e;
+        Progress progress = new Progress(context, "znodes");
+        ExportOutput output = new ExportOutput(context, progress);
+        try (EarlyEnd end = new EarlyEnd(
+                        context, () -> output.isPartial() ? "the export is incomplete, and import refuses it" : null);
+                output) {
+            export(root, progress, output);
+            output.finish();
+            end.cancel();
         }
-        held.forEach(context.out()::line);
-        if (exportedChars == 0) {
+        if (output.isEmpty()) {
             context.warn(HumanText.inline(root) + " is ephemeral, so the export is empty");
         }
         return 0;
     }
 
-    private void export(String root, Progress progress) throws InterruptedException {
+    private void export(String root, Progress progress, ExportOutput output) throws InterruptedException {
         Map<String, List<AccessRule>> lists = new HashMap<>();
         Pipeline<String, Object> reads = new Pipeline<>(context.client(), (each, reply, refused) -> {
             if (refused != null && refused.code() != ServerError.NO_NODE) {
@@ -85,7 +75,7 @@ public final class ExportVerb implements Callable<Integer> {
             if (reply instanceof Call.AccessList list) {
                 lists.put(each, complete(each, list.acl()));
             } else if (reply instanceof Call.Data data && acl != null) {
-                print(SubtreeText.line(each, data.data(), acl, PresentTree.sequence(data.stat())), progress);
+                output.add(SubtreeText.line(each, data.data(), acl, PresentTree.sequence(data.stat())));
             }
         });
         TreeWalk walk = new TreeWalk(context.client(), progress, TreeWalk.Order.BY_PATH);
@@ -104,15 +94,6 @@ public final class ExportVerb implements Callable<Integer> {
             }
         });
         reads.finish();
-    }
-
-    private void print(String line, Progress progress) {
-        held.add(line);
-        exportedChars += line.length();
-        if (exportedChars > HELD_CHARS) {
-            held.forEach(progress::line);
-            held.clear();
-        }
     }
 
     /** Refuses a list with hidden password hashes, because its import would lock the owners out. */

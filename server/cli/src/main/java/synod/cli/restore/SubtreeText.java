@@ -30,6 +30,9 @@ final class SubtreeText {
     /** The last line of an export that has failed. */
     static final String INCOMPLETE = "{\"error\":\"the export is incomplete\"}";
 
+    /** The end of an export whose process was killed. See {@link ExportOutput}. */
+    private static final Pattern CUT_OFF = Pattern.compile(",\"sequence\":-?[0-9]+$");
+
     private SubtreeText() {}
 
     /** Returns the line of a znode. */
@@ -84,7 +87,8 @@ final class SubtreeText {
 
     private static Map<String, @Nullable Object> object(String line) {
         String needed = ", but import needs one object on each line. Convert the file with ";
-        if (line.equals(INCOMPLETE)) {
+        if (line.equals(INCOMPLETE)
+                || (!line.endsWith("}") && CUT_OFF.matcher(line).find())) {
             throw new UsageException("the export has failed here, so the file is incomplete: export it again");
         }
         if (line.startsWith("[")) {

@@ -100,11 +100,9 @@ public final class DeleteVerb implements Callable<Integer> {
     private void list(Client client, String root) throws InterruptedException {
         Progress progress = new Progress(context, "znodes found");
         TreeWalk walk = new TreeWalk(client, progress, TreeWalk.Order.BY_NAME);
-        try {
+        try (EarlyEnd end = new EarlyEnd(context, walk::earlyEndWarning)) {
             BottomUp.run(walk, root, znode -> progress.line(HumanText.inline(znode.path())));
-        } catch (RuntimeException | InterruptedException e) {
-            walk.warnOfEarlyEnd(context);
-            throw e;
+            end.cancel();
         }
         AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
     }
@@ -145,7 +143,7 @@ public final class DeleteVerb implements Callable<Integer> {
             }
         });
         TreeWalk walk = new TreeWalk(client, new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
-        try {
+        try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete(deleted[0]))) {
             BottomUp.run(
                     walk,
                     root,
@@ -154,12 +152,7 @@ public final class DeleteVerb implements Callable<Integer> {
                             Call.delete(znode.path(), -1),
                             znode.path().length()));
             pipeline.finish();
-        } catch (RuntimeException | InterruptedException e) {
-            if (walk.visited() > 0) {
-                context.warn("the delete is incomplete, after at least "
-                        + HumanText.count(deleted[0], "znode", "znodes") + ": repeat the command for the rest");
-            }
-            throw e;
+            end.cancel();
         }
         ServerErrorException refused = first[0];
         if (refused != null) {
@@ -168,5 +161,10 @@ public final class DeleteVerb implements Callable<Integer> {
             throw refused;
         }
         return deleted[0];
+    }
+
+    private static String incomplete(long deleted) {
+        return "the delete is incomplete, after at least " + HumanText.count(deleted, "znode", "znodes")
+                + ": repeat the command for the rest";
     }
 }

@@ -58,16 +58,18 @@ public final class DuVerb implements Callable<Integer> {
         }
         String znode = context.path(path);
         LargestSubtrees largest = new LargestSubtrees(limit);
-        long unread;
+        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED)
+                .skippingUnlistable();
         try {
-            unread = sum(znode, largest);
+            sum(walk, znode, largest);
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_AUTH && printAsAdmin(znode)) {
                 return 0;
             }
             throw e;
         }
-        if (unread > 0 && printAsAdmin(znode)) {
+        long unread = walk.unreadable();
+        if ((unread > 0 || walk.hasUnlisted()) && printAsAdmin(znode)) {
             return 0;
         }
         print(largest.finish());
@@ -77,12 +79,12 @@ public final class DuVerb implements Callable<Integer> {
                     .line("synod: the sizes leave out " + HumanText.count(unread, "subtree", "subtrees")
                             + " that this session cannot read. Use an admin token or the super user");
         }
+        walk.warnOfUnlisted(context);
         return 0;
     }
 
-    /** Offers the size of each subtree, and returns the number of those that the session may not read. */
-    private long sum(String root, LargestSubtrees largest) throws InterruptedException {
-        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
+    /** Offers the size of each subtree. */
+    private void sum(TreeWalk walk, String root, LargestSubtrees largest) throws InterruptedException {
         // The sum of the finished siblings at each depth.
         Map<Integer, LargestSubtrees.Size> finished = new HashMap<>();
         BottomUp.run(walk, root, znode -> {
@@ -98,7 +100,6 @@ public final class DuVerb implements Callable<Integer> {
                 finished.merge(znode.depth(), size, LargestSubtrees.Size::plus);
             }
         });
-        return walk.unreadable();
     }
 
     private boolean printAsAdmin(String znode) throws InterruptedException {

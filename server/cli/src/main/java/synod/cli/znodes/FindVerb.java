@@ -62,15 +62,14 @@ public final class FindVerb implements Callable<Integer> {
             throw new UsageException("--name is compared with the last name of a path, which has no slash");
         }
         Progress progress = new Progress(context, "znodes");
-        TreeWalk walk = new TreeWalk(context.client(), progress, TreeWalk.Order.BY_NAME);
+        TreeWalk walk = new TreeWalk(context.client(), progress, TreeWalk.Order.BY_NAME).skippingUnlistable();
         int unreadableData;
-        try {
+        try (EarlyEnd end = new EarlyEnd(context, walk::earlyEndWarning)) {
             unreadableData = search(walk, root, progress);
-        } catch (RuntimeException | InterruptedException e) {
-            walk.warnOfEarlyEnd(context);
-            throw e;
+            end.cancel();
         }
         AclAdvice.warnOfUnreadable(context, "the data and the children", walk.unreadable() + unreadableData);
+        walk.warnOfUnlisted(context);
         return 0;
     }
 

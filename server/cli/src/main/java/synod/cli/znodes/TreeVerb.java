@@ -3,6 +3,7 @@ package synod.cli.znodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -70,7 +71,8 @@ public final class TreeVerb implements Callable<Integer> {
             throw new UsageException("--depth must be at least 0, and --max-children at least 1");
         }
         String znode = context.path(path);
-        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.BY_NAME, depth);
+        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.BY_NAME, depth)
+                .skippingUnlistable();
         // The shown ancestors of the visited znode.
         List<Branch> open = new ArrayList<>();
         walk.run(znode, each -> add(each, open));
@@ -84,6 +86,7 @@ public final class TreeVerb implements Callable<Integer> {
             context.out().line(HumanText.count(walk.visited(), "znode", "znodes"));
         }
         AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
+        walk.warnOfUnlisted(context);
         return 0;
     }
 
@@ -119,8 +122,9 @@ public final class TreeVerb implements Callable<Integer> {
     private static Map<String, @Nullable Object> json(Branch branch) {
         Map<String, @Nullable Object> object = JsonText.of(branch.znode.path());
         Stat stat = branch.znode.stat();
-        if (stat == null) {
-            object.put("error", ServerError.NO_AUTH.apiName());
+        ServerError refusal = branch.znode.refusal();
+        if (refusal != null) {
+            object.put("error", refusal.apiName());
         }
         object.put("stat", stat == null ? null : JsonText.stat(stat));
         object.put("children", branch.children.stream().map(TreeVerb::json).toList());
@@ -146,7 +150,7 @@ public final class TreeVerb implements Callable<Integer> {
     private static String details(Branch branch) {
         Stat stat = branch.znode.stat();
         if (stat == null) {
-            return "  (" + ServerError.NO_AUTH.apiName() + ")";
+            return "  (" + Objects.requireNonNull(branch.znode.refusal()).apiName() + ")";
         }
         List<String> parts = new ArrayList<>();
         if (stat.dataLength() > 0) {

@@ -2,7 +2,9 @@ package synod.cli.znodes;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +43,14 @@ public final class TreeWalk {
      * A visited znode.
      *
      * @param depth 0 for the root of the walk
-     * @param stat null if the session may not read the znode; the walk then does not know its children
+     * @param stat null if the server has refused the znode; the walk then does not know its children
+     * @param refusal the reason for that, or null
      */
-    public record Znode(String path, int depth, @Nullable Stat stat) {}
+    public record Znode(
+            String path,
+            int depth,
+            @Nullable Stat stat,
+            @Nullable ServerError refusal) {}
 
     /** Receives the znodes, except those that were found deleted. */
     public interface Visitor {
@@ -68,8 +75,14 @@ public final class TreeWalk {
     private final Order order;
     private final int maxDepth;
     private final PriorityQueue<Place> places = new PriorityQueue<>(Comparator.comparing(Place::key));
+    private boolean skipsUnlistable;
     private long visited;
     private int unreadable;
+
+    /** The znodes that were skipped for another reason than their ACL. */
+    private final Map<ServerError, Unlisted> unlisted = new EnumMap<>(ServerError.class);
+
+    private record Unlisted(String firstPath, long count) {}
 
     public TreeWalk(Client client, Progress progress, Order order) {
         this(client, progress, order, Integer.MAX_VALUE);
@@ -84,9 +97,18 @@ public final class TreeWalk {
     }
 
     /**
+     * Also continues after a znode that the server cannot list, such as a wide directory without paged listing. The caller must then call
+     * {@link #warnOfUnlisted}.
+     */
+    TreeWalk skippingUnlistable() {
+        skipsUnlistable = true;
+        return this;
+    }
+
+    /**
      * Walks a subtree.
      *
-     * @throws ServerErrorException if the root cannot be read, or another znode for a reason other than its ACL
+     * @throws ServerErrorException if the root cannot be read, or another znode that the walk may not skip
      */
     public void run(String root, Visitor visitor) throws InterruptedException {
         places.add(new Unread(root, root, 0));
@@ -98,15 +120,27 @@ public final class TreeWalk {
                 }
                 Place first = places.remove();
                 if (first instanceof Ready ready) {
-                    progress.at(++visited);
-                    unreadable += ready.znode.stat == null ? 1 : 0;
+                    count(ready.znode);
                     visitor.visit(ready.znode);
                 } else {
                     takeChild((Rest) first);
                 }
             }
         } finally {
+            // After an OutOfMemoryError, the warning needs this memory.
+            places.clear();
             progress.end();
+        }
+    }
+
+    private void count(Znode znode) {
+        progress.at(++visited);
+        ServerError refusal = znode.refusal;
+        if (refusal == ServerError.NO_AUTH) {
+            unreadable++;
+        } else if (refusal != null) {
+            unlisted.merge(
+                    refusal, new Unlisted(znode.path, 1), (old, one) -> new Unlisted(old.firstPath, old.count + 1));
         }
     }
 
@@ -115,12 +149,30 @@ public final class TreeWalk {
         places.clear();
     }
 
-    /** Warns after a failure that the printed result is only a part, unless the walk had not begun. */
-    void warnOfEarlyEnd(VerbContext context) {
-        if (visited > 0) {
-            context.out().flush();
-            context.warn("the result is incomplete: it ends after " + HumanText.count(visited, "znode", "znodes"));
-        }
+    /** Returns the warning for a walk that has ended early; null if it had not begun. */
+    @Nullable
+    String earlyEndWarning() {
+        return visited == 0
+                ? null
+                : "the result is incomplete: it ends after at most " + HumanText.count(visited, "znode", "znodes");
+    }
+
+    /** Returns true if the walk has skipped a znode for another reason than its ACL. */
+    boolean hasUnlisted() {
+        return !unlisted.isEmpty();
+    }
+
+    /** Prints one warning for each such reason. */
+    void warnOfUnlisted(VerbContext context) {
+        context.out().flush();
+        unlisted.forEach((refusal, znodes) -> context.warn("the result is incomplete: the server cannot list "
+                + HumanText.inline(znodes.firstPath)
+                + (znodes.count == 1 ? "" : " and " + HumanText.count(znodes.count - 1, "other znode", "other znodes"))
+                + " (" + refusal.apiName() + ")"
+                + (refusal == ServerError.MARSHALLING_ERROR
+                        ? ", because the names of the children exceed its reply limit: upgrade it to a release with paged"
+                                + " listing, or raise its heap"
+                        : ": see its log")));
     }
 
     /** Returns the number of visited znodes. */
@@ -144,7 +196,7 @@ public final class TreeWalk {
         int depth = rest.parent.depth + 1;
         Stat stat = child.stat();
         boolean isKnown = stat != null && (stat.numChildren() == 0 || depth == maxDepth);
-        places.add(isKnown ? new Ready(key, new Znode(path, depth, stat)) : new Unread(key, path, depth));
+        places.add(isKnown ? new Ready(key, new Znode(path, depth, stat, null)) : new Unread(key, path, depth));
         places.add(new Rest(key + '\0', rest.parent, rest.children, rest.taken + 1));
     }
 
@@ -163,42 +215,61 @@ public final class TreeWalk {
             }
         }
         places.addAll(ready);
-        List<CompletableFuture<Call.Page>> replies =
-                client.sendAll(unread.stream().map(this::firstPage).toList());
+        List<CompletableFuture<Object>> replies =
+                client.sendAll(unread.stream().map(this::firstRead).toList());
         for (int i = 0; i < unread.size(); i++) {
             Unread znode = unread.get(i);
             try {
-                onPage(znode, await(znode, replies.get(i)));
+                Object reply = await(znode, replies.get(i));
+                if (reply instanceof Call.Page page) {
+                    onPage(znode, page);
+                } else {
+                    places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, (Stat) reply, null)));
+                }
             } catch (ServerErrorException e) {
-                if (znode.depth == 0 || (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH)) {
+                if (znode.depth == 0 || !maySkip(e.code())) {
                     throw e;
                 }
-                if (e.code() == ServerError.NO_AUTH) {
-                    places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, null)));
+                if (e.code() != ServerError.NO_NODE) {
+                    places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, null, e.code())));
                 }
             }
         }
     }
 
-    private Call<Call.Page> firstPage(Unread znode) {
-        return Call.page(znode.path, "", znode.depth == maxDepth ? 1 : FIRST_PAGE, true, false);
+    private boolean maySkip(ServerError refusal) {
+        return switch (refusal) {
+            case NO_NODE, NO_AUTH -> true;
+            // These do not depend on the znode.
+            case SESSION_EXPIRED, THROTTLED -> false;
+            default -> skipsUnlistable;
+        };
     }
 
-    /** Waits for a page. After a lost connection or a refusal by a busy server, it asks again within the client's retry budget. */
-    private Call.Page await(Unread znode, CompletableFuture<Call.Page> reply) throws InterruptedException {
+    /** Reads the first page, or only the Stat on the last level. */
+    @SuppressWarnings("unchecked") // A call only produces its reply.
+    private Call<Object> firstRead(Unread znode) {
+        Call<?> call = znode.depth == maxDepth
+                ? Call.exists(znode.path, false)
+                : Call.page(znode.path, "", FIRST_PAGE, true, false);
+        return (Call<Object>) call;
+    }
+
+    /** Waits for a reply. After a lost connection or a refusal by a busy server, it asks again within the client's retry budget. */
+    private Object await(Unread znode, CompletableFuture<Object> reply) throws InterruptedException {
         try {
             return Client.await(reply, Long.MAX_VALUE);
         } catch (NotConnectedException | ServerErrorException e) {
             if (e instanceof ServerErrorException refused && refused.code() != ServerError.THROTTLED) {
                 throw e;
             }
-            return client.call(firstPage(znode));
+            return client.call(firstRead(znode));
         }
     }
 
     private void onPage(Unread znode, Call.Page page) {
-        places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, page.stat())));
-        if (znode.depth < maxDepth && !page.names().isEmpty()) {
+        places.add(new Ready(znode.key, new Znode(znode.path, znode.depth, page.stat(), null)));
+        if (!page.names().isEmpty()) {
             String key = order == Order.BY_PATH && znode.depth > 0 ? znode.key + '/' : znode.key + '\0';
             places.add(new Rest(key, znode, new ChildList(client, znode.path, page, order != Order.UNSORTED), 0));
         }
