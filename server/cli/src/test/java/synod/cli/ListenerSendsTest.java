@@ -37,6 +37,10 @@ final class ListenerSendsTest {
 
         @Override
         public void onEvent(Event event) {
+            list();
+        }
+
+        private void list() {
             try {
                 Client own = client.join();
                 CompletableFuture<?> before = own.send(create("/a/before"));
@@ -52,7 +56,7 @@ final class ListenerSendsTest {
         @Override
         public void onState(Client.State state, String detail) {
             if (state == Client.State.CONNECTING) {
-                onEvent(new Event(Event.Kind.values()[0], "/a", 0));
+                list();
             }
         }
 
