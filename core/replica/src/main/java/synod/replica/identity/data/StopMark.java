@@ -5,25 +5,25 @@ import org.jspecify.annotations.Nullable;
 /** A file that keeps a server from serving and voting, also after a restart. It moves with the data, and an operator may delete it. */
 public enum StopMark {
     /** A later timeline has had a working quorum. */
-    SUPERSEDED(Place.ROOT.child("superseded")),
+    SUPERSEDED("superseded"),
 
     /** This timeline still awaited its voters when the one that it replaces had a working quorum. */
-    SUSPENDED(Place.ROOT.child("suspended"));
+    SUSPENDED("suspended");
 
-    private final Place file;
+    private final String fileName;
 
-    StopMark(Place file) {
-        this.file = file;
+    StopMark(String fileName) {
+        this.fileName = fileName;
     }
 
     public Place file() {
-        return file;
+        return Place.ROOT.child(fileName);
     }
 
     /** Returns the mark in the data, or null. A file that cannot be examined counts as present. */
     public static @Nullable StopMark in(DataVolumes volumes) {
         for (StopMark mark : values()) {
-            if (!volumes.isMissing(mark.file)) {
+            if (!volumes.isMissing(mark.file())) {
                 return mark;
             }
         }
