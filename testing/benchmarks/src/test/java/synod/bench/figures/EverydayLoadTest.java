@@ -18,13 +18,16 @@ final class EverydayLoadTest {
 
     @Test
     void tableShowsTheMeanOfThreeServers() throws IOException {
-        addMinute(Samples.ZOOKEEPER, 30_000, 90);
-        addMinute(Samples.SYNOD, 29_990, 45);
+        // One round in Synod's favour is not published.
+        for (int round = 0; round < 2; round++) {
+            addMinute(Samples.ZOOKEEPER, 30_000, 90);
+            addMinute(Samples.SYNOD, 29_990, 45);
+        }
         FigureTables tables = new FigureTables(
                 new RunOrigin("abc", "3.10.0", "Abacus", "Java 17", false), Map.of(Section.QUOTA, samples));
         assertThat(tables.page().get("quota"))
                 .contains(
-                        "| first minute: CPU per server, % of a core | 50 | 25 | 0.50 | 1 |",
+                        "| first minute: CPU per server, % of a core | 50 | 25 | 0.50 | 2 |",
                         "| first minute: resident memory per server, MiB | 130 | 130 |",
                         "| first minute: p99 latency, ms | 4 | 4 |",
                         "| fourth minute: p99 latency, ms | not measured |");
