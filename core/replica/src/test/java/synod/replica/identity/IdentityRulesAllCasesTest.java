@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import synod.kernel.InvariantViolationException;
 import synod.replica.Services.Use;
@@ -21,7 +22,11 @@ import synod.replica.identity.StartStep.Cause;
 
 /** Tries every input of {@link IdentityRules}. */
 final class IdentityRulesAllCasesTest {
-    private record Case(IdentityState state, IdentityFacts facts, IdentityState next, Cause quarantine) {
+    private record Case(
+            IdentityState state,
+            IdentityFacts facts,
+            IdentityState next,
+            @Nullable Cause quarantine) {
         boolean runs() {
             return state != IdentityState.STOPPING && !state.isRecorded();
         }

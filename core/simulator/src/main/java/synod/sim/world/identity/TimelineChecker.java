@@ -37,7 +37,11 @@ final class TimelineChecker {
         findSuperseded();
         boolean isSuperseded = superseded.contains(host.ensembleId());
         if (step instanceof StartStep.Recover && host.links != null) {
-            host.links.peers().stream().filter(peer -> !peer.isServing()).forEach(peer -> consented.add(peer.run));
+            for (SimHost peer : host.links.peers()) {
+                if (peer.run != null && !peer.isServing()) {
+                    consented.add(peer.run);
+                }
+            }
         } else if (step instanceof StartStep.Quarantine move && move.cause() == StartStep.Cause.OUTRANKED) {
             if (!isSuperseded && !consented.contains(host.run)) {
                 throw new ViolationException(

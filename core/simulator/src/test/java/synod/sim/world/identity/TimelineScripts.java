@@ -1,11 +1,13 @@
 package synod.sim.world.identity;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import synod.replica.identity.IdentityStatus.Remedy;
 import synod.replica.identity.data.StopMark;
 import synod.replica.members.MemberPolicy;
 import synod.replica.members.list.ServerList;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
 
 /** Scripts in which the timeline of a forced recovery meets the one that it replaces. */
@@ -182,7 +184,7 @@ final class TimelineScripts extends IdentityScript {
     void incompleteServerMeetsARehearsal() {
         Deployment cluster = running("a", 3);
         SimHost incomplete = cluster.host(1);
-        incomplete.run.server.input(node -> node.onSnapshotWanted());
+        Objects.requireNonNull(incomplete.run).server.input(PaxosReplica::onSnapshotWanted);
         world.pass(5 * SECOND);
         rehearse(cluster, this::recover);
         cluster.hosts().forEach(host -> host.stop(CrashStyle.KEPT));
