@@ -41,7 +41,7 @@ final class ConsumersIT {
             "jta", "sums 42 and 42",
             "locks", "app leads, verified true",
             "resilience", "OPEN after 42 fallbacks",
-            "spring", "rows [2, 2], exempt false, UP then DOWN; rows [2, 2], exempt true, UP then DOWN");
+            "spring", "rows [2, 2], exempt false, UP then FAILING; rows [2, 2], exempt true, UP then FAILING");
 
     @TempDir
     private Path folder;
