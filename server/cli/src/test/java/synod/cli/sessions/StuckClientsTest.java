@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -179,11 +181,14 @@ final class StuckClientsTest {
                 HeldLock lock = stuck.acquire("job")) {
             Outcome withoutToken = run("locks");
             assertThat(withoutToken.code).isZero();
-            assertThat(withoutToken.out).contains("session 1 (report)");
+            // A first attempt that has timed out can have used the session number 1.
+            Matcher holder = Pattern.compile("session ([0-9]+) \\(report\\)").matcher(withoutToken.out);
+            assertThat(holder.find()).as(withoutToken.out).isTrue();
             assertThat(withoutToken.err).contains("Curator and kazoo are not shown");
             assertThat(run("lock --timeout 0 job true").err).contains("is not free");
 
-            assertThat(run(AdminRole.ADMIN, "expire 1 --yes").out).contains("(report)", "  /job", "has ended");
+            Outcome expired = run(AdminRole.ADMIN, "expire " + holder.group(1) + " --yes");
+            assertThat(expired.out).contains("(report)", "  /job", "has ended");
             assertThat(lock.isHeld()).isFalse();
             assertThat(run(AdminRole.VIEWER, "locks").out).isEqualTo("No lock is in use.\n");
         }
