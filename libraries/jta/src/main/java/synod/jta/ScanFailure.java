@@ -38,8 +38,8 @@ record ScanFailure(String forLog, String forStatus) {
         String state = error.getSQLState();
         // MySQL names the privilege only in SHOW WARNINGS. Its error says "check your data for consistency".
         if ("XAE03".equals(state) && error.getErrorCode() == MYSQL_XAER_RMERR) {
-            return "MySQL refuses XA RECOVER (error 1401), which needs a global privilege."
-                    + " Run: GRANT XA_RECOVER_ADMIN ON *.* TO <account>, for the account that SELECT CURRENT_USER() shows";
+            return "MySQL refuses XA RECOVER (error 1401), which needs a global privilege for the account that"
+                    + " SELECT CURRENT_USER() shows. Run: GRANT XA_RECOVER_ADMIN ON *.* TO <account>";
         }
         if ("42501".equals(state) && String.valueOf(error.getMessage()).contains("pg_prepared_xact")) {
             return "PostgreSQL denies access to its prepared transactions. Run: GRANT SELECT ON pg_prepared_xacts TO <account>;"
