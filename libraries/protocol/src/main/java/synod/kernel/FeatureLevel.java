@@ -46,8 +46,11 @@ public final class FeatureLevel {
      */
     public static final int FIFTH = 5;
 
+    /** The level of release 0.4.0. */
+    public static final int SIXTH = 6;
+
     /** The levels that this release supports. */
-    public static final LevelRange SUPPORTED = new LevelRange(FIRST, FIFTH);
+    public static final LevelRange SUPPORTED = new LevelRange(FIRST, SIXTH);
 
     private FeatureLevel() {}
 }
