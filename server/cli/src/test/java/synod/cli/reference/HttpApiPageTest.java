@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -38,27 +37,41 @@ import synod.client.lock.LockClientSettings;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.service.zookeeper.history.ZnodeChange;
+import synod.testkit.GeneratedTable;
 import synod.testkit.Ports;
 import synod.testkit.ZooCfg;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
 
-/** Compares the fields in {@code docs/reference/http-api.md} with the answers of a server. Each test has its own znodes. */
+/**
+ * Generates the fields and errors in {@code docs/reference/http-api.md} from the answers of a server, and compares the examples with
+ * them. Each test has its own znodes.
+ */
 @Timeout(120)
 final class HttpApiPageTest {
-    private static final PageText PAGE = PageText.read("docs/reference/http-api.md");
+    private static final String FILE = "docs/reference/http-api.md";
+    private static final PageText PAGE = PageText.read(FILE);
     private static final PageText.Table ZNODES = PAGE.section("Znodes").table("Request");
-    private static final PageText.Table LISTS =
-            PAGE.section("Sessions, locks, backups and settings").table("Request");
     private static final PageText HISTORY = PAGE.section("History");
     private static final PageText STATE = PAGE.section("State and events");
     private static final PageText TOP = PAGE.section("The busiest clients");
     private static final PageText STREAM = PAGE.section("The change stream");
     private static final String SOURCES = "server/server/src/main/java/synod/";
+    private static final List<ErrorCode> USUAL_ERRORS = List.of(
+            ErrorCode.BAD_ARGUMENTS,
+            ErrorCode.INVALID_ACL,
+            ErrorCode.NO_AUTH,
+            ErrorCode.NO_NODE,
+            ErrorCode.BAD_VERSION,
+            ErrorCode.NODE_EXISTS,
+            ErrorCode.NOT_EMPTY,
+            ErrorCode.QUOTA_EXCEEDED,
+            ErrorCode.THROTTLED_OP,
+            ErrorCode.SYSTEM_ERROR);
 
     private static PageServer server;
 
-    private final Set<String> compared = new TreeSet<>();
+    private final FieldTable fields = new FieldTable("Answer to", "stat", "connection", "counts");
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
@@ -104,41 +117,32 @@ final class HttpApiPageTest {
         client.call(Call.create(path, null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
     }
 
-    /** Requires that an answer has exactly the fields of a row. */
-    private void compare(PageText.Table table, String row, Object answer) {
-        compared.add(row);
-        // The page describes these two objects in other places.
-        assertThat(Fields.names(answer, "stat", "connection"))
-                .as(row)
-                .isEqualTo(table.cell(row, 2).names());
-    }
-
     @Test
     void znodesHaveTheFieldsOfTheirRows() throws IOException, InterruptedException {
-        compare(ZNODES, "`POST`, data as the body", ok("POST tree/app"));
+        fields.add("`POST`", ok("POST tree/app"));
         ok("POST tree/app/config");
         server.json("quota set /app --count 10");
         Map<String, @Nullable Object> example = example(PAGE.section("Znodes"));
         assertThat(Fields.paths(ok("GET tree/app/config"))).isEqualTo(Fields.paths(example));
         Map<String, @Nullable Object> written = ok("PUT tree/app?version=-1");
-        compare(ZNODES, "`PUT`, data as the body", written);
+        fields.add("`PUT`", written);
         assertThat(Fields.names(written.get("stat"))).isEqualTo(Fields.names(example.get("stat")));
         try (Client client = server.connect()) {
             createEphemeral(client, "/app/" + "0".repeat(32) + "__lock__0000000001");
             for (String op : List.of("children", "search", "recipes", "count", "usage", "export")) {
-                compare(ZNODES, "`GET ?op=" + op + "`", ok("GET tree/app?text=config&op=" + op));
+                fields.add("`GET ?op=" + op + "`", ok("GET tree/app?text=config&op=" + op));
             }
         }
-        compare(ZNODES, "`POST ?op=copy`", ok("POST tree/app?op=copy&to=/copy"));
-        compare(ZNODES, "`POST ?op=move`", ok("POST tree/copy?op=move&to=/moved"));
+        fields.add("`POST ?op=copy`", ok("POST tree/app?op=copy&to=/copy"));
+        fields.add("`POST ?op=move`", ok("POST tree/copy?op=move&to=/moved"));
         for (String how : List.of("version=-1", "recursive=true")) {
-            compare(ZNODES, "`POST ?op=acl`", ok("POST tree/moved?op=acl&acl=world:anyone:cdrwa&" + how));
+            fields.add("`POST ?op=acl`", ok("POST tree/moved?op=acl&acl=world:anyone:cdrwa&" + how));
         }
         for (String how : List.of("version=-1", "recursive=true", "recursive=true&atomic=true")) {
             ok("POST tree/old");
-            compare(ZNODES, "`DELETE`", ok("DELETE tree/old?" + how));
+            fields.add("`DELETE`", ok("DELETE tree/old?" + how));
         }
-        assertThat(compared).isEqualTo(ZNODES.keys());
+        fields.check(FILE, "znodes");
     }
 
     @Test
@@ -146,32 +150,31 @@ final class HttpApiPageTest {
     void listsHaveTheFieldsOfTheirRows() throws IOException, InterruptedException {
         try (Client client = server.connect()) {
             Map<String, @Nullable Object> all = ok("GET sessions");
-            compare(LISTS, "`GET /api/v1/sessions`", all);
+            fields.add("`GET /api/v1/sessions`", all);
             Map<String, @Nullable Object> one = ok("GET sessions/" + JsonText.hex(client.sessionId()));
-            compare(LISTS, "`GET /api/v1/sessions/0x1f`", one);
+            fields.add("`GET /api/v1/sessions/0x1f`", one);
             assertThat(Fields.names(one.get("connection"))).isEqualTo(Fields.names(all.get("sessions")));
-            compare(LISTS, "`GET /api/v1/balance`", ok("GET balance"));
-            compare(LISTS, "`POST /api/v1/balance`", ok("POST balance?ageMillis=600000"));
+            fields.add("`GET /api/v1/balance`", ok("GET balance"));
+            fields.add("`POST /api/v1/balance`", ok("POST balance?ageMillis=600000"));
         }
-        compare(LISTS, "`GET /api/v1/sessions?ended=true`", withRows("GET sessions?ended=true", "sessions"));
+        fields.add("`GET /api/v1/sessions?ended=true`", withRows("GET sessions?ended=true", "sessions"));
         try (LockClient client = LockClient.connect(LockClientSettings.of("127.0.0.1:" + server.lockPort));
                 HeldLock held = client.acquire("job")) {
-            compare(LISTS, "`GET /api/v1/locks`", ok("GET locks"));
+            fields.add("`GET /api/v1/locks`", ok("GET locks"));
             String holder = "revocation/"
                     + client.locks().locks().get(0).holders().get(0).session();
-            compare(LISTS, "`GET /api/v1/revocation/ID`", ok("GET " + holder));
-            compare(LISTS, "`POST /api/v1/revocation/ID`", ok("POST " + holder));
+            fields.add("`GET /api/v1/revocation/ID`", ok("GET " + holder));
+            fields.add("`POST /api/v1/revocation/ID`", ok("POST " + holder));
         }
         server.json("guard add /guarded --lock job");
-        compare(LISTS, "`GET /api/v1/guards`", ok("GET guards"));
+        fields.add("`GET /api/v1/guards`", ok("GET guards"));
         Map<String, @Nullable Object> backups = withRows("GET backups", "backups");
-        compare(LISTS, "`GET /api/v1/backups`", backups);
-        compare(
-                LISTS,
+        fields.add("`GET /api/v1/backups`", backups);
+        fields.add(
                 "`GET /api/v1/backups/NAME`",
                 ok("GET backups/" + Fields.at(backups.get("backups"), "name").get(0)));
-        compare(LISTS, "`GET /api/v1/settings`", ok("GET settings"));
-        assertThat(compared).isEqualTo(LISTS.keys());
+        fields.add("`GET /api/v1/settings`", ok("GET settings"));
+        fields.check(FILE, "lists");
     }
 
     @Test
@@ -187,16 +190,13 @@ final class HttpApiPageTest {
             }
             createEphemeral(client, "/undo/a/own");
             Object changes = ok("GET history/undo?subtree=true&group=true").get("changes");
-            assertThat(Fields.names(Fields.at(changes, "group")))
-                    .isEqualTo(HISTORY.sentence("with `group`:").names());
-            assertThat(Fields.names(ok("GET undo/undo?session=" + JsonText.hex(client.sessionId())), "counts"))
-                    .isEqualTo(HISTORY.sentence("An undo answers with").names());
-            Set<String> fields = HISTORY.sentence("The answer has").names();
-            for (String method : List.of("GET", "POST")) {
-                assertThat(Fields.names(ok(method + " restore/undo?at=" + zxid), "counts"))
-                        .isEqualTo(fields);
-            }
+            fields.add("`group` in a change", Fields.at(changes, "group"));
+            fields.add("`/api/v1/undo`", ok("GET undo/undo?session=" + JsonText.hex(client.sessionId())));
+            Object preview = ok("GET restore/undo?at=" + zxid);
+            assertThat(Fields.names(ok("POST restore/undo?at=" + zxid))).isEqualTo(Fields.names(preview));
+            fields.add("`/api/v1/restore`", preview);
         }
+        fields.check(FILE, "history");
         assertThat(HISTORY.sentence("`cause` is").names())
                 .containsExactlyInAnyOrderElementsOf(Stream.of(ZnodeChange.Cause.values())
                         .map(JsonObject::word)
@@ -225,22 +225,18 @@ final class HttpApiPageTest {
                 .until(
                         () -> ok("GET now"),
                         state -> Fields.at(state.get("server"), "serving").contains(true));
-        PageText.Table table = STATE.table("Field");
-        assertThat(now.keySet()).isEqualTo(table.column(0).names());
         List<Object> both = List.of(now, stateWithAProblem(folder));
-        for (String field : List.of("caller", "server", "ensemble", "problem", "attention", "storage", "events")) {
-            assertThat(Fields.names(Fields.at(both, field)))
-                    .as(field)
-                    .isEqualTo(table.cell("`" + field + "`", 1).names());
+        FieldTable parts = new FieldTable("Part");
+        for (String part :
+                List.of("caller", "server", "ensemble", "problem", "attention", "storage", "current", "events")) {
+            parts.add("`" + part + "`", Fields.at(both, part));
         }
-        Set<String> current = table.cell("`current`", 1).names();
-        for (String kind :
-                table.cell("`current`", 1).between("for each of", ";").names()) {
-            current.remove(kind);
-            current.addAll(List.of(kind + "Ops", kind + "P50Millis", kind + "P99Millis"));
-        }
-        assertThat(Fields.names(now.get("current"))).isEqualTo(current);
-        assertThat(Fields.names(now.get("series"))).isEqualTo(current);
+        parts.check(FILE, "state");
+        assertThat(now.keySet())
+                .isEqualTo(new PageText(parts.rowNames()
+                                + STATE.sentence("Besides these").text())
+                        .names());
+        assertThat(Fields.names(now.get("series"))).isEqualTo(Fields.names(now.get("current")));
         assertThat(Fields.top(now.get("members")))
                 .isEqualTo(ok("GET /commands/members").keySet());
     }
@@ -305,72 +301,6 @@ final class HttpApiPageTest {
         }
     }
 
-    /** Returns the arguments of each method and route in {@code openapi.json}, with keys such as {@code GET tree}. */
-    private static Map<String, Set<String>> declaredArguments() throws IOException {
-        Map<String, Set<String>> declared = new TreeMap<>();
-        Object paths = send(server, "GET openapi.json", 200).get("paths");
-        for (String path : Fields.top(paths)) {
-            for (String route : new PageText(path).all("^(?:/api/v1/|/(?=changes))(\\w+)/?$")) {
-                for (String method : Fields.top(Fields.at(paths, path))) {
-                    Object parameters = Fields.at(Fields.at(Fields.at(paths, path), method), "parameters");
-                    Set<String> names = new TreeSet<>();
-                    Fields.at(parameters, "name").forEach(name -> names.add(name.toString()));
-                    declared.put(method.toUpperCase(Locale.ROOT) + " " + route, names);
-                }
-            }
-        }
-        return declared;
-    }
-
-    /** Returns the arguments that a text shows with a value. */
-    private static Set<String> assigned(PageText text) {
-        return new TreeSet<>(text.all("[`?&](\\w+)="));
-    }
-
-    private static Map<String, Set<String>> documentedArguments() {
-        Map<String, Set<String>> documented = new TreeMap<>();
-        for (PageText.Table table : List.of(ZNODES, LISTS)) {
-            for (String row : table.keys()) {
-                PageText request = table.cell(row, 0);
-                String route =
-                        request.all("/api/v1/(\\w+)").stream().findFirst().orElse("tree");
-                Set<String> names = documented.computeIfAbsent(
-                        request.all("^`([A-Z]+)").get(0) + " " + route, key -> new TreeSet<>());
-                names.addAll(assigned(request));
-                names.addAll(assigned(table.cell(row, 1)));
-                names.addAll(table.cell(row, 1).names());
-            }
-        }
-        documented.put("GET history", assigned(HISTORY.between("`GET /api/v1/history", "`POST /api/v1/history")));
-        documented.put("POST history", assigned(HISTORY.between("`POST /api/v1/history", "\n\n")));
-        documented.put("GET restore", assigned(HISTORY.between("`GET /api/v1/restore", "\n\n")));
-        documented.put("POST restore", assigned(HISTORY.between("`POST /api/v1/restore", "\n\n")));
-        for (String method : List.of("GET", "POST")) {
-            documented.put(method + " undo", assigned(HISTORY.between("`GET /api/v1/undo", "\n\n")));
-        }
-        documented.put("GET recovery", Set.of());
-        documented.put("POST recovery", assigned(PAGE.section("Quorum recovery")));
-        documented.put("GET now", assigned(STATE.between("`GET /api/v1/now", "\n\n")));
-        documented.put("GET events", assigned(STATE.between("`GET /api/v1/events", "\n\n")));
-        documented.put("GET top", TOP.table("Argument").column(0).names());
-        documented.put("POST top", assigned(TOP.sentence("`POST /api/v1/top")));
-        documented.put("GET changes", STREAM.table("Parameter").column(0).names());
-        return documented;
-    }
-
-    @Test
-    void argumentsAreThoseOfTheRoutes() throws IOException {
-        Map<String, Set<String>> declared = declaredArguments();
-        Set<String> ofMembers = new TreeSet<>();
-        declared.forEach((request, names) -> {
-            if (names.remove("member")) {
-                ofMembers.add(request.substring(request.indexOf(' ') + 1));
-            }
-        });
-        assertThat(PAGE.sentence("With `member=N`").names()).isEqualTo(ofMembers);
-        assertThat(documentedArguments()).containsExactlyInAnyOrderEntriesOf(declared);
-    }
-
     /** Requires that the refusal of a wrong value lists the documented ones. */
     private static void assertValues(String request, Collection<String> documented) throws IOException {
         PageText refusal = new PageText(
@@ -426,20 +356,17 @@ final class HttpApiPageTest {
 
     @Test
     void errorsHaveTheCodesAndStatusesOfTheSources() throws IOException {
-        PageText.Table table = PAGE.section("Errors").table("Status");
         Map<String, Integer> codes = codesOfTheSources();
-        assertThat(table.column(1).names()).containsAll(codes.keySet());
-        // The table has only the usual errors of ZooKeeper.
-        for (ErrorCode error : ErrorCode.values()) {
+        for (ErrorCode error : USUAL_ERRORS) {
             codes.putIfAbsent(
                     JsonObject.word(error),
                     ApiException.of(error, Paths.ROOT).answer().status());
         }
-        for (String statuses : table.keys()) {
-            for (String code : table.cell(statuses, 1).names()) {
-                assertThat(statuses).as(code).contains(String.valueOf(codes.get(code)));
-            }
-        }
+        Map<Integer, String> byStatus = new TreeMap<>();
+        codes.forEach((code, status) -> byStatus.merge(status, "`" + code + "`", (a, b) -> a + ", " + b));
+        GeneratedTable table = new GeneratedTable("Status", "Codes");
+        byStatus.forEach((status, names) -> table.add(List.of(status.toString(), names)));
+        table.check(FILE, "errors");
         assertThat(send(server, "GET tree/missing", 404).keySet())
                 .containsAll(PAGE.sentence("A failed request has").names());
     }

@@ -7,7 +7,6 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -23,14 +22,14 @@ import synod.client.Client;
 import synod.client.Event;
 import synod.testkit.Ports;
 
-/** Compares the objects of {@code --json} in {@code docs/reference/commands.md} with the output of the commands. */
+/** Generates the fields of {@code --json} in {@code docs/reference/commands.md} from the output of the commands. */
 @Timeout(120)
 final class JsonOutputPageTest {
-    private static final PageText PAGE = PageText.read("docs/reference/commands.md");
+    private static final String FILE = "docs/reference/commands.md";
+    private static final PageText PAGE = PageText.read(FILE);
     private static final PageText API = PageText.read("docs/reference/http-api.md");
-    private static final PageText.Table OBJECTS = PAGE.section("JSON").table("Command");
 
-    private final Set<String> compared = new TreeSet<>();
+    private final FieldTable fields = new FieldTable("Command", "stat", "stats", "figures", "counts");
     private final PageServer server;
 
     JsonOutputPageTest(@TempDir Path folder) throws IOException {
@@ -44,14 +43,14 @@ final class JsonOutputPageTest {
 
     @Test
     void everyRowHasTheFieldsOfItsCommands() throws IOException, InterruptedException, ExecutionException {
-        compareZnodes();
-        compareSessions();
-        compareWatch();
-        compareWithTheApi();
-        compare("an error", PageServer.json(1, "get /missing --server " + server.address()));
-        assertThat(compared).containsExactlyInAnyOrderElementsOf(OBJECTS.keys());
+        addZnodes();
+        addSessions();
+        addWatch();
+        addHistory();
+        fields.add("an error", PageServer.json(1, "get /missing --server " + server.address()));
+        fields.check(FILE, "json");
 
-        Set<String> withRow = OBJECTS.column(0).names();
+        Set<String> withRow = new PageText(fields.rowNames()).names();
         Main.line(Verbs.ALL).getSubcommands().forEach((name, command) -> {
             if (Verbs.ofShell(Verbs.ALL).containsKey(name)
                     && command.getCommandSpec().findOption("--json") != null) {
@@ -60,44 +59,34 @@ final class JsonOutputPageTest {
         });
     }
 
-    /** Requires that the outputs together have exactly the fields of a row. */
-    private void compare(String row, Object... outputs) {
-        compared.add(row);
-        // The page describes a stat once. The names within the other two fields are data.
-        assertThat(Fields.names(List.of(outputs), "stat", "stats", "figures"))
-                .as(row)
-                .isEqualTo(OBJECTS.cell(row, 1).quotedNames());
-    }
-
-    private void compareZnodes() {
+    private void addZnodes() {
         for (String line : List.of(
                 "create /app", "create /app/secret", "set /app on", "stat /app", "acl /app/secret ip:10.0.0.1:r")) {
-            compare("`set`, `stat`, `create`, `acl` with a new ACL", server.json(line));
+            fields.add("`set`, `stat`, `create`, `acl` with a new ACL", server.json(line));
         }
-        compare("`get`", server.json("get /app"));
-        assertThat(Fields.names(Fields.at(server.json("get /app"), "stat")))
-                .isEqualTo(PAGE.sentence("A `stat` is").quotedNames());
-        compare("`ls`", server.json("ls -l /app"));
-        compare("`tree`", PageServer.json(0, "tree /app --server " + server.address()));
-        compare("`find`", server.json("find /app"));
-        compare("`count`", server.json("count /app"));
-        compare("`du`", server.json("du /app"));
-        compare("`acl`", server.json("acl /app"));
-        compare("`multi`", server.json("multi create+/old"));
-        compare("`delete`", server.json("delete /old"));
-        compare("`sync`", server.json("sync"));
+        fields.add("`get`", server.json("get /app"));
+        fields.add("the object `stat`", Fields.at(server.json("get /app"), "stat"));
+        fields.add("`ls`", server.json("ls -l /app"));
+        fields.add("`tree`", PageServer.json(0, "tree /app --server " + server.address()));
+        fields.add("`find`", server.json("find /app"));
+        fields.add("`count`", server.json("count /app"));
+        fields.add("`du`", server.json("du /app"));
+        fields.add("`acl`", server.json("acl /app"));
+        fields.add("`multi`", server.json("multi create+/old"));
+        fields.add("`delete`", server.json("delete /old"));
+        fields.add("`sync`", server.json("sync"));
         server.json("guard add /guarded --lock job");
-        compare("`guard`", server.json("guard"));
+        fields.add("`guard`", server.json("guard"));
         server.json("quota set /app --count 10");
-        compare("`quota`", server.json("quota"));
+        fields.add("`quota`", server.json("quota"));
     }
 
-    private void compareSessions() throws IOException {
-        compare("`whoami`", server.json("whoami"));
-        compare("`ephemerals`", server.json("ephemerals"));
-        compare("`status`", server.json("status --all --ensemble --timeout 1m"));
+    private void addSessions() throws IOException {
+        fields.add("`whoami`", server.json("whoami"));
+        fields.add("`ephemerals`", server.json("ephemerals"));
+        fields.add("`status`", server.json("status --all --ensemble --timeout 1m"));
         try (ServerSocket silent = Ports.listen()) {
-            compare(
+            fields.add(
                     "`session`",
                     server.json("session"),
                     server.json("session 0x1 --timeout 1m"),
@@ -105,7 +94,7 @@ final class JsonOutputPageTest {
         }
     }
 
-    private void compareWatch() throws InterruptedException, ExecutionException {
+    private void addWatch() throws InterruptedException, ExecutionException {
         FutureTask<Object> watch = new FutureTask<>(() -> server.json("watch /app --count 1"));
         new Thread(watch).start();
         // The command does not show when its watch is set.
@@ -113,46 +102,31 @@ final class JsonOutputPageTest {
             server.json("set /app again");
             return watch.isDone();
         });
-        compare("`watch`, `--watch`", watch.get());
-        assertThat(OBJECTS.cell("`watch`, `--watch`", 1).all("\"([A-Z]\\w+)\""))
+        fields.add("`watch`, `--watch`", watch.get());
+        assertThat(PAGE.sentence("The `event` of a watch is").names())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(Event.Kind.values()).map(Event.Kind::apiName).toList());
     }
 
-    /** These rows refer to the page of the HTTP API. */
-    private void compareWithTheApi() throws InterruptedException {
-        compared.addAll(List.of("`sessions`", "`history`", "`restore`", "`undo`"));
-        Set<String> ofSession = API.section("Sessions, locks, backups and settings")
-                .table("Request")
-                .cell("`GET /api/v1/sessions`", 2)
-                .between(":", ";")
-                .names();
-        ofSession.addAll(OBJECTS.cell("`sessions`", 1).quotedNames());
+    private void addHistory() throws InterruptedException {
         try (Client open = server.connect()) {
             open.call(Call.sync("/"));
-            assertThat(Fields.names(server.json("sessions"))).isEqualTo(ofSession);
+            fields.add("`sessions`", server.json("sessions"));
         }
-        Object history =
+        Object history = server.json("history /app --each");
+        Object example =
                 JsonText.parse(API.section("History").between("```json", "```").text());
-        assertThat(Fields.paths(server.json("history /app --each")))
-                .isEqualTo(Fields.paths(Fields.at(history, "changes")));
-        Set<String> ofUndo =
-                API.section("History").sentence("An undo answers with").names();
-        ofUndo.addAll(OBJECTS.cell("`undo`", 1).quotedNames());
-        Object zxid =
-                Fields.at(Fields.at(server.json("stat /app"), "stat"), "mzxid").get(0);
-        assertThat(ofUndo).containsAll(Fields.names(server.json("undo /app --change " + zxid), "counts"));
-        Set<String> ofRestore =
-                API.section("History").sentence("The answer has").names();
-        ofRestore.addAll(OBJECTS.cell("`restore`", 1).quotedNames());
-        ofRestore.add("splits");
-        Set<String> printed = Fields.names(server.json("restore /app --at 0s"));
-        assertThat(ofRestore).containsAll(printed);
-        assertThat(printed).contains("path", "applied", "timeMillis", "zxid", "seen", "total", "changes");
+        assertThat(Fields.paths(history)).isEqualTo(Fields.paths(Fields.at(example, "changes")));
+        fields.add("`history`", history);
+        Object zxid = Fields.at(Fields.at(server.json("set /app last"), "stat"), "mzxid")
+                .get(0);
+        fields.add("`undo`", server.json("undo /app --change " + zxid));
+        fields.add("`restore`", server.json("restore /app --before " + zxid));
+        assertThat(Fields.top(server.json("restore /app --at 0s"))).contains("timeMillis");
     }
 
     @Test
-    void topHasTheFieldsOfItsTable() {
+    void topHasTheFieldsOfItsTable() throws IOException {
         // Only recent requests have a row.
         List<?> report = PageServer.patiently()
                 .until(
@@ -161,10 +135,8 @@ final class JsonOutputPageTest {
                             return server.json("top --once");
                         },
                         lines -> !Fields.top(Fields.at(lines, "rows")).isEmpty());
-        PageText.Table fields = PAGE.section("Top").table("Field");
-        assertThat(Fields.top(report)).isEqualTo(fields.column(0).names());
-        assertThat(Fields.names(Fields.at(report, "servers")))
-                .isEqualTo(fields.cell("`servers`", 1).names());
+        fields.add("`top`", report);
+        fields.check(FILE, "top");
         Object example = JsonText.parse(
                 API.section("The busiest clients").between("```json", "```").text());
         assertThat(Fields.names(Fields.at(report, "rows"))).isEqualTo(Fields.names(Fields.at(example, "rows")));

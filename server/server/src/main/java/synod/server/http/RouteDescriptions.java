@@ -44,15 +44,12 @@ public final class RouteDescriptions {
     private AdminPage.Text page() {
         SortedMap<String, Map<String, Object>> byName = new TreeMap<>();
         for (PageRoute page : pages) {
-            byName.put(
-                    page.path(),
-                    Map.of("get", operation(page.description(), page.role().described(isOpen), List.of())));
+            byName.put(page.path(), Map.of("get", operation(page.description(), page.role(), List.of())));
         }
         for (Route route : routes) {
             Map<String, Object> methods = new LinkedHashMap<>();
             for (Route.Operation each : route.operations()) {
-                methods.put(
-                        each.method(), operation(each.description(), each.role().described(isOpen), each.examples()));
+                methods.put(each.method(), operation(each.description(), each.role(), each.examples()));
             }
             byName.put(route.name(), methods);
         }
@@ -67,13 +64,17 @@ public final class RouteDescriptions {
         return AdminPage.Text.ofJson(all);
     }
 
-    private static Map<String, Object> operation(String summary, String role, List<String> arguments) {
+    private Map<String, Object> operation(String summary, RouteRole callers, List<String> arguments) {
+        String role = callers.described(isOpen);
         Map<String, Object> responses = new TreeMap<>();
         responses.put("200", Map.of("description", "The answer. A command has failed if its field error is not null"));
         responses.put("default", Map.of("description", "The check has failed, or the server refuses the request"));
         Map<String, Object> operation = new LinkedHashMap<>();
         operation.put("summary", summary);
         operation.put("x-role", role);
+        if (callers == RouteRole.ROOT_OWNER) {
+            operation.put("x-root-owner", true);
+        }
         if (!role.equals(NO_ROLE)) {
             operation.put("security", List.of(Map.of("token", List.of())));
             responses.put("401", Map.of("description", "The login is missing or wrong"));
