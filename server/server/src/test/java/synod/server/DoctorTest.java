@@ -3,6 +3,7 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.server.FakeMachine.GIBIBYTE;
 
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.tls.StoreType;
+import synod.feature.doctor.CheckArea;
 import synod.feature.doctor.CheckedMachine.FolderState;
 import synod.feature.doctor.CheckedMachine.PortOwner;
 import synod.feature.doctor.CheckedMachine.PortProbe;
@@ -28,6 +31,7 @@ import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.FindingKind;
 import synod.server.data.DataFolder;
 import synod.server.security.SelfMade;
+import synod.testkit.GeneratedTable;
 
 /** Items 127 and 128: each mistake is found, and the proposed steps end the finding. */
 @Tag("full")
@@ -405,13 +409,22 @@ final class DoctorTest {
                 FindingKind.RUOK_AS_READINESS);
         cases.forEach(one -> tested.add(one.kind));
         assertThat(tested).containsExactly(FindingKind.values());
-        String page = Files.readString(Path.of("../../docs/reference/doctor.md"));
-        for (FindingKind kind : FindingKind.values()) {
-            assertThat(page).contains("| `" + kind.id() + "` | " + (kind.isError() ? "error" : "warning") + " |");
+    }
+
+    private static String ids(CheckArea area, boolean areErrors) {
+        return Stream.of(FindingKind.values())
+                .filter(kind -> kind.area() == area && kind.isError() == areErrors)
+                .map(kind -> "`" + kind.id() + "`")
+                .collect(Collectors.joining(", "));
+    }
+
+    @Test
+    void pageHasTheDeclaredFindings() throws IOException {
+        GeneratedTable table = new GeneratedTable("Area", "Errors", "Warnings");
+        for (CheckArea area : CheckArea.values()) {
+            table.add(List.of("`" + area.id() + "`", ids(area, true), ids(area, false)));
         }
-        assertThat(page.lines().filter(line -> line.startsWith("| `")))
-                .as("one row for each kind")
-                .hasSameSizeAs(FindingKind.values());
+        table.check("docs/reference/doctor.md", "findings");
     }
 
     @Test

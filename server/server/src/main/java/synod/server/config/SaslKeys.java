@@ -68,7 +68,7 @@ final class SaslKeys {
     private static final Key<String> ENSEMBLE_NAMES = Key.text(
             "ensembleAuthName",
             "",
-            "with that provider: the names of this ensemble, separated by commas. The server disconnects a"
+            "with ZooKeeper's EnsembleAuthenticationProvider: the names of this ensemble, separated by commas. The server disconnects a"
                     + " client that asks for another name");
 
     static final List<Key<?>> KEYS = List.of(
