@@ -274,7 +274,8 @@ public final class LockElection implements AutoCloseable {
 
     /**
      * Leaves the election. A leader waits for its callbacks, and then releases the lock. With {@link ReconnectingLockClient#elect}
-     * it waits for at most one lease, and with {@link #join} without a limit.
+     * it waits for at most one lease, and with {@link #join} without a limit. So if a shutdown hook closes an election of {@code join},
+     * a callback that calls {@link System#exit} causes a deadlock.
      *
      * <p>A callback does not wait for its own election, or for one whose callback is also closing an election.
      */

@@ -39,7 +39,6 @@ final class LocksPageTest {
     @Test
     @Tag("full")
     void commandsPrintTheFieldsOfTheirRows(@TempDir Path folder) throws IOException {
-        PageText.Table table = PAGE.table("Command");
         // Each command needs the results of the earlier ones.
         Map<String, List<String>> rows = new LinkedHashMap<>();
         rows.put("`synod locks set NAME DATA`", List.of("set app/file on"));
@@ -51,18 +50,19 @@ final class LocksPageTest {
         rows.put("`synod locks acl get NAME`, `set NAME`", List.of("acl get app", "acl set app --change ops"));
         rows.put("`synod locks acl delete LIST`", List.of("acl delete ops"));
         rows.put("`synod locks delete NAME`", List.of("delete app/file"));
-        assertThat(table.keys()).isEqualTo(rows.keySet());
+        FieldTable table = new FieldTable("Command");
         try (PageServer server = PageServer.serving(folder, "")) {
             rows.forEach((row, lines) -> {
-                Set<String> fields = table.cell(row, 2).quotedNames();
-                if (table.cell(row, 2).text().startsWith("the same")) {
-                    fields.addAll(table.cell("`synod locks ls [NAME]`", 2).quotedNames());
-                }
-                lines.forEach(line -> assertThat(Fields.names(server.json("locks " + line)))
-                        .as(line)
-                        .isEqualTo(fields));
+                List<?> outputs =
+                        lines.stream().map(line -> server.json("locks " + line)).toList();
+                assertThat(outputs)
+                        .as(row)
+                        .extracting(output -> Fields.names(output))
+                        .containsOnly(Fields.names(outputs));
+                table.add(row, outputs);
             });
         }
+        table.check("docs/reference/locks.md", "json");
     }
 
     @Test

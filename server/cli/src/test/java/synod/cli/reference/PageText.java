@@ -85,9 +85,4 @@ record PageText(String text) {
     Set<String> names() {
         return new TreeSet<>(new PageText(text.replaceAll("\\([^)]*\\)", "")).all("`(\\w[\\w-]*)`"));
     }
-
-    /** Returns the fields of an object such as {@code {"path", "stat"}}. Values begin with a capital letter. */
-    Set<String> quotedNames() {
-        return new TreeSet<>(all("\"([a-z]\\w*)\""));
-    }
 }
