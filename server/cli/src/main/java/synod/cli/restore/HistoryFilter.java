@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 
-/** Reads the options {@code --since}, {@code --until} and {@code --op}, which select changes in the history. */
+/** Reads the options {@code --since}, {@code --until}, {@code --op} and {@code --author}, which select changes in the history. */
 final class HistoryFilter {
     static final String OP = "Only this operation: create, set, acl or delete.";
     static final String BY = "Only changes whose user, address or session contains this text.";
+    static final String AUTHOR = "Only changes of this whole identity or address, such as digest:app or 10.0.0.7.";
 
     private HistoryFilter() {}
 
@@ -42,5 +43,19 @@ final class HistoryFilter {
             arguments.put("op", op);
         }
         return arguments;
+    }
+
+    /** Adds the arguments for {@code --author} and {@code --by}. */
+    static void addAuthor(Map<String, String> arguments, @Nullable String author, @Nullable String by) {
+        if (author != null && (author.isEmpty() || by != null)) {
+            throw new UsageException("--author needs a whole identity or address from synod history, and no --by");
+        }
+        if (author != null) {
+            arguments.put("author", author);
+            // A server of an earlier release then answers too, and its answer shows that it has ignored the author.
+            arguments.put("by", author);
+        } else if (by != null) {
+            arguments.put("by", by);
+        }
     }
 }

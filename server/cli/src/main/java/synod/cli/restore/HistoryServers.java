@@ -27,7 +27,8 @@ import synod.kernel.JsonPart;
 /** Asks the servers of an ensemble for their history. Each has its own, so another one can reach further back. */
 final class HistoryServers {
     /** Help for the option {@code --admin}. */
-    static final String ADMIN = "Admin port of any server. Default: discovered from the first reachable --server.";
+    static final String ADMIN =
+            "Admin port of any server. Default: SYNOD_ADMIN, or discovered from the first reachable --server.";
 
     private static final Set<String> CODES_OF_ONE_SERVER =
             Set.of("too_early", "too_late", "too_large", "no_change", "busy", "unavailable");
@@ -162,10 +163,18 @@ final class HistoryServers {
             }
         }
         Answer preview = best(arguments, fields -> !needsLongest || fields.is("limitedBy", "start"));
+        if (arguments.containsKey("author") && !preview.isRefused() && !preview.fields.has("authors")) {
+            throw ignores("--author");
+        }
         if (hasBy && !preview.isRefused() && !preview.fields.has("totalSkipped")) {
-            throw new AdminException(AdminException.FAILED, "this server ignores --by: ask one with a newer release");
+            throw ignores("--by");
         }
         return consent.isGiven() && !preview.isRefused() ? apply(preview.member, arguments) : preview;
+    }
+
+    static AdminException ignores(String option) {
+        return new AdminException(
+                AdminException.FAILED, "this server ignores " + option + ": ask one with a newer release");
     }
 
     /** Applies a restore or an undo, and shows its progress on a terminal. */

@@ -34,7 +34,7 @@ import synod.kernel.JsonPart;
             "",
             "Examples:",
             "  history /app",
-            "  history /app --op delete --by 10.0.0.7 --until 14:05",
+            "  history /app --op delete --author 10.0.0.7 --until 14:05",
             "  history /app/config --each --json",
             "  history / --purge"
         })
@@ -68,6 +68,9 @@ public final class HistoryVerb implements Callable<Integer> {
 
     @Option(names = "--op", paramLabel = "OP", description = HistoryFilter.OP)
     private @Nullable String op;
+
+    @Option(names = "--author", paramLabel = "NAME", description = HistoryFilter.AUTHOR)
+    private @Nullable String author;
 
     @Option(names = "--by", paramLabel = "TEXT", description = HistoryFilter.BY)
     private @Nullable String by;
@@ -112,7 +115,7 @@ public final class HistoryVerb implements Callable<Integer> {
         }
         Map<String, String> arguments =
                 HistoryFilter.arguments(context, since, until, op, ZonedDateTime.now(ZoneId.systemDefault()));
-        Optional.ofNullable(by).ifPresent(text -> arguments.put("by", text));
+        HistoryFilter.addAuthor(arguments, author, by);
         Optional.ofNullable(page).ifPresent(cursor -> arguments.put("before", cursor));
         return arguments;
     }
@@ -126,6 +129,9 @@ public final class HistoryVerb implements Callable<Integer> {
                         arguments,
                         fields -> fields.has("next") || fields.at("sinceMillis").number(Long.MAX_VALUE) <= sinceMillis)
                 .accepted();
+        if (author != null && !answer.fields().has("author")) {
+            throw HistoryServers.ignores("--author");
+        }
         List<List<String>> lines = new ArrayList<>();
         for (long chars = 0;
                 ;
@@ -146,7 +152,8 @@ public final class HistoryVerb implements Callable<Integer> {
                 ? "no " + (isFiltered ? "such " : "") + "change of " + HumanText.inline(path) + " that you may read; "
                 : "";
         if (answer.fields().has("next")) {
-            rest = "for older changes use --page " + answer.fields().shown("next") + ", or --op, --by and --until; ";
+            rest = "for older changes use --page " + answer.fields().shown("next")
+                    + ", or --op, --author and --until; ";
         }
         context.err().line("synod: " + rest + answer.reach());
         return 0;
@@ -244,7 +251,7 @@ public final class HistoryVerb implements Callable<Integer> {
 
     static String author(JsonPart change) {
         List<String> words = new ArrayList<>(change.at("identities").texts());
-        if (!change.is("cause", "request")) {
+        if (change.has("cause") && !change.is("cause", "request")) {
             words.add(change.shown("cause").replace('_', ' '));
         }
         if (change.has("address")) {

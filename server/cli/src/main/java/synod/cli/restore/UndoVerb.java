@@ -37,6 +37,7 @@ import synod.kernel.JsonPart;
             "Examples:",
             "  undo /app --change 0x100000029",
             "  undo /app --change 0x100000029..0x100000031 --apply",
+            "  undo /app --author 10.0.0.7 --since 14:05",
             "  undo / --session 0x7e16c32b00000003 --since '10 minutes ago'"
         })
 public final class UndoVerb implements Callable<Integer> {
@@ -51,14 +52,21 @@ public final class UndoVerb implements Callable<Integer> {
     @Option(
             names = "--change",
             paramLabel = "ZXID[..ZXID]",
-            description = "Zxid of a history entry, or a range. Without --by or --session, a range selects only"
-                    + " its first author's changes.")
+            description =
+                    "Zxid of a history entry, or a range. Without --author, --by or --session, a range selects only"
+                            + " its first author's changes.")
     private @Nullable String change;
 
     @Option(names = "--session", paramLabel = "ID", description = "Only this session's changes.")
     private @Nullable String session;
 
-    @Option(names = "--by", paramLabel = "TEXT", description = HistoryFilter.BY)
+    @Option(names = "--author", paramLabel = "NAME", description = HistoryFilter.AUTHOR)
+    private @Nullable String author;
+
+    @Option(
+            names = "--by",
+            paramLabel = "TEXT",
+            description = HistoryFilter.BY + " Not applied if it is one author's whole name and a part of another's.")
     private @Nullable String by;
 
     @Option(
@@ -66,10 +74,13 @@ public final class UndoVerb implements Callable<Integer> {
             description = "Undoes the changes of a multi independently, so it may be only partly undone.")
     private boolean splitsMultis;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Start time, such as 14:05. Needs --session or --by.")
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Start time, such as 14:05. Needs --author, --session or --by.")
     private @Nullable String since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End time. Needs --session or --by.")
+    @Option(names = "--until", paramLabel = "TIME", description = "End time. Needs --author, --session or --by.")
     private @Nullable String until;
 
     @Option(names = "--op", paramLabel = "OP", description = HistoryFilter.OP)
@@ -94,9 +105,9 @@ public final class UndoVerb implements Callable<Integer> {
     }
 
     private Map<String, String> arguments() {
-        if (change == null ? session == null && by == null : since != null || until != null) {
+        if (change == null ? session == null && by == null && author == null : since != null || until != null) {
             throw new UsageException(
-                    "name the changes with --change ZXID, or with --session ID or --by TEXT and perhaps --since and --until");
+                    "name the changes with --change ZXID, or with --author NAME, --session ID or --by TEXT and perhaps --since and --until");
         }
         Map<String, String> arguments =
                 HistoryFilter.arguments(context, since, until, op, ZonedDateTime.now(ZoneId.systemDefault()));
@@ -119,12 +130,10 @@ public final class UndoVerb implements Callable<Integer> {
             }
             arguments.put("session", session);
         }
-        if (by != null) {
-            if (by.isEmpty()) {
-                throw new UsageException("--by needs a part of a user, address or session from synod history");
-            }
-            arguments.put("by", by);
+        if ("".equals(by)) {
+            throw new UsageException("--by needs a part of a user, address or session from synod history");
         }
+        HistoryFilter.addAuthor(arguments, author, by);
         if (splitsMultis) {
             arguments.put("split", "true");
         }
@@ -175,6 +184,7 @@ public final class UndoVerb implements Callable<Integer> {
                     "this server runs an earlier release, which can split a multi and does not report skipped changes");
             return;
         }
+        listAuthors(plan);
         for (String parent : plan.at("changedAcls").texts()) {
             context.warn("znodes come back below " + HumanText.inline(parent)
                     + ", whose ACL has changed and may no longer protect them. Check it with synod acl");
@@ -185,7 +195,7 @@ public final class UndoVerb implements Callable<Integer> {
                             + HumanText.count(
                                     plan.number("totalSkipped"), "change in this range is", "changes in this range are")
                             + " not selected, and will stay. To include other clients, use --change " + range(plan)
-                            + " with --by USER, --by ADDRESS, or --by ip: for all"
+                            + " with --author IDENTITY, --author ADDRESS, or --by ip: for all"
                             + (op == null && session == null ? "" : ", and omit --op and --session"));
         }
         if (plan.number("multis") > 0 && plan.number("totalConflicts") > 0) {
@@ -193,6 +203,20 @@ public final class UndoVerb implements Callable<Integer> {
                     .line(
                             "synod: a multi is undone whole or not at all. If its changes are independent, as in a deleteall,"
                                     + " preview them with " + pinnedOptions(plan) + " --split");
+        }
+    }
+
+    private void listAuthors(JsonPart plan) {
+        if (by != null && !plan.has("authors")) {
+            context.warn("this server runs an earlier release, which does not list the authors that --by has matched");
+        }
+        if (!consent.isGiven()) {
+            for (JsonPart each : plan.at("authors").list()) {
+                context.err().line("synod: selected changes by " + HumanText.inline(HistoryVerb.author(each)));
+            }
+            if (plan.flag("hasMoreAuthors")) {
+                context.err().line("synod: selected changes by further authors, which are not listed");
+            }
         }
     }
 
@@ -205,6 +229,9 @@ public final class UndoVerb implements Callable<Integer> {
         String stay = conflicts == 0
                 ? ""
                 : "; " + HumanText.count(conflicts, "conflict stays as it is", "conflicts stay as they are");
+        if (plan.has("ambiguity")) {
+            return "synod: --apply will refuse this, because " + HumanText.inline(plan.shown("ambiguity"));
+        }
         if (plan.number("total") == 0) {
             return "synod: " + (conflicts == 0 ? "nothing to change for " : "cannot undo ") + range(plan) + stay;
         }
@@ -219,9 +246,10 @@ public final class UndoVerb implements Callable<Integer> {
     /** Returns the options that select the previewed changes, and no later ones. */
     private String pinnedOptions(JsonPart plan) {
         // A single zxid names the entry of one author. With its range, --by would add others.
-        String authors = change == null || change.contains("..") ? by : null;
+        boolean isRange = change == null || change.contains("..");
+        String authors = author != null ? " --author " + quoted(author) : by != null ? " --by " + quoted(by) : "";
         return "--change " + range(plan) + (session == null ? "" : " --session " + session)
-                + (authors == null ? "" : " --by " + quoted(authors)) + (op == null ? "" : " --op " + op)
+                + (isRange ? authors : "") + (op == null ? "" : " --op " + op)
                 + (splitsMultis ? " --split" : "");
     }
 

@@ -84,6 +84,22 @@ final class HistoryServersTest {
     }
 
     @Test
+    void serverThatIgnoresTheAuthorIsRefused() throws Exception {
+        servers(reach(10, false) + ",\"limitedBy\":\"start\",\"totalSkipped\":0,\"changes\":[]", reach(20, false));
+        String[] words = {"/a", "--author", "10.0.0.7", "--admin", address};
+
+        assertThat(CommandLine.populateCommand(new HistoryVerb(context), words).call())
+                .isOne();
+        UndoVerb undo = new UndoVerb(context);
+        assertThat(CommandLine.populateCommand(undo, "/a", "--author=10.0.0.7", "--admin=" + address, "--apply")
+                        .call())
+                .isOne();
+
+        assertThat(messages().lines()).hasSize(2).allMatch(line -> line.contains("this server ignores --author"));
+        assertThat(requests).allMatch(request -> request.startsWith("GET"));
+    }
+
+    @Test
     void answerOfAServerThatIsBehindIsNotEnough() throws Exception {
         HistoryServers servers = servers(reach(10, true), reach(20, false));
 

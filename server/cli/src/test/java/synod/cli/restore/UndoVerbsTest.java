@@ -421,6 +421,39 @@ final class UndoVerbsTest {
     }
 
     @Test
+    void wholeNameSelectsNoLongerOne() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        create(client, "/a", "");
+        for (String user : List.of("app", "app-billing", "webapp")) {
+            create(context(server, "digest:" + user + ":secret").client(), "/a/" + user, "");
+        }
+
+        for (String text : List.of("digest:app", "app")) {
+            assertThat(run(server, SUPER, UndoVerb::new, "/a --by " + text))
+                    .contains("by digest:app, 127.0.0.1", "by digest:app-billing, ", "--apply will refuse");
+            assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--by", text, "--apply"))
+                    .contains("nothing was changed", "--author digest:app");
+        }
+        for (String part : List.of("127.0.0.", "digest:ap", "ip:")) {
+            assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--author", part, "--apply"))
+                    .contains("no such write");
+        }
+        assertThat(send(client, Call.count("/a"))).isEqualTo(3);
+        assertThat(run(server, SUPER, HistoryVerb::new, "/a --author digest:app"))
+                .contains("/a/app ")
+                .doesNotContain("billing");
+
+        String preview = run(server, SUPER, UndoVerb::new, "/a --author digest:app");
+        run(server, SUPER, UndoVerb::new, "/a " + found(preview, "use (.*--author digest:app --apply)"));
+        assertThat(send(client, Call.count("/a"))).isEqualTo(2);
+        run(server, SUPER, UndoVerb::new, "/a --by billing --apply");
+        assertThat(send(client, Call.count("/a"))).isEqualTo(1);
+        assertThat(run(server, SUPER, UndoVerb::new, "/a/webapp --author 127.0.0.1 --apply"))
+                .contains("is undone (1 delete)");
+    }
+
+    @Test
     void undoWarnsIfAnAncestorHasLostItsAcl() throws Exception {
         Server server = alone("one", "");
         Client client = context(server, SUPER).client();

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +25,6 @@ final class HistoryRoute {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final int MAX_CHANGES = 1_000;
     private static final Pattern CURSOR = Pattern.compile("0x([0-7]?[0-9a-f]{1,15})-([0-9]{1,9})");
-    private static final String ADDRESS = "ip:";
 
     private final History history;
     private final SideThread thread;
@@ -38,6 +36,7 @@ final class HistoryRoute {
 
     void list(ApiCall call) {
         AdminArguments arguments = call.arguments();
+        AuthorFilter authors = AuthorFilter.of(arguments);
         ChangePage.Query query = new ChangePage.Query(
                 call.path(),
                 arguments.flag("subtree", false),
@@ -45,7 +44,7 @@ final class HistoryRoute {
                 arguments.number("limit", 100, 1, MAX_CHANGES),
                 cursor(arguments),
                 arguments.number("since", Long.MIN_VALUE),
-                filter(arguments));
+                filter(arguments, authors));
         history.run(call, thread, access -> {
             ChangePage page = new ChangePage(query, acl -> call.caller().may(Acl.READ, acl));
             HistoryView view = access.view(tree -> {});
@@ -56,11 +55,12 @@ final class HistoryRoute {
                     .toList();
             ChangePage.Cursor next = page.next();
             // The page lacks the changes that the log has dropped meanwhile.
-            return AdminAnswer.of(
-                    History.reach(later.reach().zxid() > view.reach().zxid() ? later : view)
-                            .with("changes", changes)
-                            .with("next", next == null ? null : JsonObject.hex(next.zxid()) + "-" + next.part())
-                            .get());
+            JsonObject answer = History.reach(
+                            later.reach().zxid() > view.reach().zxid() ? later : view)
+                    .with("changes", changes)
+                    .with("next", next == null ? null : JsonObject.hex(next.zxid()) + "-" + next.part());
+            // Earlier releases ignore the argument, so a caller needs a sign that it was used.
+            return AdminAnswer.of((authors.whole() == null ? answer : answer.with("author", authors.whole())).get());
         });
     }
 
@@ -75,26 +75,12 @@ final class HistoryRoute {
         return new ChangePage.Cursor(Long.parseLong(cursor.group(1), 16), Integer.parseInt(cursor.group(2)));
     }
 
-    private static Predicate<ZnodeChange> filter(AdminArguments arguments) {
+    private static Predicate<ZnodeChange> filter(AdminArguments arguments, AuthorFilter authors) {
         long untilMillis = arguments.number("until", Long.MAX_VALUE);
         String op = arguments.has("op") ? arguments.word("op", "create", "set", "acl", "delete") : null;
-        String by = arguments.text("by", "");
         return change -> change.timeMillis() <= untilMillis
                 && (op == null || change.op().name().equalsIgnoreCase(op))
-                && (by.isEmpty() || isBy(change.author(), by));
-    }
-
-    /** Returns true if a text is part of an identity, the address, the session or the cause. */
-    static boolean isBy(ZnodeChange.Author author, String text) {
-        return names(author).anyMatch(name -> name.contains(text));
-    }
-
-    private static Stream<String> names(ZnodeChange.Author author) {
-        return Stream.concat(
-                ApiCaller.texts(author.identities()).stream(),
-                Stream.of(
-                        JsonObject.word(author.cause()),
-                        author.session() == 0 ? "" : JsonObject.hex(author.session())));
+                && authors.test(change.author());
     }
 
     /** A server that is behind gets the zxid of another one, so that it does not record the purged changes later. */
@@ -121,15 +107,19 @@ final class HistoryRoute {
     /** Describes a change without its values. */
     static JsonObject json(ZnodeChange change) {
         ZnodeChange.Author author = change.author();
-        List<String> names = ApiCaller.texts(author.identities());
-        String address = names.isEmpty() || !names.get(0).startsWith(ADDRESS) ? null : names.get(0);
-        return JsonObject.of("zxid", JsonObject.hex(change.zxid()))
+        JsonObject json = JsonObject.of("zxid", JsonObject.hex(change.zxid()))
                 .with("timeMillis", change.timeMillis())
                 .with("path", Paths.text(change.path()))
                 .with("op", JsonObject.word(change.op()))
                 .with("cause", JsonObject.word(author.cause()))
-                .with("session", author.session() == 0 ? null : JsonObject.hex(author.session()))
-                .with("address", address == null ? null : address.substring(ADDRESS.length()))
+                .with("session", author.session() == 0 ? null : JsonObject.hex(author.session()));
+        return withNames(json, ApiCaller.texts(author.identities()));
+    }
+
+    /** Adds the address and the other identities of an author. */
+    static JsonObject withNames(JsonObject json, List<String> names) {
+        String address = names.isEmpty() || !names.get(0).startsWith(AuthorFilter.ADDRESS) ? null : names.get(0);
+        return json.with("address", address == null ? null : address.substring(AuthorFilter.ADDRESS.length()))
                 .with("identities", names.subList(address == null ? 0 : 1, names.size()));
     }
 

@@ -3,6 +3,7 @@ package synod.feature.zookeeper;
 import java.util.Locale;
 import synod.kernel.FeatureLevel;
 import synod.server.api.ApiCall;
+import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
@@ -17,14 +18,21 @@ import synod.service.zookeeper.tree.TreeRows;
  */
 record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
     void answer(ApiCall call) {
-        ChangeSelection.Query query = query(call);
+        AuthorFilter filter = AuthorFilter.of(call.arguments());
+        ChangeSelection.Query query = query(call, filter);
         Revert.Settings settings = new Revert.Settings(
                 call.arguments().number("limit", 100, 0, RestoreRoute.MAX_LISTED),
                 maxFrameBytes,
                 history.work().node().featureLevel() >= FeatureLevel.SECOND);
         runs.start(call, (run, view, answer) -> {
             RestoreRuns.requireReached(Math.max(query.firstZxid(), query.lastZxid()), view);
-            ChangeSelection selection = new ChangeSelection(query, view);
+            SelectedAuthors authors = new SelectedAuthors(filter.whole() == null ? filter.part() : "");
+            ChangeSelection selection = new ChangeSelection(query, view, authors);
+            String ambiguity = authors.ambiguity();
+            if (ambiguity != null && !run.isPreview()) {
+                throw new ApiException(ApiException.CONFLICT, "ambiguous_author", "nothing was changed: " + ambiguity);
+            }
+            authors.addTo(answer);
             try (Revert revert =
                     new Revert(selection, view, run, history.files().scratch(), settings)) {
                 RestoreSummary summary = revert.plan();
@@ -48,16 +56,17 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
         });
     }
 
-    private static ChangeSelection.Query query(ApiCall call) {
+    private static ChangeSelection.Query query(ApiCall call, AuthorFilter authors) {
         AdminArguments arguments = call.arguments();
         long first = arguments.has("first") ? RestoreRoute.zxid(arguments, "first") : 0;
         long last = arguments.has("last") ? RestoreRoute.zxid(arguments, "last") : 0;
         long session = session(arguments);
-        String by = arguments.text("by", "");
         boolean hasTime = arguments.has("since") || arguments.has("until");
-        if (first == 0 ? (session == 0 && by.isEmpty()) || arguments.has("first") || arguments.has("last") : hasTime) {
+        if (first == 0
+                ? (session == 0 && authors.isEmpty()) || arguments.has("first") || arguments.has("last")
+                : hasTime) {
             throw new IllegalArgumentException(
-                    "name the changes with the zxid first and perhaps last, or with session or by and perhaps since and until");
+                    "name the changes with the zxid first and perhaps last, or with session, author or by and perhaps since and until");
         }
         if (arguments.has("last") && last < first) {
             throw new IllegalArgumentException("last must not be below first");
@@ -71,7 +80,7 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
                 arguments.number("since", 0),
                 arguments.number("until", Long.MAX_VALUE),
                 op == null ? null : TreeRows.Op.valueOf(op.toUpperCase(Locale.ROOT)),
-                by.isEmpty() ? null : author -> HistoryRoute.isBy(author, by),
+                authors.isEmpty() ? null : authors,
                 arguments.flag("split", false));
     }
 

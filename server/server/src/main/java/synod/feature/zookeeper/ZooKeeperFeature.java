@@ -132,7 +132,7 @@ public final class ZooKeeperFeature implements Feature {
             HistoryRoute route = new HistoryRoute(history, api.thread("synod-history", WAITING_REQUESTS));
             return Route.of(
                             "/api/v1/history/ subtree=true group=false limit=100 before=0x9-0 since=0 until=9"
-                                    + " op=delete by=ann member=1",
+                                    + " op=delete by=ann author=digest:ann member=1",
                             RouteRole.LOGIN,
                             "Lists the changes of the znode after the prefix",
                             api.slowOfMember(route::list))
@@ -146,7 +146,7 @@ public final class ZooKeeperFeature implements Feature {
 
         private static Route undo(ApiCalls api, UndoRoute route) {
             String arguments =
-                    "first=0x9 last=0x9 session=0x1f since=0 until=9 op=delete by=ann split=false limit=100 member=1";
+                    "first=0x9 last=0x9 session=0x1f since=0 until=9 op=delete by=ann author=digest:ann split=false limit=100 member=1";
             AdminCommand.Handler undo = api.slowOfMember(route::answer);
             return Route.of(
                             "/api/v1/undo/ " + arguments,

@@ -92,9 +92,10 @@ const Conflicts = ({plan: {totalConflicts, conflicts}}) => totalConflicts > 0 &&
 const outcomeOf = ({total, totalConflicts}) => total === 0 ? 'Nothing was undone.'
     : `${totalConflicts > 0 ? 'Partly undone' : 'Undone'} with ${plural(total, 'change')}.`;
 
-const Caveats = ({plan: {changedAcls = [], totalSkipped}}) => [
+const Caveats = ({plan: {authors = [], changedAcls = [], totalSkipped}}) => [
+    authors.map(({identities, address}) => h('p', `Made by ${[...identities, address].filter(Boolean).join(', ') || 'an unknown client'}.`)),
     changedAcls.map(path => h(Notice, {key: path, level: 'warning'}, `Znodes come back below ${path}, whose ACL has changed and may no longer protect them.`)),
-    totalSkipped > 0 && h('p', `${plural(totalSkipped, 'other change')} in this range will stay. To include other clients, use synod undo --by.`),
+    totalSkipped > 0 && h('p', `${plural(totalSkipped, 'other change')} in this range will stay. To include other clients, use synod undo --author.`),
 ];
 
 /** Takes back the changes of one entry, or with a session all of its changes in the last minutes. It shows them first. */

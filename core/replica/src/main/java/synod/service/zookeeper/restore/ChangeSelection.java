@@ -67,6 +67,11 @@ public final class ChangeSelection {
 
     /** @throws RestoreException if the history has no such change, or has only a part of them */
     public ChangeSelection(Query query, HistoryView history) {
+        this(query, history, author -> {});
+    }
+
+    /** @param authors receives the author of each selected change */
+    public ChangeSelection(Query query, HistoryView history, Consumer<ZnodeChange.Author> authors) {
         this.query = query;
         firstZxid = query.firstZxid;
         lastZxid = query.lastZxid;
@@ -81,7 +86,7 @@ public final class ChangeSelection {
         if (!query.splitsMultis) {
             scanRange(history, change -> multis.add(change, isOwn(change)));
         }
-        scanRange(history, this::tally);
+        scanRange(history, change -> tally(change, authors));
         requireReach(history);
         if (count == 0) {
             throw noChange();
@@ -97,8 +102,9 @@ public final class ChangeSelection {
         });
     }
 
-    private void tally(ZnodeChange change) {
+    private void tally(ZnodeChange change, Consumer<ZnodeChange.Author> authors) {
         if (contains(change)) {
+            authors.accept(change.author());
             count++;
             for (Bytes path = change.path(); path.length() > 1; path = Paths.parent(path)) {
                 paths.set(bit(path));
