@@ -405,8 +405,8 @@ public sealed interface ConsensusNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.warn(
-                            "lost promises on disk: this server does not vote until recovery from the other voters is complete."
-                                    + " That needs enough voters with their data: keep those running. If it does not end, see synod status")
+                            "this server does not vote yet, because its disk is new or may lack recent writes. It first catches up"
+                                    + " with the other voters, so keep them running. If this does not end, see synod status")
                     .limited();
         }
     }
@@ -425,7 +425,7 @@ public sealed interface ConsensusNote extends Note {
 
         @Override
         public LogLine logLine() {
-            return LogLine.info("this server votes again: recovery is complete up to slot {}", floor);
+            return LogLine.info("this server votes again: it has caught up with the other voters, at slot {}", floor);
         }
     }
 
@@ -439,8 +439,8 @@ public sealed interface ConsensusNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.error(
-                    "lost promises on disk, and the other voters cannot replace them: this server does not vote."
-                            + " Restore the ensemble from a backup");
+                    "this server cannot vote: its disk is new or may lack recent writes, and the other voters are too few"
+                            + " to replace them. Restore the ensemble from a backup");
         }
     }
 
@@ -454,12 +454,18 @@ public sealed interface ConsensusNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.info(
-                    "the members and their addresses are set anew from slot {} on: voters {}, observers {}",
+                    "the member list has changed at slot {}: servers {} vote{}",
                     slot + 1,
                     membership.voters().stream()
                             .map(voter -> voter.id().value())
                             .toList(),
-                    membership.observers().stream().map(NodeId::value).toList());
+                    membership.observers().isEmpty()
+                            ? ""
+                            : ", and "
+                                    + membership.observers().stream()
+                                            .map(NodeId::value)
+                                            .toList()
+                                    + " only copy the data, as observers or while they join or leave");
         }
     }
 
@@ -475,7 +481,8 @@ public sealed interface ConsensusNote extends Note {
 
         @Override
         public LogLine logLine() {
-            return LogLine.info("the change of the members is complete: servers that have left may be stopped now");
+            return LogLine.info(
+                    "a quorum has stored the new member list: any server that it has removed may be stopped now");
         }
     }
 

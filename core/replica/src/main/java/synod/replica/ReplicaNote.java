@@ -68,8 +68,8 @@ public sealed interface ReplicaNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.warn(
-                    "this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
-                            + " bin/synod member wait has ended. bin/synod member add makes it a member. With "
+                    "this server is no member of the ensemble and serves no clients. If it is being added, wait. If it was removed,"
+                            + " you can stop it when synod member wait has ended. Otherwise add it with synod member add. With "
                             + MemberPolicy.ZOOKEEPER_LINE + " on all servers, it serves before that");
         }
     }

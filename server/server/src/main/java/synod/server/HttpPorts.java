@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import synod.feature.AdminPort;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
@@ -179,6 +180,9 @@ final class HttpPorts implements AutoCloseable {
         }
         if (metrics != null) {
             metricsPort = metrics.start();
+            if (metricsPort >= 0) {
+                LoggerFactory.getLogger("admin").info("serving metrics on port {}", metricsPort);
+            }
         }
     }
 

@@ -162,6 +162,7 @@ public final class Main {
             Logger log,
             CompletableFuture<StartStep> next) {
         Runnable forgetSignal = StopSignal.onStop(() -> {
+            log.info("shutting down, because the process has received SIGTERM or another signal to end");
             systemd.onStopping();
             server.stopPolitely();
             log.info("stopped");

@@ -131,7 +131,7 @@ class RivalEnsemblesIT {
                 assertThat(server.ask("srvr").orElseThrow()).doesNotContain("Mode: ");
                 assertThat(server.countInLog(GAVE_WAY)).isZero();
             }
-            assertThat(other.countInLog("serving clients, server"))
+            assertThat(other.countInLog("ready: serving clients"))
                     .as("only the first run has served")
                     .isOne();
             Await.text(() -> Http.at(adminPort).get("/health/ready").body(), "other-ensemble");

@@ -33,8 +33,8 @@ final class TrainingRunIT {
         String output = Files.readString(log);
         assertThat(run.exitValue()).as(output).isZero();
         assertThat(output)
-                .contains("admin.serverAddress=127.0.0.1", "answering over HTTP", "sending it the journal")
-                .doesNotContain("on port 8080:");
+                .contains("admin.serverAddress=127.0.0.1", "Started AdminServer", "sending it the journal")
+                .doesNotContain("port 8080 ");
         assertThat(folder.resolve("classes"))
                 .as("the archive has the classes that inspect the data at each start")
                 .content()

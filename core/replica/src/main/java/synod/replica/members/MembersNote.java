@@ -69,13 +69,13 @@ public sealed interface MembersNote extends Note {
         public LogLine logLine() {
             String text = switch (reason) {
                 case OUTDATED -> "the members have changed since their last edit";
-                case NOT_FOLLOWED -> "reconfigEnabled or synod.membership says so";
+                case NOT_FOLLOWED -> "with this reconfigEnabled or synod.membership, only commands change the members";
                 case TOO_MANY_LEAVE ->
                     "the servers that stay are no quorum. Keep the others running, and remove them with a command. If they are gone, see bin/synod detach";
             };
             return LogLine.info(
-                    "the server lines in the configuration differ from the members and have no effect: {}. bin/synod member"
-                            + " lists and changes the members",
+                    "the server.N entries in the configuration differ from the members and have no effect: {}. synod member"
+                            + " list shows the members in effect",
                     text);
         }
     }

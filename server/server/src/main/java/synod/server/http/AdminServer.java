@@ -140,7 +140,7 @@ public final class AdminServer implements AutoCloseable {
         }
         listener = bound.channel();
         int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-        log.info("answering over HTTP on port {}: {}", port, routes.paths());
+        log.debug("answering over HTTP on port {}: {}", port, routes.paths());
         return port;
     }
 

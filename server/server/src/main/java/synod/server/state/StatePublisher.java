@@ -46,6 +46,7 @@ public final class StatePublisher implements AutoCloseable {
         if (task != null) {
             return;
         }
+        sockets.loop().execute(() -> receivers.add(new PeerLog(node.self())));
         sockets.loop().execute(this::turn);
         task = sockets.every(INTERVAL_MILLIS, TimeUnit.MILLISECONDS, this::turn);
         // Otherwise a server that has answered a client could still be reported as not ready, or the other way round.

@@ -12,10 +12,12 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.cli.output.JsonText;
 import synod.it.cluster.Clients;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
@@ -68,6 +70,29 @@ class LogConfigurationIT {
                             "ERROR session=ID\tuser=127.0.0.1\tip=127.0.0.1\toperation=delete\tznode=/missing"
                                     + "\tresult=failure");
             assertThat(server.countInLog("operation=create")).isZero();
+        }
+    }
+
+    @Test
+    void configurationOfTheManualGivesOnlyJson() throws Exception {
+        String page = Files.readString(Path.of("../../docs/operate/monitoring.md"));
+        String xml = page.substring(page.indexOf("### JSON logs")).split("```(xml)?", 3)[1];
+        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 1), List.of("audit.enable=true"))) {
+            ServerProcess server = cluster.servers().get(0);
+            Files.writeString(configuration(cluster), xml);
+            cluster.startAndWait();
+            try (ZooKeeper client = Clients.connect(server.address())) {
+                client.create("/a\"b\\c", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            }
+            await("the audit line").until(() -> server.countInLog("operation=create") == 1);
+            server.stop();
+
+            assertThat(server.logTail(1_000).lines().map(JsonText::parse))
+                    .allSatisfy(line -> assertThat(line).containsKeys("timestamp", "level", "loggerName"))
+                    .map(line -> String.valueOf(line.get("formattedMessage")))
+                    .anyMatch(text -> text.contains("znode=/a\"b"))
+                    .anyMatch(text -> text.startsWith("ready: serving clients"))
+                    .anyMatch(text -> text.contains("received SIGTERM"));
         }
     }
 

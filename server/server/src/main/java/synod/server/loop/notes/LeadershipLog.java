@@ -39,6 +39,7 @@ final class LeadershipLog {
     private long outageBegan;
 
     private boolean isOutage;
+    private boolean hasServed;
     private boolean isRemoved;
     private boolean isWithdrawn;
     private boolean hasReminded;
@@ -118,7 +119,7 @@ final class LeadershipLog {
             case TRANSFERRED -> "handed over to another server";
             case DISK_STALLED -> "this server's disk does not respond";
             case SLOT_STALLED -> "some voters are out of reach, and too few of the others store writes";
-            case MEMBERSHIP_CHANGED -> "the members have changed";
+            case MEMBERSHIP_CHANGED -> "the member list has changed, which needs a new election";
         };
     }
 
@@ -163,9 +164,11 @@ final class LeadershipLog {
                     Seconds.text(now - outageBegan),
                     number,
                     voting);
-        } else {
+        } else if (hasServed || !isVoting) {
+            // The first time, the line "ready" says the same.
             log.info("serving clients, server {} leads{}", number, voting);
         }
+        hasServed = true;
         isOutage = false;
         hasReminded = false;
         nextReminder = now;

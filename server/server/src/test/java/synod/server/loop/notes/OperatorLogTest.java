@@ -104,7 +104,7 @@ final class OperatorLogTest {
         }
         assertThat(lines()).hasSize(64).noneMatch(line -> line.contains("secret"));
         log.onNote(new ConsensusNote.Recovering(0), 0);
-        assertThat(lines()).singleElement().asString().startsWith("WARN lost promises on disk");
+        assertThat(lines()).singleElement().asString().startsWith("WARN this server does not vote yet");
     }
 
     private List<String> lines() {
@@ -159,7 +159,6 @@ final class OperatorLogTest {
         assertThat(lines())
                 .containsExactly(
                         "INFO following server 1 under ballot " + FIRST,
-                        "INFO serving clients, server 1 leads",
                         "INFO lost the leader, server 1: electing another",
                         "INFO following server 2 under ballot " + SECOND + ", 0.4 s after the loss of the last leader");
     }
@@ -254,10 +253,10 @@ final class OperatorLogTest {
         log.onNote(new ReplicaNote.Serving(ONE), 0);
         assertThat(lines())
                 .containsExactly(
-                        "WARN lost promises on disk: this server does not vote until recovery from the other voters is"
-                                + " complete. That needs enough voters with their data: keep those running. If it does not end, see synod status",
+                        "WARN this server does not vote yet, because its disk is new or may lack recent writes. It first catches"
+                                + " up with the other voters, so keep them running. If this does not end, see synod status",
                         "INFO serving clients, server 1 leads; this server does not vote yet",
-                        "INFO this server votes again: recovery is complete up to slot 7",
+                        "INFO this server votes again: it has caught up with the other voters, at slot 7",
                         "INFO serving clients, server 1 leads");
     }
 
