@@ -18,6 +18,8 @@ public final class Overview {
         MIRROR_LAG_MILLIS,
         /** True if the whole ensemble is fenced, and is no mirror. Its data then stays as it is until an operator acts. */
         IS_FENCED,
+        /** The reason why the last scheduled backup of this server has failed, until any server has taken another. */
+        BACKUP_FAILURE,
         /** The presence of a lock port. */
         HAS_LOCKS,
         /** The state of a move from Apache ZooKeeper. */
@@ -29,6 +31,18 @@ public final class Overview {
     private final Map<Fact, Supplier<@Nullable Object>> sources = new ConcurrentHashMap<>();
 
     private volatile Function<ApiCaller, List<Symptom>> symptoms = caller -> List.of();
+
+    private volatile List<FiringAlert> alerts = List.of();
+
+    /** Replaces the alerts. Any thread may call it. */
+    public void setAlerts(List<FiringAlert> firing) {
+        alerts = List.copyOf(firing);
+    }
+
+    /** Returns the alerts that the metrics of this server have raised. */
+    public List<FiringAlert> alerts() {
+        return alerts;
+    }
 
     /** Sets the source of {@link #symptoms}. */
     public void offerSymptoms(Function<ApiCaller, List<Symptom>> source) {

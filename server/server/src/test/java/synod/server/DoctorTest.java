@@ -15,6 +15,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +63,7 @@ final class DoctorTest {
         ofNetwork();
         ofProcess();
         ofCertificates();
+        ofKeyUsages();
         ofEnsemble();
     }
 
@@ -321,6 +328,47 @@ final class DoctorTest {
         });
     }
 
+    private static void useKeyWith(DoctorSite site, ASN1ObjectIdentifier type, ASN1Encodable value) throws Exception {
+        secure(site);
+        useKey(site, SelfMade.of("CN=own", Duration.ofDays(90), List.of(Extension.create(type, false, value)), "db1"));
+    }
+
+    private void ofKeyUsages() {
+        local(
+                FindingKind.WRONG_KEY_USAGE,
+                "usage clientAuth",
+                site -> useKeyWith(
+                        site, Extension.extendedKeyUsage, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth)));
+        local(
+                FindingKind.WRONG_KEY_USAGE,
+                "usage serverAuth",
+                site -> useKeyWith(
+                        site, Extension.extendedKeyUsage, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth)));
+        local(
+                FindingKind.WRONG_KEY_USAGE,
+                "digitalSignature",
+                site -> useKeyWith(site, Extension.keyUsage, new KeyUsage(KeyUsage.keyAgreement)));
+    }
+
+    @Test
+    void serverAuthIsEnoughWhereNoServerAsksForACertificate() throws Exception {
+        DoctorSite site = new DoctorSite(folder);
+        useKeyWith(site, Extension.extendedKeyUsage, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+        site.first.lines.put("ssl.quorum.clientAuth", "none");
+        assertThat(site.local().findings()).extracting(DoctorFinding::kind).doesNotContain(FindingKind.WRONG_KEY_USAGE);
+    }
+
+    @Test
+    void backupDirectoryMustBeWritableBeforeTheServerLeads() throws Exception {
+        DoctorSite site = new DoctorSite(folder);
+        Path backups = folder.resolve("backups");
+        site.first.lines.put("synod.backup.dir", backups.toString());
+        assertThat(site.local().findings()).isEmpty();
+        site.first.machine.folders.put(
+                backups, new FolderState(backups, false, "root", "ext4", "sda", GIBIBYTE, GIBIBYTE));
+        assertThat(site.local().findings()).extracting(DoctorFinding::kind).containsExactly(FindingKind.BACKUP_FAILS);
+    }
+
     private void ofEnsemble() {
         ensemble(
                 FindingKind.DIFFERENT_SETTING,
@@ -379,7 +427,7 @@ final class DoctorTest {
 
     @Test
     void everyKindHasATestAndARowInTheDocumentation() throws Exception {
-        // DoctorRouteTest, OpenRootTest, DoctorVerbTest, HistoryApiTest, MigrationIT, IncidentsTest,
+        // AlertChecksTest, DoctorRouteTest, OpenRootTest, DoctorVerbTest, HistoryApiTest, MigrationIT, IncidentsTest,
         // ConsoleIncidentsIT, DivergenceIT, DiagnosisIT,
         // RivalEnsemblesIT, PartialAnswersTest and the tests below have these.
         Set<FindingKind> tested = EnumSet.of(
@@ -391,6 +439,9 @@ final class DoctorTest {
                 FindingKind.LISTED_HASH,
                 FindingKind.UNFINISHED_MIGRATION,
                 FindingKind.SHORT_HISTORY,
+                FindingKind.BACKUP_FAILS,
+                FindingKind.ALERT,
+                FindingKind.CRITICAL_ALERT,
                 FindingKind.LARGEST_SUBTREES,
                 FindingKind.LONG_LIST,
                 FindingKind.REPLY_TOO_LONG,

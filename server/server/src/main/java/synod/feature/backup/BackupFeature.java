@@ -9,6 +9,7 @@ import synod.feature.Feature;
 import synod.feature.FeatureContext;
 import synod.feature.Need;
 import synod.feature.OpenFeature;
+import synod.feature.Overview;
 import synod.replica.Capability;
 import synod.server.config.KeyGroup;
 import synod.server.data.Upkeep;
@@ -45,7 +46,9 @@ public final class BackupFeature implements Feature {
         BackupSettings settings = context.configuration().find(BackupKeys.GROUP);
         if (settings != null) {
             Upkeep upkeep = context.upkeep();
-            upkeep.follow(new BackupSchedule(settings, context.node(), context.sockets(), upkeep.disks()));
+            BackupSchedule schedule = new BackupSchedule(settings, context.node(), context.sockets(), upkeep.disks());
+            upkeep.follow(schedule);
+            context.overview().offer(Overview.Fact.BACKUP_FAILURE, schedule::failure);
         }
         return new Open(context, settings == null ? null : settings.folder());
     }

@@ -44,6 +44,9 @@ final class BackupSchedule implements Upkeep.Schedule {
     private long lastMillis;
     private long notBeforeNanos = System.nanoTime();
     private long progressNanos;
+    private @Nullable String failure;
+    private long failedAfterMillis;
+    private long newestMillis;
 
     BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
         this.disks = disks;
@@ -81,8 +84,15 @@ final class BackupSchedule implements Upkeep.Schedule {
         return failures.get();
     }
 
+    /** Returns the reason why the last attempt has failed; null if it has not, or if any server has taken a backup since. */
+    @Nullable
+    String failure() {
+        return Math.max(lastMillis, newestMillis) > failedAfterMillis ? null : failure;
+    }
+
     @Override
     public void tick(long wallMillis, long knownMillis) {
+        newestMillis = knownMillis;
         if (ServerReports.believed(lastMillis, wallMillis) != lastMillis) {
             log.warn(
                     "the last backup has a time in the future, so the clock is wrong or has been: not counting that backup");
@@ -197,6 +207,8 @@ final class BackupSchedule implements Upkeep.Schedule {
 
     private void fail(@Nullable String problem) {
         failures.incrementAndGet();
+        failure = String.valueOf(problem);
+        failedAfterMillis = Math.max(lastMillis, newestMillis);
         long waitMillis = Math.min(RETRY_MILLIS, settings.everyMillis());
         notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         log.error("no backup: {}. The next try is in {} s", problem, waitMillis / 1000);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoublePredicate;
 import java.util.stream.Stream;
+import synod.feature.FiringAlert;
 import synod.feature.console.MetricSamples.Series;
 import synod.server.state.NearLimit;
 
@@ -17,15 +18,6 @@ import synod.server.state.NearLimit;
  * alerts about missing servers. For one thread.
  */
 public final class Alerts {
-    /**
-     * A rule whose condition applies.
-     *
-     * @param name the name of the rule
-     * @param text the observation, as a sentence
-     * @param advice the next step, as a sentence
-     */
-    public record Alert(String name, boolean isCritical, String text, String advice) {}
-
     private static final String ELECTIONS = "synod_leader_changes_total";
     private static final String FSYNCS = "synod_journal_fsync_seconds_bucket";
     private static final String REQUESTS = "synod_request_seconds_bucket";
@@ -55,24 +47,24 @@ public final class Alerts {
     private final MetricHistory disks = new MetricHistory(10, 360, FREE_BYTES);
 
     /** The beginning of each condition that must last, in monotonic nanoseconds. */
-    private Map<Alert, Long> pending = Map.of();
+    private Map<FiringAlert, Long> pending = Map.of();
 
     /** Takes the next samples, and returns the alerts. */
-    public List<Alert> check(long nanos, long wallMillis, MetricSamples now) {
+    public List<FiringAlert> check(long nanos, long wallMillis, MetricSamples now) {
         counters.add(nanos, now);
         if (now.series(FREE_BYTES).findAny().isPresent()) {
             disks.add(nanos, now);
         }
-        List<Alert> all = new ArrayList<>();
+        List<FiringAlert> all = new ArrayList<>();
         ofEnsemble(now, all);
         ofData(now, wallMillis, all);
         ofLimits(now, all);
         ofLinks(now, all);
-        List<Alert> lasting = new ArrayList<>();
+        List<FiringAlert> lasting = new ArrayList<>();
         ofSpeed(now, lasting);
         ofResources(now, lasting);
-        Map<Alert, Long> next = new HashMap<>();
-        for (Alert alert : lasting) {
+        Map<FiringAlert, Long> next = new HashMap<>();
+        for (FiringAlert alert : lasting) {
             long since = pending.getOrDefault(alert, nanos);
             next.put(alert, since);
             if (nanos - since >= LASTING_NANOS) {
@@ -83,7 +75,7 @@ public final class Alerts {
         return List.copyOf(all);
     }
 
-    private void ofEnsemble(MetricSamples now, List<Alert> all) {
+    private void ofEnsemble(MetricSamples now, List<FiringAlert> all) {
         // Each server counts the leader that it finds at its start.
         double elections =
                 now.value(ELECTIONS) - Math.max(1, counters.before(new Series(ELECTIONS, Map.of()), ELECTION_MINUTES));
@@ -127,17 +119,17 @@ public final class Alerts {
         }
     }
 
-    private static void ofData(MetricSamples now, long wallMillis, List<Alert> all) {
+    private static void ofData(MetricSamples now, long wallMillis, List<FiringAlert> all) {
         if (now.value("digest_mismatches_count") > 0) {
             all.add(
-                    new Alert(
+                    new FiringAlert(
                             "DigestMismatch",
                             true,
                             "The data of this server differs from that of another server.",
                             "Do not delete any data: this server may be right. Keep the logs of all servers, and report a bug."));
         }
         if (now.value("synod_diverged_peers") > 0) {
-            all.add(new Alert(
+            all.add(new FiringAlert(
                     "Diverged",
                     true,
                     "The history of this server has diverged from that of another server.",
@@ -151,7 +143,7 @@ public final class Alerts {
         }
         String moreSpace = "Free space, or move the data to a larger disk.";
         if (now.values("synod_disk_state", "state", "reserve|full").sum() > 0) {
-            all.add(new Alert("WritesRefused", true, "The disk is almost full.", moreSpace));
+            all.add(new FiringAlert("WritesRefused", true, "The disk is almost full.", moreSpace));
         } else if (now.values("synod_disk_state", "state", "low").sum() > 0) {
             all.add(warning("DiskFilling", "The disk is filling.", moreSpace));
         }
@@ -171,22 +163,22 @@ public final class Alerts {
         }
     }
 
-    private static void ofLimits(MetricSamples now, List<Alert> all) {
+    private static void ofLimits(MetricSamples now, List<FiringAlert> all) {
         Map<String, Double> ports = new TreeMap<>();
         now.series("synod_port_connections_used_ratio")
                 .forEach(series -> ports.put(series.label("port"), now.value(series)));
         for (NearLimit limit : NearLimit.of(now.figures(), ports)) {
             String ofData = limit.isReached() ? "DataFull" : "DataNearLimit";
             String name = limit.use().equals("data") ? ofData : "ClientsNearLimit";
-            all.add(new Alert(name, limit.isReached(), limit.text(), limit.advice()));
+            all.add(new FiringAlert(name, limit.isReached(), limit.text(), limit.advice()));
         }
     }
 
-    private static void ofLinks(MetricSamples now, List<Alert> all) {
+    private static void ofLinks(MetricSamples now, List<FiringAlert> all) {
         String status = "Run synod mirror status.";
         labels(now, "synod_mirror_failed", "mirror", failed -> failed == 1)
-                .forEach(mirror ->
-                        all.add(new Alert("MirrorFailed", true, "The mirror " + mirror + " has stopped.", status)));
+                .forEach(mirror -> all.add(
+                        new FiringAlert("MirrorFailed", true, "The mirror " + mirror + " has stopped.", status)));
         labels(now, "synod_mirror_lag_seconds", "mirror", seconds -> seconds > 60)
                 .forEach(mirror -> all.add(
                         warning("MirrorBehind", "The mirror " + mirror + " is more than a minute behind.", status)));
@@ -200,7 +192,7 @@ public final class Alerts {
             double days = now.value(series) / DAY_SECONDS;
             String end = days < 0 ? "has expired." : "expires within " + (days < 3 ? 3 : 14) + " days.";
             if (days < 14) {
-                all.add(new Alert(
+                all.add(new FiringAlert(
                         days < 3 ? "CertificateEndsSoon" : "CertificateEnds",
                         days < 3,
                         "The " + series.label("store") + " certificate " + end,
@@ -209,13 +201,13 @@ public final class Alerts {
         });
     }
 
-    private void ofSpeed(MetricSamples now, List<Alert> all) {
+    private void ofSpeed(MetricSamples now, List<FiringAlert> all) {
         String faster = "Move the journal to a faster disk, or stop other programs that use the disk.";
         if (isSlowerThan(now, FSYNCS, "0.5")) {
             all.add(warning("DiskSlow", "Writing the journal takes more than 0.5 s.", faster));
         }
         if (isSlowerThan(now, FSYNCS, "1.0")) {
-            all.add(new Alert("DiskVerySlow", true, "Writing the journal takes more than 1 s.", faster));
+            all.add(new FiringAlert("DiskVerySlow", true, "Writing the journal takes more than 1 s.", faster));
         }
         if (isSlowerThan(now, REQUESTS, "0.5")) {
             all.add(warning(
@@ -233,7 +225,7 @@ public final class Alerts {
                         warning("LimitReached", "This server refuses clients at the limit " + limit + ".", advice)));
     }
 
-    private void ofResources(MetricSamples now, List<Alert> all) {
+    private void ofResources(MetricSamples now, List<FiringAlert> all) {
         now.series(FREE_BYTES).forEach(series -> {
             double free = now.value(series);
             double size = now.value(new Series("synod_disk_size_bytes", series.labels()));
@@ -285,7 +277,7 @@ public final class Alerts {
                 .map(series -> series.label(label));
     }
 
-    private static Alert warning(String name, String text, String advice) {
-        return new Alert(name, false, text, advice);
+    private static FiringAlert warning(String name, String text, String advice) {
+        return new FiringAlert(name, false, text, advice);
     }
 }

@@ -43,7 +43,6 @@ final class ServerPicture {
     private final Outage outage;
     private final Consumer<MetricsSink> metrics;
     private final Alerts rules = new Alerts();
-    private volatile List<Alerts.Alert> alerts = List.of();
 
     private final String release = Release.current().version();
 
@@ -98,7 +97,7 @@ final class ServerPicture {
         try {
             MetricSamples samples = new MetricSamples();
             metrics.accept(samples);
-            alerts = rules.check(System.nanoTime(), System.currentTimeMillis(), samples);
+            overview.setAlerts(rules.check(System.nanoTime(), System.currentTimeMillis(), samples));
         } catch (RuntimeException e) {
             // An exception would end the regular task, and the console would keep old alerts.
             log.error("cannot check the alert rules", e);
@@ -223,7 +222,8 @@ final class ServerPicture {
                     .filter(line -> !state.linked().contains(line.id()))
                     .forEach(line -> all.add(silent(line.id(), false)));
         }
-        alerts.forEach(alert -> all.add(item(alert.name(), alert.isCritical(), alert.text(), alert.advice())));
+        overview.alerts()
+                .forEach(alert -> all.add(item(alert.name(), alert.isCritical(), alert.text(), alert.advice())));
         if (state.admission() != null && state.admission().step().number() > 0) {
             all.add(item(
                     null,

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.tls.StoreFile;
 import synod.client.tls.TlsConfigurationException;
 import synod.replica.members.list.ServerLine;
+import synod.server.security.ClientCertificate;
 import synod.server.security.OwnKeys;
 import synod.server.security.TlsSettings;
 
@@ -30,16 +31,24 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
     private static final Duration NOTICE = Duration.ofDays(30);
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
+    private static final String ANY_USAGE = "2.5.29.37.0";
 
     /** The side of a connection that shows a certificate. Each has its own key store, and its own trust store at the other side. */
     enum Role {
-        ACCEPTING("chain", "trusted"),
-        DIALLING("dialling_chain", "dialling_trusted");
+        ACCEPTING("chain", "trusted", "serverAuth", "1.3.6.1.5.5.7.3.1"),
+        DIALLING("dialling_chain", "dialling_trusted", "clientAuth", "1.3.6.1.5.5.7.3.2");
 
         final String chainFact;
         final String trustedFact;
 
-        Role(String chainFact, String trustedFact) {
+        /** The extended key usage that this side needs, and its object identifier. */
+        final String usage;
+
+        final String usageId;
+
+        Role(String chainFact, String trustedFact, String usage, String usageId) {
+            this.usage = usage;
+            this.usageId = usageId;
             this.chainFact = chainFact;
             this.trustedFact = trustedFact;
         }
@@ -82,6 +91,9 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
                         chain.add((X509Certificate) certificate);
                     }
                     checkChain(keys, key, chain);
+                    if (role == Role.ACCEPTING || showsCertificateWhenDialling(settings, own)) {
+                        checkUsage(keys, role, chain.get(0));
+                    }
                     if (own != null && trust != null) {
                         if (role == Role.ACCEPTING) {
                             checkHost(settings, own, chain);
@@ -128,6 +140,34 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
                         "Get a new certificate.",
                         newStore(keys)));
             }
+        }
+    }
+
+    /** A member also dials the admin ports of the others, to relay requests. */
+    private boolean showsCertificateWhenDialling(TlsSettings settings, @Nullable ServerLine own) {
+        boolean relays = settings.equals(setup.serverTls())
+                && setup.own() != null
+                && setup.text("admin.needClientAuth").equals("true");
+        return relays || (own != null && settings.clientCertificate() != ClientCertificate.NONE);
+    }
+
+    /** A certificate without these extensions may be used for anything. */
+    private void checkUsage(StoreFile keys, Role role, X509Certificate certificate) throws GeneralSecurityException {
+        List<String> extended = certificate.getExtendedKeyUsage();
+        boolean[] basic = certificate.getKeyUsage();
+        String name = "The certificate in " + keys.location();
+        if (extended != null && !extended.contains(role.usageId) && !extended.contains(ANY_USAGE)) {
+            findings.add(FindingKind.WRONG_KEY_USAGE.of(
+                    name + " lacks the extended key usage " + role.usage + ", which this server needs to "
+                            + (role == Role.ACCEPTING ? "accept connections." : "connect to the other servers."),
+                    "Get a certificate with extendedKeyUsage=serverAuth,clientAuth.",
+                    newStore(keys)));
+        }
+        if (basic != null && !basic[0]) {
+            findings.add(FindingKind.WRONG_KEY_USAGE.of(
+                    name + " lacks the key usage digitalSignature.",
+                    "Get a certificate with keyUsage=digitalSignature.",
+                    newStore(keys)));
         }
     }
 

@@ -16,6 +16,7 @@ public enum CheckArea {
     ACCESS,
     TLS,
     TOOLS,
+    ALERTS,
     KUBERNETES;
 
     /** Returns the name in texts and in JSON. */

@@ -18,13 +18,33 @@ public record DoctorReport(List<CheckArea> checked, List<DoctorFinding> findings
 
     public DoctorReport {
         checked = checked.stream().distinct().sorted().toList();
+        boolean failsHandshakes = findings.stream().map(DoctorFinding::kind).anyMatch(DoctorReport::failsHandshakes);
         findings = findings.stream()
+                .map(finding -> failsHandshakes ? afterCertificates(finding) : finding)
                 .distinct()
                 .sorted(Comparator.comparing(
                                 (DoctorFinding finding) -> !finding.kind().isError())
                         .thenComparing(finding -> finding.kind().harm())
                         .thenComparing(DoctorFinding::kind))
                 .toList();
+    }
+
+    private static boolean failsHandshakes(FindingKind kind) {
+        return kind.area() == CheckArea.TLS && kind != FindingKind.CERTIFICATE_ENDS_SOON;
+    }
+
+    /** A server cannot tell a voter that it refuses from one that is down, so its own advice would be to start them. */
+    private static DoctorFinding afterCertificates(DoctorFinding finding) {
+        boolean missesVoters = (finding.kind() == FindingKind.NO_QUORUM || finding.kind() == FindingKind.NOT_SERVING)
+                && finding.advice().startsWith("Start ");
+        return missesVoters
+                ? new DoctorFinding(
+                        finding.kind(),
+                        finding.server(),
+                        finding.problem(),
+                        "Fix the certificates in this report first: the voters may be running, and refusing each other.",
+                        finding.fix())
+                : finding;
     }
 
     /** Returns a report with the content of both. */

@@ -228,10 +228,10 @@ final class DoctorRoute implements OpenFeature {
         DoctorReport availability = AvailabilityChecks.of(outage.apply(state), state, node.self());
         List<DoctorFinding> symptoms =
                 overview.symptoms(caller).stream().map(DoctorRoute::finding).toList();
-        Map<String, Object> fields = new LinkedHashMap<>(latest.report()
-                .plus(availability)
-                .plus(new DoctorReport(List.of(), symptoms))
-                .fields());
+        DoctorReport report = latest.report().plus(availability).plus(new DoctorReport(List.of(), symptoms));
+        Map<String, Object> fields = new LinkedHashMap<>(
+                AlertChecks.complete(report, overview.alerts(), overview.valueOf(Overview.Fact.BACKUP_FAILURE))
+                        .fields());
         fields.put("facts", facts);
         return AdminAnswer.of(fields);
     }

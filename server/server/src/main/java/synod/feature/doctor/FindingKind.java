@@ -56,6 +56,7 @@ public enum FindingKind {
             false,
             "A copy may have acknowledged writes that the ensemble lacks. At the limit, the server cannot repair itself."),
     NO_BACKUP(CheckArea.FOLDERS, false, "A job that copies ZooKeeper's files misses all writes since the migration."),
+    BACKUP_FAILS(CheckArea.FOLDERS, false, "Writes since the last good backup cannot be restored."),
     BORROWED_FILES(CheckArea.FOLDERS, false, "Removing or purging that package deletes them, including the data."),
     PRIVATE_TMP(CheckArea.FOLDERS, true, "The server does not start in synod.service, which has a /tmp of its own."),
     SHARED_SLOW_DISK(
@@ -138,9 +139,12 @@ public enum FindingKind {
     CERTIFICATE_ENDS_SOON(CheckArea.TLS, false, "Every handshake fails after that day."),
     HOST_NOT_IN_CERTIFICATE(
             CheckArea.TLS, true, "The other servers compare the certificate with the server.N entry, and refuse it."),
+    WRONG_KEY_USAGE(CheckArea.TLS, true, "The other side refuses the certificate in every such handshake."),
     CERTIFICATE_NOT_TRUSTED(CheckArea.TLS, false, "A server with this trust store refuses the connection."),
     REFUSED_WORD(
             CheckArea.TOOLS, false, "A probe, an exporter or Solr asks for it, and gets no answer that it can use."),
+    CRITICAL_ALERT(CheckArea.ALERTS, true, "docs/operate/alerts.md has the runbook of this alert."),
+    ALERT(CheckArea.ALERTS, false, "docs/operate/alerts.md has the runbook of this alert."),
     UNREADY_PODS_HIDDEN(
             CheckArea.KUBERNETES,
             true,
@@ -195,6 +199,7 @@ public enum FindingKind {
                     NETWORK_FOLDER,
                     DOUBTFUL_FSYNC,
                     BORROWED_FILES,
+                    BACKUP_FAILS,
                     NO_BACKUP -> Harm.DATA_AT_RISK;
             case KEY_WITHOUT_EFFECT, ZAB_LIMIT, DOUBTFUL_SETTING, EVEN_VOTERS -> Harm.UNTIDY;
             default -> Harm.OTHER;

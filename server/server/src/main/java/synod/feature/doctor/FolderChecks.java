@@ -45,6 +45,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                                     "Continue with this data. \"synod migrate --help\" has all steps.",
                                     Fix.set("synod.protocol", "zab")));
         }
+        checkBackups();
         checkBorrowed();
         new LeftoverChecks(setup, findings).run();
         if (storage.problem() != null) {
@@ -85,6 +86,28 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                 .reduce((earlier, later) -> later)
                 .map(line -> line.substring(start.length()))
                 .orElse("");
+    }
+
+    /** Only the leader takes backups, so a follower would notice this only after a failover. */
+    private void checkBackups() {
+        String key = "synod.backup.dir";
+        if (setup.text(key).isEmpty()) {
+            return;
+        }
+        Path path = Path.of(setup.text(key)).toAbsolutePath();
+        try {
+            if (!machine.folder(path).isWritable()) {
+                String user = machine.user();
+                findings.add(FindingKind.BACKUP_FAILS.of(
+                        "The user " + user + " cannot write to " + path + " (" + key + ").",
+                        "If the server runs as another user, run this check as that user instead.",
+                        Fix.run("sudo install -d -o " + ShellWord.of(user) + " " + ShellWord.of(path))));
+            }
+        } catch (IOException e) {
+            findings.add(FindingKind.BACKUP_FAILS.of(
+                    key + " " + path + " cannot be examined: " + e.getMessage() + ".",
+                    "Check that its volume is mounted."));
+        }
     }
 
     /** Names what a server would lose with Debian's package of ZooKeeper. During a move, that is still intended. */

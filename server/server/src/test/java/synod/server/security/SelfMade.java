@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
@@ -43,6 +44,11 @@ public record SelfMade(PrivateKey key, X509Certificate certificate) {
 
     /** Creates a certificate that ends after {@code validity}, and also has these host names or URIs. */
     public static SelfMade of(String name, Duration validity, String... hosts) {
+        return of(name, validity, List.of(), hosts);
+    }
+
+    /** Creates a certificate with further extensions. */
+    public static SelfMade of(String name, Duration validity, List<Extension> extensions, String... hosts) {
         GeneralName[] names = new GeneralName[hosts.length + 1];
         names[0] = new GeneralName(GeneralName.iPAddress, "127.0.0.1");
         for (int i = 0; i < hosts.length; i++) {
@@ -63,6 +69,9 @@ public record SelfMade(PrivateKey key, X509Certificate certificate) {
                     subject,
                     pair.getPublic());
             builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+            for (Extension extension : extensions) {
+                builder.addExtension(extension);
+            }
             return new SelfMade(
                     pair.getPrivate(),
                     new JcaX509CertificateConverter()
@@ -134,8 +143,8 @@ public record SelfMade(PrivateKey key, X509Certificate certificate) {
                         StoreType.PKCS12,
                         Password.of("ssl.trustStore.password", SECRET)),
                 asked,
-                java.util.List.of("TLSv1.3", "TLSv1.2"),
-                java.util.List.of(),
+                List.of("TLSv1.3", "TLSv1.2"),
+                List.of(),
                 true,
                 false,
                 false,
