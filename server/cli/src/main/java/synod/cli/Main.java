@@ -19,6 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.client.UsageException;
 import synod.cli.output.OutputException;
 import synod.cli.output.StandardOutput;
 import synod.cli.output.TerminalStream;
@@ -48,9 +49,10 @@ import synod.server.state.Release;
             "  synod lab                            draw protocol runs",
             "  synod tx demo --crash list           transactions with a killed process",
             "",
-            "Environment: SYNOD_SERVER is the default connect string, SYNOD_AUTH_FILE names",
-            "your credentials file, SYNOD_OPTS adds JVM options, and JAVA_HOME selects the",
-            "Java installation."
+            "Environment: SYNOD_SERVER, SYNOD_ADMIN, SYNOD_AUTH_FILE, SYNOD_TLS_TRUST,",
+            "SYNOD_TLS_KEY, SYNOD_REPLY_TIMEOUT and so on are the defaults of the connection",
+            "options with these names. SYNOD_OPTS adds JVM options, and JAVA_HOME selects",
+            "the Java installation."
         })
 public final class Main implements Runnable {
     private static final List<String> VERSION = List.of("-V", "--version");
@@ -145,7 +147,7 @@ public final class Main implements Runnable {
     }
 
     /** Runs the parsed command. For a script, help in place of the job of {@code synod lock} must not look like success. */
-    private static int executeParsed(ParseResult parsed) {
+    private static int executeParsed(List<Verb> verbs, ParseResult parsed) {
         ParseResult verb = parsed.subcommand();
         if (verb != null
                 && verb.commandSpec().name().equals("lock")
@@ -154,6 +156,12 @@ public final class Main implements Runnable {
             PrintWriter err = parsed.commandSpec().commandLine().getErr();
             err.println("synod: no command was run, because -h, --help, -V and --version do not go with the name of a"
                     + " lock. Write synod lock NAME -- COMMAND ARGUMENTS, or synod lock --help");
+            return CommandLine.ExitCode.USAGE;
+        }
+        String refusal =
+                verb == null || isClient(find(verbs, verb.commandSpec().name())) ? null : ChrootRule.refusal(verb);
+        if (refusal != null) {
+            parsed.commandSpec().commandLine().getErr().println("synod: " + refusal);
             return CommandLine.ExitCode.USAGE;
         }
         return new CommandLine.RunLast().execute(parsed);
@@ -202,7 +210,7 @@ public final class Main implements Runnable {
                 err.println("synod: " + failure.getMessage());
                 return CommandLine.ExitCode.SOFTWARE;
             }
-            if (failure instanceof UserErrorException) {
+            if (failure instanceof UserErrorException || failure instanceof UsageException) {
                 err.println("synod: " + failure.getMessage());
                 return CommandLine.ExitCode.USAGE;
             }
@@ -224,7 +232,7 @@ public final class Main implements Runnable {
                             .build());
         }
         shareVersion(line);
-        line.setExecutionStrategy(Main::executeParsed);
+        line.setExecutionStrategy(parsed -> executeParsed(verbs, parsed));
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(verbs));
         return line;

@@ -21,7 +21,10 @@ public record Verb(
         @Nullable Function<VerbContext, Object> inShell) {
     /** The sections of {@code synod --help}, in their order. */
     public enum Group {
-        SERVERS("Servers"),
+        RUN("Run servers"),
+        DIAGNOSE("Diagnose"),
+        RECOVER("Back up and recover"),
+        CHANGE("Change the ensemble"),
         ZNODES("Znodes and sessions (also in synod shell)"),
         LOCKS("Locks"),
         PROTOCOLS("Protocols and measurements"),

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,32 @@ final class CommandHabitsTest {
                     .startsWith("synod: cannot write the output: ")
                     .hasLineCount(1);
         }
+    }
+
+    @Test
+    void environmentSuppliesTheConnectionOptions() throws Exception {
+        String nowhere = "127.0.0.1:" + Ports.free();
+        String login = Files.writeString(folder.resolve("super"), "digest:super:test\n")
+                .toString();
+        Map<String, String> admin = Map.of("SYNOD_ADMIN", "127.0.0.1:" + server.adminPort(), "SYNOD_AUTH_FILE", login);
+        assertThat(errors(nowhere, admin, "sessions")).isEmpty();
+        assertThat(errors(address, admin, "sessions", "--server", nowhere)).contains("cannot find the admin port");
+        assertThat(errors(address, Map.of("SYNOD_TLS_KEY", "key.txt"), "ls")).contains("SYNOD_TLS_KEY: unknown type");
+        assertThat(errors(address, Map.of("SYNOD_TLS_KEY", "key.txt", "SYNOD_TLS", "false"), "ls"))
+                .isEmpty();
+        assertThat(errors(address, Map.of("SYNOD_TLS", "ture"), "sessions"))
+                .isEqualTo("synod: SYNOD_TLS must be true or false, not ture\n");
+        try (ServerSocket silent = Ports.listen()) {
+            assertThat(errors("127.0.0.1:" + silent.getLocalPort(), Map.of("SYNOD_REPLY_TIMEOUT", "70ms"), "sessions"))
+                    .contains("no reply within 70 ms");
+        }
+    }
+
+    private String errors(String servers, Map<String, String> environment, String... words) throws Exception {
+        ProcessBuilder builder = command(servers, words).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().putAll(environment);
+        builder.start().waitFor();
+        return Files.readString(folder.resolve("err"));
     }
 
     @Test

@@ -113,7 +113,7 @@ final class MainTest {
         run("--help");
         List<String> listed = out.toString()
                 .lines()
-                .dropWhile(line -> !line.equals("Servers:"))
+                .dropWhile(line -> !line.equals("Run servers:"))
                 .takeWhile(line -> !line.equals("Examples:"))
                 .filter(line -> line.matches("  [a-z]+ .*"))
                 .map(line -> line.strip().split(" ", 2)[0])
@@ -122,6 +122,14 @@ final class MainTest {
                 new ArrayList<>(Main.line(Verbs.ALL).getSubcommands().keySet());
         assertThat(present.remove("ladder")).isTrue();
         assertThat(listed).containsExactlyInAnyOrderElementsOf(present);
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "\nDiagnose:",
+                        "\n  doctor ",
+                        "\nBack up and recover:",
+                        "\n  seed ",
+                        "\nChange the ensemble:",
+                        "\n  member ");
     }
 
     @ParameterizedTest

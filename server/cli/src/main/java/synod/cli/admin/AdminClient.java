@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -31,7 +32,11 @@ import synod.server.state.HealthPages;
 public final class AdminClient {
     static final String DEFAULT_ADDRESS = "127.0.0.1:8080";
 
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final int DEFAULT_TIMEOUT_MILLIS = 5_000;
+
+    /** The next step after a timeout. */
+    public static final String AFTER_TIMEOUT =
+            "The server may be busy, frozen or cut off. To wait longer, use --reply-timeout";
 
     /** The server writes a new snapshot before it answers. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(30);
@@ -45,6 +50,7 @@ public final class AdminClient {
     private final String scheme;
     private final String address;
     private final @Nullable String authorization;
+    private final Duration replyTimeout;
 
     /** The header {@code Synod-Login}, or null. */
     private @Nullable String secondLogin;
@@ -56,8 +62,10 @@ public final class AdminClient {
      * @param scheme the start of the URL, unless the address has its own
      * @param address host and port of the server's HTTP port
      * @param authorization the header {@code Authorization}, or null
+     * @param replyTimeout the wait for an ordinary reply, and the shortest wait for a slow one
      */
-    AdminClient(HttpClient http, String scheme, String address, @Nullable String authorization) {
+    AdminClient(HttpClient http, String scheme, String address, @Nullable String authorization, Duration replyTimeout) {
+        this.replyTimeout = replyTimeout;
         this.http = http;
         this.scheme = address.contains("://") ? "" : scheme;
         this.address = address;
@@ -73,13 +81,14 @@ public final class AdminClient {
     AdminClient as(@Nullable String token, @Nullable String digest) {
         String first = token == null ? authorization : token;
         boolean hasToken = first != null && first.regionMatches(true, 0, "bearer ", 0, "bearer ".length());
-        AdminClient other = new AdminClient(http, scheme, address, hasToken || digest == null ? first : digest);
+        AdminClient other =
+                new AdminClient(http, scheme, address, hasToken || digest == null ? first : digest, replyTimeout);
         other.secondLogin = hasToken ? digest : null;
         return other;
     }
 
     AdminClient withoutLogin() {
-        return new AdminClient(http, scheme, address, null);
+        return new AdminClient(http, scheme, address, null, replyTimeout);
     }
 
     /**
@@ -96,7 +105,7 @@ public final class AdminClient {
         }
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         uri("").resolve("/api/v1/" + route + encoded(znode) + query(arguments)))
-                .timeout(SNAPSHOT_TIMEOUT)
+                .timeout(atLeast(SNAPSHOT_TIMEOUT))
                 .method(method, HttpRequest.BodyPublishers.noBody());
         if (secondLogin != null) {
             request.header("Synod-Login", secondLogin);
@@ -108,12 +117,26 @@ public final class AdminClient {
         return answer.has("code") ? answer : new JsonPart(fields(response, route));
     }
 
+    /** Returns the wait for a request that is known to take this long. */
+    public Duration atLeast(Duration wait) {
+        return wait.compareTo(replyTimeout) < 0 ? replyTimeout : wait;
+    }
+
+    /** Returns the wait for an ordinary reply. */
+    public Duration replyTimeout() {
+        return replyTimeout;
+    }
+
     /** A frozen member accepts connections, so a slow request would wait for minutes. Any answer will do, even a refusal. */
     private void requireAwake(String member) throws InterruptedException {
         try {
-            get(uri("").resolve("/api/v1/settings?member=" + member), TIMEOUT);
+            get(uri("").resolve("/api/v1/settings?member=" + member), replyTimeout);
         } catch (AdminException e) {
-            throw new AdminException(e.exitCode(), "no answer from server " + member + " through " + address, e);
+            throw new AdminException(
+                    e.exitCode(),
+                    "no answer from server " + member + " through " + address
+                            + (e.isTimeout() ? " (timed out). " + AFTER_TIMEOUT : ""),
+                    e);
         }
     }
 
@@ -128,7 +151,7 @@ public final class AdminClient {
 
     /** Runs a command with arguments, see {@link #run(String)}. */
     public JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
-        return run(command, arguments, TIMEOUT);
+        return run(command, arguments, replyTimeout);
     }
 
     /** Runs a command that may take longer, see {@link #run(String)}. */
@@ -140,7 +163,7 @@ public final class AdminClient {
 
     /** Returns the fields of a route below {@code /api/v1}. Several threads may call it. Fails as {@link #run(String)} does. */
     public JsonPart api(String route, Map<String, String> arguments) throws InterruptedException {
-        return new JsonPart(fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), TIMEOUT), route));
+        return new JsonPart(fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), replyTimeout), route));
     }
 
     /** Returns {@code /api/v1/now}, and warns if the server's data may be stale: unlike the client port, this one answers without a quorum. */
@@ -175,12 +198,12 @@ public final class AdminClient {
 
     /** Returns the fields of a JSON page outside the commands. Fails as {@link #run(String)} does. */
     public Map<String, @Nullable Object> page(String path) throws InterruptedException {
-        return fields(get(uri("").resolve(path), PAGE_TIMEOUT), path);
+        return fields(get(uri("").resolve(path), atLeast(PAGE_TIMEOUT)), path);
     }
 
     /** Returns the failure of {@code /health/ready}, or null. Unlike {@link #page}, it gives up on a frozen server within seconds. */
     public HealthPages.@Nullable Problem readiness() throws InterruptedException {
-        HttpResponse<String> response = get(uri("").resolve("/health/ready"), TIMEOUT);
+        HttpResponse<String> response = get(uri("").resolve("/health/ready"), replyTimeout);
         if (response.statusCode() != 503 || !response.body().startsWith("{\"status\"")) {
             fields(response, "/health/ready");
             return null;
@@ -195,7 +218,7 @@ public final class AdminClient {
 
     /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */
     public String metrics() throws InterruptedException {
-        HttpResponse<String> response = get(uri("").resolve("/metrics"), TIMEOUT);
+        HttpResponse<String> response = get(uri("").resolve("/metrics"), replyTimeout);
         if (response.statusCode() != 200) {
             String reason = response.statusCode() == 401 ? reason(401) : "status " + response.statusCode();
             throw new AdminException(AdminException.FAILED, "no metrics from " + address + ": " + reason);
@@ -211,21 +234,27 @@ public final class AdminClient {
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
+        HttpRequest built = request.build();
         try {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return http.send(built, HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
-            throw failure("no answer", e);
+            throw failure("no answer", built, e);
         }
     }
 
-    private AdminException failure(String what, IOException cause) {
+    private AdminException failure(String what, HttpRequest request, IOException cause) {
         boolean isSecure = (scheme + address).startsWith("https://");
         String advice;
-        if (Tls.isTlsFailure(cause)) {
+        if (cause instanceof HttpTimeoutException) {
+            Duration waited = cause instanceof HttpConnectTimeoutException
+                    ? replyTimeout
+                    : request.timeout().orElse(replyTimeout);
+            advice = "timed out after " + HumanText.duration(waited.toMillis()) + "). " + AFTER_TIMEOUT;
+        } else if (Tls.isTlsFailure(cause)) {
             advice = Tls.reason(cause)
                     + "). Check that the port uses TLS, that --tls-trust has the issuer of its certificate,"
                     + " and that the certificate names this host. With admin.needClientAuth, add --tls-key";
-        } else if (cause instanceof ConnectException || cause instanceof HttpTimeoutException) {
+        } else if (cause instanceof ConnectException) {
             advice = cause + "). If the server runs, name its admin.serverPort with --admin HOST:PORT";
         } else {
             advice = cause + "). Check that this is the admin.serverPort of a running server. "
@@ -242,7 +271,7 @@ public final class AdminClient {
      * @return the file
      */
     public Path download(Path target) throws InterruptedException, TransferException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri("snapshot")).timeout(SNAPSHOT_TIMEOUT);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri("snapshot")).timeout(atLeast(SNAPSHOT_TIMEOUT));
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
@@ -263,7 +292,7 @@ public final class AdminClient {
                 return file;
             }
         } catch (IOException e) {
-            throw failure("no backup", e);
+            throw failure("no backup", request.build(), e);
         }
     }
 

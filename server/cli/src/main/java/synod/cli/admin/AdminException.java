@@ -1,5 +1,8 @@
 package synod.cli.admin;
 
+import java.net.SocketTimeoutException;
+import java.net.http.HttpTimeoutException;
+
 /** An error of a command that uses the HTTP port. The message is for the user. */
 public final class AdminException extends RuntimeException {
     public static final int FAILED = 1;
@@ -22,5 +25,10 @@ public final class AdminException extends RuntimeException {
 
     public int exitCode() {
         return exitCode;
+    }
+
+    /** Returns true if the command has given up on a server that may only be slow. */
+    public boolean isTimeout() {
+        return getCause() instanceof HttpTimeoutException || getCause() instanceof SocketTimeoutException;
     }
 }

@@ -3,9 +3,11 @@ package synod.cli.admin;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.client.ServerOption;
 import synod.cli.client.ServerPorts;
 import synod.cli.client.TlsOptions;
 import synod.client.FourLetterCommand;
@@ -16,9 +18,12 @@ import synod.server.config.AdminSettings;
  * Finds the admin port of a server from its client port. The result is always on the named machine, and the reply of a server can
  * add TLS but never remove it.
  */
-record AdminFinder(TlsOptions tls) {
+record AdminFinder(TlsOptions tls, int timeoutMillis) {
     private static final int USUAL_CLIENT_PORT = 2181;
-    private static final int TIMEOUT_MILLIS = ConnectionOptions.REPLY_TIMEOUT_MILLIS;
+
+    AdminFinder(TlsOptions tls) {
+        this(tls, new ServerOption().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
+    }
 
     /**
      * Returns the admin port of the first server that has one, as HOST:PORT or https://HOST:PORT.
@@ -28,15 +33,24 @@ record AdminFinder(TlsOptions tls) {
      */
     String first(List<Servers.Address> servers, boolean isDefault) {
         List<String> reasons = new ArrayList<>();
+        IOException timeout = null;
         for (Servers.Address server : servers) {
             try {
                 return of(server);
             } catch (IOException e) {
                 reasons.add(server + ": " + e.getMessage());
+                timeout = e.getCause() instanceof SocketTimeoutException late ? late : timeout;
             }
         }
         if (isDefault) {
             return AdminClient.DEFAULT_ADDRESS;
+        }
+        if (timeout != null) {
+            throw new AdminException(
+                    AdminException.NOT_CONNECTED,
+                    "timed out while looking for the admin port (" + String.join("; ", reasons) + "). "
+                            + AdminClient.AFTER_TIMEOUT,
+                    timeout);
         }
         throw new AdminException(
                 AdminException.NOT_CONNECTED,
@@ -45,7 +59,7 @@ record AdminFinder(TlsOptions tls) {
     }
 
     private String of(Servers.Address server) throws IOException {
-        ServerPorts ports = ServerPorts.ask(server, tls, TIMEOUT_MILLIS);
+        ServerPorts ports = ServerPorts.ask(server, tls, timeoutMillis);
         if (ports == null) {
             return usual(server);
         }
@@ -77,7 +91,7 @@ record AdminFinder(TlsOptions tls) {
                     + " maxClientCnxns, or it is no Synod server of this release");
         }
         // A port that needs TLS also closes the connection, and then no login may follow without TLS.
-        FourLetterCommand.send(server, tls.transport(), "srvr", TIMEOUT_MILLIS);
+        FourLetterCommand.send(server, tls.transport(), "srvr", timeoutMillis);
         return new Servers.Address(server.host(), AdminSettings.DEFAULT_PORT).toString();
     }
 

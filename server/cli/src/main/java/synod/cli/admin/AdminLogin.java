@@ -5,6 +5,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ public final class AdminLogin {
     private @Nullable String authorization;
 
     private @Nullable HttpClient http;
+
+    /** The least default of {@code --reply-timeout}. */
+    private int patientMillis;
 
     /** Returns a client for a verb that has the options of a session, and so cannot have these too. */
     public static AdminClient clientBeside(ConnectionOptions session, @Nullable String address) {
@@ -79,13 +83,15 @@ public final class AdminLogin {
 
     /** Returns a client as {@link #client(ConnectionOptions, String)} does, for the server with this client port. */
     public static AdminClient clientAt(ConnectionOptions options, Servers.Address server) throws IOException {
-        return client(options, new AdminFinder(options.tls()).first(List.of(server), false));
+        return client(
+                options,
+                new AdminFinder(options.tls(), options.ensemble().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS))
+                        .first(List.of(server), false));
     }
 
     /** Returns a client without a login, for a server that another server has named. A forged name must not get a secret. */
     public AdminClient strangerAt(Servers.Address server) {
-        return client(checked(() -> new AdminFinder(tls).first(List.of(server), false)))
-                .withoutLogin();
+        return client(checked(() -> finder().first(List.of(server), false))).withoutLogin();
     }
 
     /** Returns a client without a login, for an admin port that another server has named. */
@@ -114,28 +120,43 @@ public final class AdminLogin {
         return ensemble.text() + (authFile == null ? login : " --auth-file " + authFile) + tls.text();
     }
 
-    /** Returns a client for the first server of {@code --server} that names its HTTP port. */
+    /** Raises the default of {@code --reply-timeout}. Call it before the first client is made. */
+    void waitAtLeast(Duration wait) {
+        patientMillis = Math.toIntExact(wait.toMillis());
+    }
+
+    private int replyMillis(int defaultMillis) {
+        return checked(() -> ensemble.replyMillis(Math.max(patientMillis, defaultMillis)));
+    }
+
+    private AdminFinder finder() {
+        return new AdminFinder(tls, replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
+    }
+
+    /** Returns a client for the first port of {@code SYNOD_ADMIN}, or else the first server of {@code --server} that names its HTTP port. */
     AdminClient anyClient() {
-        return client(
-                checked(() -> new AdminFinder(tls).first(ensemble.servers().all(), !ensemble.isNamed())));
+        List<String> ports = ensemble.defaultAdminPorts();
+        if (!ports.isEmpty()) {
+            return client(ports.get(0));
+        }
+        return client(checked(() -> finder().first(ensemble.servers().all(), !ensemble.isNamed())));
     }
 
     /**
      * Returns a source of clients for each server, by the address that the user knows. A source throws {@link AdminException} if it
      * cannot find the port.
      *
-     * @param addresses the HTTP ports; empty to find those of {@code --server}
+     * @param given the HTTP ports; empty for those of {@code SYNOD_ADMIN}, or else of {@code --server}
      */
-    public Map<String, Supplier<AdminClient>> clients(List<String> addresses) {
+    public Map<String, Supplier<AdminClient>> clients(List<String> given) {
+        List<String> addresses = given.isEmpty() ? ensemble.defaultAdminPorts() : given;
         Map<String, Supplier<AdminClient>> all = new LinkedHashMap<>();
         addresses.forEach(address -> all.put(address, () -> client(address)));
         if (addresses.isEmpty()) {
             List<Servers.Address> servers = checked(ensemble::servers).all();
             boolean isDefault = !ensemble.isNamed() && servers.size() == 1;
             for (Servers.Address server : servers) {
-                all.put(
-                        server.toString(),
-                        () -> client(checked(() -> new AdminFinder(tls).first(List.of(server), isDefault))));
+                all.put(server.toString(), () -> client(checked(() -> finder().first(List.of(server), isDefault))));
             }
         }
         return all;
@@ -143,7 +164,8 @@ public final class AdminLogin {
 
     /** Returns a client for the HTTP port with this address. The TLS options imply {@code https://}. */
     AdminClient client(String address) {
-        if (tls.isUsed() && address.contains("://") && !address.startsWith("https://")) {
+        Duration timeout = Duration.ofMillis(replyMillis(AdminClient.DEFAULT_TIMEOUT_MILLIS));
+        if (checked(tls::isUsed) && address.contains("://") && !address.startsWith("https://")) {
             throw new AdminException(AdminException.USAGE, "the TLS options contradict the address " + address);
         }
         HttpClient shared = http;
@@ -151,7 +173,7 @@ public final class AdminLogin {
             String usual = ConnectionOptions.defaultAuthFile();
             Path file = authFile == null && usual != null ? Path.of(usual) : authFile;
             authorization = file == null ? null : authorization(file);
-            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(AdminClient.TIMEOUT);
+            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(timeout);
             shared = (tls.isUsed() ? builder.sslContext(checked(tls::forHttp)) : builder).build();
             http = shared;
         }
@@ -161,7 +183,7 @@ public final class AdminLogin {
                 : LocalEnsemble.withAdmin(address)
                         .map(own -> "bearer " + own.token())
                         .orElse(authorization);
-        return new AdminClient(shared, tls.isUsed() ? "https://" : "http://", address, login);
+        return new AdminClient(shared, tls.isUsed() ? "https://" : "http://", address, login, timeout);
     }
 
     private static <T> T checked(Supplier<T> options) {

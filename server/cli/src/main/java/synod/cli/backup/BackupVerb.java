@@ -10,6 +10,7 @@ import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
@@ -19,6 +20,8 @@ import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
+import synod.kernel.Json;
+import synod.server.api.JsonObject;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZnodeScan;
 import synod.service.zookeeper.commands.ZooKeeperState;
@@ -106,7 +109,8 @@ public final class BackupVerb {
     @Command(name = "verify", mixinStandardHelpOptions = true, description = "Verifies the integrity of backups.")
     int verify(
             @Parameters(paramLabel = "FILE", arity = "1..*", description = "Backup files or directories.")
-                    List<Path> files)
+                    List<Path> files,
+            @Option(names = "--json", description = "Prints one JSON object per file.") boolean isJson)
             throws InterruptedException {
         int code = 0;
         List<Path> all = new ArrayList<>();
@@ -117,9 +121,35 @@ public final class BackupVerb {
             }));
         }
         for (Path file : all) {
-            code = Math.max(code, run(out -> out.println(file + ": good, " + summary(file, load(file)))));
+            code = Math.max(
+                    code,
+                    isJson
+                            ? verifyAsJson(file)
+                            : run(out -> out.println(file + ": good, " + summary(file, load(file)))));
         }
         return code;
+    }
+
+    /** A damaged file has its object too, so that a script sees the result for each file. */
+    private int verifyAsJson(Path file) {
+        ZnodeScan.Totals totals = null;
+        String error = null;
+        try {
+            totals = load(file);
+        } catch (TransferException e) {
+            error = e.getMessage();
+        }
+        BackupName name = BackupName.parse(String.valueOf(file.getFileName()));
+        JsonObject json = JsonObject.of("file", file.toString())
+                .with("good", totals != null)
+                .with("error", error)
+                .with("znodes", totals == null ? null : Long.valueOf(totals.znodes()))
+                .with("sessions", totals == null ? null : Long.valueOf(totals.sessions()))
+                .with("zxid", totals == null ? null : JsonObject.hex(totals.zxid()))
+                .with("ensemble", name == null ? null : String.format("%016x", name.ensemble()))
+                .with("timeMillis", name == null ? null : Long.valueOf(name.timeMillis()));
+        spec.commandLine().getOut().println(Json.compact(json.get()));
+        return totals == null ? AdminException.FAILED : 0;
     }
 
     @Command(
@@ -131,23 +161,40 @@ public final class BackupVerb {
                 "Commands that are given the directory use the newest backup. For a file with a",
                 "custom name, TIME and ZXID come from its most recently modified znode."
             })
-    int list(@Parameters(paramLabel = "DIR", description = "Backup directory.") Path folder)
+    int list(
+            @Parameters(paramLabel = "DIR", description = "Backup directory.") Path folder,
+            @Option(names = "--json", description = "Prints one JSON object per backup.") boolean isJson)
             throws InterruptedException {
         return run(out -> {
             if (!Files.isDirectory(folder)) {
                 throw new AdminException(AdminException.USAGE, "there is no directory " + folder);
             }
-            out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
+            if (!isJson) {
+                out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
+            }
             BackupFiles.Damage damage = reason -> spec.commandLine().getErr().println("synod: " + reason.getMessage());
             for (BackupFiles.Entry entry : BackupFiles.list(folder, damage)) {
-                out.printf(
-                        "%s  %-16s  0x%-12x %10d  %s%n",
-                        Instant.ofEpochSecond(entry.timeMillis() / 1_000),
-                        entry.ensemble() == null ? "-" : String.format("%016x", entry.ensemble()),
-                        entry.zxid(),
-                        entry.path().toFile().length(),
-                        entry.path().getFileName());
+                out.println(isJson ? json(entry) : row(entry));
             }
         });
+    }
+
+    private static String row(BackupFiles.Entry entry) {
+        return String.format(
+                "%s  %-16s  0x%-12x %10d  %s",
+                Instant.ofEpochSecond(entry.timeMillis() / 1_000),
+                entry.ensemble() == null ? "-" : String.format("%016x", entry.ensemble()),
+                entry.zxid(),
+                entry.path().toFile().length(),
+                entry.path().getFileName());
+    }
+
+    private static String json(BackupFiles.Entry entry) {
+        return Json.compact(JsonObject.of("file", entry.path().toString())
+                .with("bytes", entry.path().toFile().length())
+                .with("zxid", JsonObject.hex(entry.zxid()))
+                .with("ensemble", entry.ensemble() == null ? null : String.format("%016x", entry.ensemble()))
+                .with("timeMillis", entry.timeMillis())
+                .get());
     }
 }

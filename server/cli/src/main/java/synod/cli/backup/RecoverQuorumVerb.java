@@ -1,6 +1,7 @@
 package synod.cli.backup;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ final class RecoverQuorumVerb implements Callable<Integer> {
     private static final String ROUTE = "recovery";
     private static final int POLL_MILLIS = 500;
 
+    /** There is no other server to try, and clients that reconnect in a loop keep this one busy. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+
     private static final String CONSEQUENCES = """
             Every session expires, with its ephemeral znodes. Clients need no restart.
             Zxids and fencing tokens jump ahead, but sequence numbers and versions can repeat.
@@ -71,7 +75,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         try {
-            AdminClient client = server.client();
+            AdminClient client = server.patientClient(REPLY_TIMEOUT);
             JsonPart preview = client.api(ROUTE, Map.of());
             print(preview, out);
             String code = consent.code();

@@ -18,7 +18,7 @@ import synod.server.security.SaslConfigurationException;
 
 /** Options for the connection: servers, timeout, credentials and TLS. */
 public final class ConnectionOptions {
-    /** Maximum wait for a reply to a four-letter command. */
+    /** Default wait for a reply to a four-letter command. */
     public static final int REPLY_TIMEOUT_MILLIS = 3_000;
 
     private static final int SESSION_MILLIS = 10_000;
@@ -30,7 +30,8 @@ public final class ConnectionOptions {
             names = "--timeout",
             paramLabel = Durations.LABEL,
             converter = Durations.IntMillis.class,
-            description = "Session and connect timeout (10s). For status and session ID: reply timeout (3s)."
+            description = "Session and connect timeout. Default: --reply-timeout, SYNOD_TIMEOUT, or 10s. For status and"
+                    + " session ID, it also stands for --reply-timeout."
                     + Durations.BARE_MILLIS)
     private @Nullable Integer timeoutMillis;
 
@@ -118,8 +119,7 @@ public final class ConnectionOptions {
 
     /** Returns the file of {@code SYNOD_AUTH_FILE}, or null. */
     public static @Nullable String defaultAuthFile() {
-        String file = System.getenv("SYNOD_AUTH_FILE");
-        return file == null || file.isBlank() ? null : file;
+        return OptionDefaults.text("SYNOD_AUTH_FILE");
     }
 
     /** Returns true for a token. Only the admin port gets it, so that one file can have the logins for all ports. */
@@ -181,7 +181,14 @@ public final class ConnectionOptions {
 
     /** Returns the maximum wait for a reply to a four-letter command. */
     public int replyTimeoutMillis() {
-        return millis(REPLY_TIMEOUT_MILLIS);
+        Integer given = ensemble.givenReplyMillis();
+        return given == null ? millis(ensemble.replyMillis(REPLY_TIMEOUT_MILLIS)) : given;
+    }
+
+    /** A session gives up on a silent server within its timeout, so that follows the reply timeout unless it is set. */
+    private int sessionMillis() {
+        Integer usual = ensemble.givenReplyMillis() == null ? OptionDefaults.millis("SYNOD_TIMEOUT") : null;
+        return millis(usual == null ? ensemble.replyMillis(SESSION_MILLIS) : usual);
     }
 
     /** Opens a session with any server of the ensemble. */
@@ -191,7 +198,7 @@ public final class ConnectionOptions {
 
     /** Opens a session with other servers than those of the option. */
     public Client connect(Servers others, Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(others, transport(), millis(SESSION_MILLIS), credentials(logins()), listener);
+        return Client.connect(others, transport(), sessionMillis(), credentials(logins()), listener);
     }
 
     /** Opens a session that stays with one server. */

@@ -20,29 +20,32 @@ import synod.client.tls.StoreFile;
 import synod.client.tls.StoreType;
 import synod.client.tls.TlsConfigurationException;
 
-/** Options for TLS. */
+/** Options for TLS. Each has its default in a variable, unless {@code SYNOD_TLS} is false. */
 public final class TlsOptions {
     private static final String PASSWORD = "--tls-password-file";
 
-    @Option(names = "--tls", description = "Uses TLS. The other TLS options imply this one.")
+    @Option(names = "--tls", description = "Uses TLS. The other TLS options imply this one. Default: SYNOD_TLS.")
     private boolean isEnabled;
 
     @Option(
             names = "--tls-trust",
             paramLabel = "FILE",
-            description = "Trust store (PEM, PKCS12 or JKS). Default: the JVM's.")
+            description = "Trust store (PEM, PKCS12 or JKS). Default: SYNOD_TLS_TRUST, or the JVM's.")
     private @Nullable Path trust;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "Key store with your client certificate, for mutual TLS.")
+            description = "Key store with your client certificate, for mutual TLS. Default: SYNOD_TLS_KEY.")
     private @Nullable Path key;
 
-    @Option(names = PASSWORD, paramLabel = "FILE", description = "File with the key store and trust store password.")
+    @Option(
+            names = PASSWORD,
+            paramLabel = "FILE",
+            description = "File with the key store and trust store password. Default: SYNOD_TLS_PASSWORD_FILE.")
     private @Nullable Path passwordFile;
 
-    @Option(names = "--tls-any-host", description = "Disables hostname verification.")
+    @Option(names = "--tls-any-host", description = "Disables hostname verification. Default: SYNOD_TLS_ANY_HOST.")
     private boolean isAnyHost;
 
     /** Returns the transport to the servers: TLS or plain TCP. */
@@ -50,15 +53,16 @@ public final class TlsOptions {
         if (!isUsed()) {
             return Transport.PLAIN;
         }
+        boolean checksHost = !acceptsAnyHost();
         SSLSocketFactory factory;
         try {
-            factory = ClientTls.socketFactory(store("--tls-key", key), store("--tls-trust", trust));
+            factory = ClientTls.socketFactory(keyStore(), trustStore());
         } catch (TlsConfigurationException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         return (connected, server) -> {
             SSLSocket socket = (SSLSocket) factory.createSocket(connected, server.host(), server.port(), true);
-            if (!isAnyHost) {
+            if (checksHost) {
                 SSLParameters parameters = socket.getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
                 socket.setSSLParameters(parameters);
@@ -70,14 +74,14 @@ public final class TlsOptions {
 
     /** Returns the context for an HTTP client, which checks the host name unless the options disable that. */
     public SSLContext forHttp() {
-        StoreFile keys = store("--tls-key", key);
-        StoreFile trusted = store("--tls-trust", trust);
+        StoreFile keys = keyStore();
+        StoreFile trusted = trustStore();
         try {
             TrustManager checks = (trusted == null ? trustOfJava() : ClientTls.trust(trusted)).getTrustManagers()[0];
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     keys == null ? null : ClientTls.keys(keys).getKeyManagers(),
-                    new TrustManager[] {isAnyHost ? new AnyHostTrust((X509TrustManager) checks) : checks},
+                    new TrustManager[] {acceptsAnyHost() ? new AnyHostTrust((X509TrustManager) checks) : checks},
                     null);
             return context;
         } catch (GeneralSecurityException | TlsConfigurationException e) {
@@ -100,16 +104,39 @@ public final class TlsOptions {
                 + (isAnyHost ? " --tls-any-host" : "");
     }
 
-    /** Returns true if any of the options is given. */
+    /** Returns true if any of the options is given, or set in the environment. */
     public boolean isUsed() {
-        return isEnabled || trust != null || key != null || passwordFile != null || isAnyHost;
+        return isEnabled
+                || OptionDefaults.flag("SYNOD_TLS", false)
+                || file(trust, "SYNOD_TLS_TRUST") != null
+                || file(key, "SYNOD_TLS_KEY") != null
+                || file(passwordFile, "SYNOD_TLS_PASSWORD_FILE") != null
+                || acceptsAnyHost();
+    }
+
+    private static boolean readsEnvironment() {
+        return OptionDefaults.flag("SYNOD_TLS", true);
+    }
+
+    private static @Nullable Path file(@Nullable Path given, String variable) {
+        return given == null && readsEnvironment() ? OptionDefaults.file(variable) : given;
+    }
+
+    private boolean acceptsAnyHost() {
+        return isAnyHost || (readsEnvironment() && OptionDefaults.flag("SYNOD_TLS_ANY_HOST", false));
+    }
+
+    private @Nullable StoreFile keyStore() {
+        return store(key == null ? "SYNOD_TLS_KEY" : "--tls-key", file(key, "SYNOD_TLS_KEY"));
+    }
+
+    private @Nullable StoreFile trustStore() {
+        return store(trust == null ? "SYNOD_TLS_TRUST" : "--tls-trust", file(trust, "SYNOD_TLS_TRUST"));
     }
 
     /** Returns the settings of a client of the lock service; null for no TLS. */
     public LockClientSettings.@Nullable Tls forLocks() {
-        return isUsed()
-                ? new LockClientSettings.Tls(store("--tls-key", key), store("--tls-trust", trust), isAnyHost)
-                : null;
+        return isUsed() ? new LockClientSettings.Tls(keyStore(), trustStore(), acceptsAnyHost()) : null;
     }
 
     private @Nullable StoreFile store(String option, @Nullable Path file) {
@@ -121,7 +148,7 @@ public final class TlsOptions {
             throw new UsageException(
                     option + ": unknown type of " + file + "; the name must end with .pem, .p12, .pfx, .jks or .bcfks");
         }
-        Path secret = passwordFile;
+        Path secret = file(passwordFile, "SYNOD_TLS_PASSWORD_FILE");
         return new StoreFile(
                 option,
                 "the file name extension",

@@ -19,6 +19,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.Durations;
+import synod.cli.client.OptionDefaults;
 import synod.cli.client.ServerOption;
 import synod.cli.client.ServerPorts;
 import synod.cli.client.TlsOptions;
@@ -30,6 +31,8 @@ import synod.client.lock.LockClientSettings;
 final class LockServers {
     /** The distance from the client port to the lock port, if the server does not name that port. */
     private static final int DISTANCE = 100;
+
+    private static final int CONNECT_MILLIS = 15_000;
 
     /** The part of the command that fits into the label of a session. */
     private static final int LABEL_CHARS = 56;
@@ -61,9 +64,10 @@ final class LockServers {
             names = "--connect-timeout",
             paramLabel = Durations.LABEL,
             converter = Durations.Seconds.class,
-            defaultValue = "15s",
-            description = "Timeout for finding the lock service's master (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
-    private double connectSeconds = 15;
+            description =
+                    "Timeout for finding the lock service's master. Default: --reply-timeout, SYNOD_CONNECT_TIMEOUT, or 15s."
+                            + Durations.BARE_SECONDS)
+    private @Nullable Double connectSeconds;
 
     @Option(
             names = "--auth",
@@ -96,13 +100,22 @@ final class LockServers {
     }
 
     Duration connectTimeout() {
-        return Duration.ofNanos((long) (connectSeconds * 1e9));
+        if (connectSeconds != null) {
+            return Duration.ofNanos((long) (connectSeconds * 1e9));
+        }
+        Integer usual = ensemble.givenReplyMillis() == null ? OptionDefaults.millis("SYNOD_CONNECT_TIMEOUT") : null;
+        return Duration.ofMillis(usual == null ? ensemble.replyMillis(CONNECT_MILLIS) : usual);
+    }
+
+    /** Returns the chroot of the connect string; empty for none. */
+    String chroot() {
+        return ensemble.chroot();
     }
 
     /** Returns the settings of a client whose label names this process. */
     LockClientSettings settings(String command, @Nullable String cell, long pid) {
         silence();
-        if (connectSeconds < 0 || Double.isNaN(connectSeconds)) {
+        if (connectSeconds != null && !(connectSeconds >= 0)) {
             throw new IllegalArgumentException("--connect-timeout must not be negative");
         }
         LockClientSettings settings = LockClientSettings.of(servers(cell))
@@ -125,7 +138,10 @@ final class LockServers {
      * @throws AdminException if it is unknown
      */
     AdminClient admin(@Nullable String address) {
-        if (address == null && namedLocks() != null && !ensemble.isNamed()) {
+        if (address == null
+                && namedLocks() != null
+                && !ensemble.isNamed()
+                && ensemble.defaultAdminPorts().isEmpty()) {
             throw new AdminException(
                     AdminException.USAGE, "lock ports do not name the admin port: add --server or --admin");
         }
@@ -166,16 +182,28 @@ final class LockServers {
         if (named != null) {
             return named;
         }
-        return cell == null || ensemble.isGiven() ? beside(ensemble.servers()) : "dns:" + cell;
+        if (cell != null && !ensemble.isGiven()) {
+            return "dns:" + cell;
+        }
+        String refusal = ensemble.chrootRefusal("the lock service");
+        if (refusal != null) {
+            throw new IllegalArgumentException(refusal);
+        }
+        return beside(ensemble.servers());
     }
 
     /** Returns the lock ports of servers with these client ports. It asks all at once, so that a dead one delays it only once. */
     String beside(Servers clientPorts) {
         // Report a wrong store from this thread.
         tls.transport();
+        int millis = (int) Math.max(
+                1,
+                Math.min(
+                        ensemble.replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS),
+                        connectTimeout().toMillis()));
         List<CompletableFuture<Integer>> ports = clientPorts.all().stream()
                 .map(server -> CompletableFuture.supplyAsync(
-                        () -> lockPort(server), task -> new Thread(task, "synod-ports").start()))
+                        () -> lockPort(server, millis), task -> new Thread(task, "synod-ports").start()))
                 .toList();
         List<String> found = new ArrayList<>();
         for (int i = 0; i < ports.size(); i++) {
@@ -190,9 +218,8 @@ final class LockServers {
         return String.join(",", found);
     }
 
-    private int lockPort(Servers.Address server) {
+    private int lockPort(Servers.Address server, int millis) {
         int usual = server.port() + DISTANCE;
-        int millis = (int) Math.max(1, Math.min(ConnectionOptions.REPLY_TIMEOUT_MILLIS, connectSeconds * 1_000));
         try {
             ServerPorts ports = ServerPorts.ask(server, tls, millis);
             return ports == null || ports.clientPort() != server.port() ? usual : ports.lockPort();

@@ -11,6 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminException;
+import synod.cli.client.ChrootPaths;
 import synod.cli.client.UsageException;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockList;
@@ -37,7 +38,8 @@ import synod.tree.Paths;
             "Lists lock service locks, and the lock and election recipes of Curator, kazoo,",
             "ZooKeeper and Hadoop. Recipes need a token, and --json and --graph omit them",
             "unless you add --recipes. The command also reports deadlocks. To release a",
-            "stuck client's locks, see synod expire.",
+            "stuck client's locks, see synod expire. With a chroot, it lists only the",
+            "recipes below it, because the lock service has none.",
             "",
             "Exit codes: 0 success, 1 authentication failed, 2 invalid command line, 3 no",
             "answer from the lock service.",
@@ -71,7 +73,7 @@ public final class LocksVerb implements Callable<Integer> {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description = "Admin port of any server, for recipes. Default: discovered from --server.")
+            description = "Admin port of any server, for recipes. Default: SYNOD_ADMIN, or discovered from --server.")
     private @Nullable String admin;
 
     // Picocli sets it before call().
@@ -89,6 +91,9 @@ public final class LocksVerb implements Callable<Integer> {
                 out.print(WaitForGraph.of(serviceLocks()).dot());
             } else if (isJson) {
                 LockText.json(serviceLocks()).forEach(out::println);
+            } else if (!servers.chroot().isEmpty()) {
+                printRecipes("/", out);
+                warn("the locks of the lock service are not shown, because they are outside the chroot");
             } else {
                 printAll(out);
             }
@@ -125,7 +130,8 @@ public final class LocksVerb implements Callable<Integer> {
     }
 
     private RecipeLocks recipes(String root) throws InterruptedException {
-        RecipeLocks found = RecipeLocks.below(servers.admin(admin), root, this::warn);
+        RecipeLocks found =
+                RecipeLocks.below(servers.admin(admin), new ChrootPaths(servers.chroot()), root, this::warn);
         if (!found.isComplete()) {
             warn("znodes have more than " + RecipeLocks.MAX_RECIPES + " locks: name a subtree with --recipes");
         }

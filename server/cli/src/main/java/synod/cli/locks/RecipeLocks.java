@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
+import synod.cli.client.ChrootPaths;
 import synod.cli.output.HumanText;
 import synod.cli.output.Table;
 import synod.kernel.Json;
@@ -25,18 +26,21 @@ record RecipeLocks(List<JsonPart> recipes, Map<String, String> addresses, boolea
     static final int MAX_RECIPES = 10_000;
 
     /** Asks a server, which scans its ephemerals in slices. Up to 0.3.0, it ignores the order and walks the subtree. */
-    static RecipeLocks below(AdminClient client, String root, Consumer<String> warnings) throws InterruptedException {
+    static RecipeLocks below(AdminClient client, ChrootPaths paths, String root, Consumer<String> warnings)
+            throws InterruptedException {
         JsonPart now = client.stateForReading(warnings);
         Map<String, JsonPart> byPath = new HashMap<>();
         Map<String, String> arguments = new HashMap<>(Map.of("op", "recipes", "order", "session", "limit", "100"));
         JsonPart page;
         do {
-            page = client.slowApi("GET", "tree", root, arguments);
+            page = client.slowApi("GET", "tree", paths.toServer(root), arguments);
             if (page.has("code")) {
                 throw new AdminException(AdminException.FAILED, "the server refused: " + page.shown("error"));
             }
             // The children of one lock can be on two pages.
-            page.at("recipes").list().forEach(recipe -> byPath.put(recipe.shown("path"), recipe));
+            page.at("recipes").list().stream()
+                    .filter(recipe -> paths.contains(recipe.shown("path")))
+                    .forEach(recipe -> byPath.put(recipe.shown("path"), relative(recipe, paths)));
             arguments.put("after", page.shown("next"));
         } while (page.has("next") && byPath.size() < MAX_RECIPES);
         List<String> sessions = byPath.values().stream()
@@ -50,6 +54,13 @@ record RecipeLocks(List<JsonPart> recipes, Map<String, String> addresses, boolea
                         .toList(),
                 ClientAddresses.of(client, now, sessions, warnings),
                 !page.has("next"));
+    }
+
+    private static JsonPart relative(JsonPart recipe, ChrootPaths paths) {
+        Map<String, @Nullable Object> fields = with(recipe, "path", paths.toUser(recipe.shown("path")));
+        String queue = recipe.textOrNull("queuePath");
+        fields.put("queuePath", queue == null || !paths.contains(queue) ? null : paths.toUser(queue));
+        return new JsonPart(fields);
     }
 
     /** Returns a table with one line for each holder and each waiting client. */

@@ -76,7 +76,8 @@ public final class UpgradeVerb {
                             names = "--admin",
                             split = ",",
                             paramLabel = "HOST:PORT",
-                            description = "Admin ports of all servers. Default: discovered from --server.")
+                            description =
+                                    "Admin ports of all servers. Default: SYNOD_ADMIN, or discovered from --server.")
                     @Nullable
                     List<String> addresses,
             @Mixin AdminLogin login)

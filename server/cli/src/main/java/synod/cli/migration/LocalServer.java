@@ -1,10 +1,13 @@
 package synod.cli.migration;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.Map;
+import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.client.ServerOption;
 import synod.cli.output.JsonText;
 import synod.client.Servers;
 import synod.client.Transport;
@@ -16,19 +19,23 @@ import synod.server.data.DataFolder;
  * The way to an ensemble without admin ports and tokens. All servers report at their client ports, and the one on this machine
  * takes commands through its data folder.
  */
-record LocalServer(Path dataDirectory, Servers servers, Transport transport) {
+record LocalServer(Path dataDirectory, Servers servers, Transport transport, ServerOption options) {
     private static final int ANSWER_SECONDS = 10;
 
     SwitchOptions.Report ask(String address) throws InterruptedException {
         JsonPart report;
         try {
             report = OptionsAccess.report(
-                    Servers.parse(address).all().get(0), transport, ConnectionOptions.REPLY_TIMEOUT_MILLIS);
+                    Servers.parse(address).all().get(0),
+                    transport,
+                    options.replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
         } catch (IOException e) {
             throw new AdminException(
                     AdminException.NOT_CONNECTED,
-                    address + ": " + e.getMessage()
-                            + ". All servers must run Synod. A port with TLS needs the TLS options");
+                    address + ": " + e.getMessage() + ". "
+                            + (e.getCause() instanceof SocketTimeoutException
+                                    ? AdminClient.AFTER_TIMEOUT
+                                    : "All servers must run Synod. A port with TLS needs the TLS options"));
         }
         if (!report.flag("is_moving") || !report.is("id", ownId())) {
             return new SwitchOptions.Report(address, null, report, false);
@@ -59,7 +66,7 @@ record LocalServer(Path dataDirectory, Servers servers, Transport transport) {
                             command,
                             arguments.getOrDefault("to", ""),
                             arguments.getOrDefault("drop", ""),
-                            ANSWER_SECONDS);
+                            Math.max(ANSWER_SECONDS, options.replyMillis(0) / 1_000));
         } catch (IOException e) {
             throw new AdminException(
                     AdminException.FAILED,

@@ -27,7 +27,7 @@ final class SwitchOptions {
             names = "--admin",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Admin ports of all servers. Default: discovered from --server.")
+            description = "Admin ports of all servers. Default: SYNOD_ADMIN, or discovered from --server.")
     private List<String> addresses = new ArrayList<>();
 
     @Option(
@@ -124,7 +124,7 @@ final class SwitchOptions {
             throw new AdminException(AdminException.USAGE, "--admin contradicts --data-dir and --state-dir");
         }
         if (dataDirectory != null) {
-            return new LocalServer(dataDirectory, login.ensemble().servers(), login.transport());
+            return new LocalServer(dataDirectory, login.ensemble().servers(), login.transport(), login.ensemble());
         }
         TakeoverFolder folder = TakeoverFolder.of(stateDirectory);
         TakeoverRecord record = isNamed || (addresses.isEmpty() && !login.hasLogin()) ? folder.read() : null;
@@ -136,7 +136,8 @@ final class SwitchOptions {
                 : new LocalServer(
                         record.dataDirectory(),
                         login.ensemble().isNamed() ? login.ensemble().servers() : record.servers(),
-                        login.transport());
+                        login.transport(),
+                        login.ensemble());
     }
 
     List<String> addresses() throws IOException {

@@ -40,7 +40,7 @@ final class MirrorClient {
 
     /** Runs a command. The server answers or gives up before the timeout. */
     JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
-        return client.run(command, arguments, TIMEOUT);
+        return client.run(command, arguments, client.atLeast(TIMEOUT));
     }
 
     JsonPart status() throws InterruptedException {

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
+import synod.cli.client.ChrootPaths;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.kernel.JsonPart;
@@ -56,7 +57,7 @@ record ContainerWarnings(VerbContext context) {
             AdminClient admin = AdminLogin.client(context.options(), null);
             for (; asked < paths.size(); asked++) {
                 String path = paths.get(asked);
-                JsonPart znode = admin.znode(context.servers().chroot() + path);
+                JsonPart znode = admin.znode(new ChrootPaths(context.servers().chroot()).toServer(path));
                 if (znode.is("kind", "container")) {
                     context.warn(HumanText.inline(path) + " is a container now, so " + EFFECT + CURE);
                 }

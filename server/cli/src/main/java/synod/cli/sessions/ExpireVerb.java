@@ -15,6 +15,7 @@ import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.cli.admin.Consent;
+import synod.cli.client.ChrootPaths;
 import synod.cli.output.HumanText;
 import synod.kernel.JsonPart;
 
@@ -28,6 +29,7 @@ import synod.kernel.JsonPart;
             "The client is disconnected immediately. The command then waits out the session",
             "timeout or lease, because the client may rely on its ephemeral znodes and locks",
             "until then. It needs an admin token. Find the session id with synod locks.",
+            "With a chroot, all ephemeral znodes of the session must be below it.",
             "",
             "Exit codes: 0 the session has ended, 1 refused, or it has not ended yet,",
             "2 invalid command line, 3 no answer from the server.",
@@ -88,7 +90,7 @@ public final class ExpireVerb implements Callable<Integer> {
         if (session.has("refusal")) {
             throw failure(session.shown("refusal"));
         }
-        preview(session, isOfLocks, out);
+        preview(session, isOfLocks, pathsInChroot(session, isOfLocks), out);
         if (!consent.ask(out)) {
             return;
         }
@@ -102,11 +104,25 @@ public final class ExpireVerb implements Callable<Integer> {
         out.println("Session " + id + " has ended.");
     }
 
-    private void preview(JsonPart session, boolean isOfLocks, PrintWriter out) {
+    /** A session does not tell its chroot. Only its ephemeral znodes can show that it belongs to the user's application. */
+    private List<String> pathsInChroot(JsonPart session, boolean isOfLocks) {
+        ChrootPaths chroot = new ChrootPaths(server.ensemble().chroot());
+        List<String> paths = session.at("paths").texts();
+        boolean isInside = !isOfLocks
+                && !paths.isEmpty()
+                && paths.size() == session.number("numPaths")
+                && paths.stream().allMatch(chroot::contains);
+        String refusal = server.ensemble().chrootRefusal("ending it");
+        if (refusal != null && !isInside) {
+            throw failure("session " + id + " may belong to another application, so " + refusal);
+        }
+        return paths.stream().map(chroot::toUser).toList();
+    }
+
+    private void preview(JsonPart session, boolean isOfLocks, List<String> paths, PrintWriter out) {
         String label = session.has("label") ? " (" + HumanText.inline(session.shown("label")) + ")" : "";
         out.println("Session " + id + label + " ends after its " + (isOfLocks ? "lease" : "timeout") + " of "
                 + HumanText.duration(session.number("timeoutMillis")) + ".");
-        List<String> paths = session.at("paths").texts();
         long count = session.number("numPaths");
         if (session.has("numPaths")) {
             out.println((isOfLocks ? "Locks that it holds or wants: " : "Ephemeral znodes that are then deleted: ")

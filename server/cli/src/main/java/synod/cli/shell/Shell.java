@@ -191,7 +191,7 @@ final class Shell implements VerbContext, Client.Listener {
 
     @Override
     public int replyTimeoutMillis() {
-        return ConnectionOptions.REPLY_TIMEOUT_MILLIS;
+        return options.ensemble().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS);
     }
 
     @Override

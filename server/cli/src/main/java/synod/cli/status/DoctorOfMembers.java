@@ -1,8 +1,6 @@
 package synod.cli.status;
 
 import java.net.ConnectException;
-import java.net.http.HttpTimeoutException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,8 +26,6 @@ import synod.server.state.HealthPages.Problem;
 
 /** Fetches the findings of the named servers, and then of all other members. A server that cannot be checked is a finding too. */
 final class DoctorOfMembers {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     /** @param query makes {@code client} relay the request to another member; empty for its own findings */
     private record Source(String name, AdminClient client, String query) {
         DoctorAnswer ask() throws InterruptedException {
@@ -83,15 +79,15 @@ final class DoctorOfMembers {
             throw e;
         }
         findings.add(
-                isSilence(e)
+                isRefused(e)
                         ? FindingKind.NO_ANSWER.of(
                                 "There is no HTTP answer from " + name + ".",
                                 "Start the server, or pass its admin.serverPort, which is not the client port.")
                         : FindingKind.NO_ANSWER.of(name + ": " + e.getMessage() + ".", ""));
     }
 
-    private static boolean isSilence(AdminException e) {
-        return e.getCause() instanceof ConnectException || e.getCause() instanceof HttpTimeoutException;
+    private static boolean isRefused(AdminException e) {
+        return e.getCause() instanceof ConnectException;
     }
 
     /** @param id the server that must answer; null for any */
@@ -129,7 +125,7 @@ final class DoctorOfMembers {
         }
         Members members;
         try {
-            members = Members.of(first, TIMEOUT);
+            members = Members.of(first, first.replyTimeout());
         } catch (AdminException e) {
             findings.add(FindingKind.NOT_CHECKED.of("The other members are unknown: " + e.getMessage() + ".", ""));
             return;
@@ -152,7 +148,7 @@ final class DoctorOfMembers {
                             id);
                 }
             } catch (AdminException e) {
-                reasons.add(0, isSilence(e) ? "its admin port does not answer" : String.valueOf(e.getMessage()));
+                reasons.add(0, isRefused(e) ? "its admin port does not answer" : String.valueOf(e.getMessage()));
                 findings.add(FindingKind.NOT_CHECKED.of(
                         "Server " + id + " was not checked: " + String.join("; ", reasons) + ".",
                         "If it is running, name it with --server, or run synod doctor on its machine."));

@@ -217,7 +217,9 @@ public final class DoctorVerb implements Callable<Integer> {
             }
             String host = port.host().isEmpty() || ServerLine.isEverywhere(port.host()) ? "localhost" : port.host();
             ServerStatus status = ServerStatus.ask(
-                    new Servers.Address(host, port.port()), login.transport(), ConnectionOptions.REPLY_TIMEOUT_MILLIS);
+                    new Servers.Address(host, port.port()),
+                    login.transport(),
+                    login.ensemble().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
             if (status.outage() != null || status.remark().isEmpty()) {
                 return AvailabilityChecks.of(status.outage());
             }

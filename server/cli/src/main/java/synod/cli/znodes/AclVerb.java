@@ -25,12 +25,14 @@ import synod.tree.Stat;
         footer = {
             "",
             "Permissions are c(reate) and d(elete) for children, r(ead), w(rite) and",
-            "a(dmin), or the word all. ACLs are not inherited by children.",
+            "a(dmin), or the word all. ACLs are not inherited by children: --recursive",
+            "sets those of all existing descendants, one by one, like setAcl -R.",
             "",
             "Examples:",
             "  acl /app",
             "  acl /app auth::all world:anyone:r          all for me, read for others",
             "  acl /app ip:10.0.0.0/8:rw digest:bob:qu9X...=:all",
+            "  acl --recursive /app auth::all             the whole subtree, only for me",
             "  acl --version 0 /app world:anyone:r"
         })
 public final class AclVerb implements Callable<Integer> {
@@ -51,6 +53,11 @@ public final class AclVerb implements Callable<Integer> {
             description = "Expected ACL version (aversion); fails on a mismatch.")
     private int version = -1;
 
+    @Option(
+            names = {"-r", "-R", "--recursive"},
+            description = "Also replaces the ACLs of all descendants. For /, it skips /zookeeper and /synod.")
+    private boolean isRecursive;
+
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
@@ -61,6 +68,9 @@ public final class AclVerb implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         String znode = context.path(path);
+        if (isRecursive && (entries.isEmpty() || version >= 0)) {
+            throw new UsageException("--recursive needs a new ACL, and cannot be combined with --version");
+        }
         return entries.isEmpty() ? show(znode) : replace(znode, ZnodeOptions.parse(entries));
     }
 
@@ -84,17 +94,26 @@ public final class AclVerb implements Callable<Integer> {
 
     private int replace(String znode, List<AccessRule> acl) throws InterruptedException {
         ZnodeOptions.warnOfPasswords(context, acl);
+        long descendants = isRecursive ? new DescendantAcls(context, znode, acl).replace() : 0;
         Stat stat = context.client().call(Call.setAcl(znode, acl, version));
         // For the root, this is the usual way to protect it.
-        if (!znode.equals("/") && acl.stream().noneMatch(rule -> (rule.permissions() & Acl.ADMIN) != 0)) {
+        if ((isRecursive || !znode.equals("/"))
+                && acl.stream().noneMatch(rule -> (rule.permissions() & Acl.ADMIN) != 0)) {
             context.warn("no entry has the permission admin, so only the super user can change this ACL again");
         }
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("stat", JsonText.stat(stat));
+            if (isRecursive) {
+                object.put("changed", descendants + 1);
+            }
             context.out().line(Json.compact(object));
         } else {
-            context.out().line("ACL of " + HumanText.inline(znode) + ": version " + stat.aversion());
+            context.out()
+                    .line("ACL of " + HumanText.inline(znode) + ": version " + stat.aversion()
+                            + (isRecursive
+                                    ? ", and of " + HumanText.count(descendants, "descendant", "descendants")
+                                    : ""));
         }
         return 0;
     }

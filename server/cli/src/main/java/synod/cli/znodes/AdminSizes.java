@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
+import synod.cli.client.ChrootPaths;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
@@ -25,6 +26,7 @@ final class AdminSizes {
     static @Nullable List<LargestSubtrees.Size> of(VerbContext context, String znode, int depth, int limit)
             throws InterruptedException {
         ConnectionOptions options = context.options();
+        ChrootPaths paths = new ChrootPaths(context.servers().chroot());
         try {
             boolean hasOwnEnsemble =
                     !options.hasLogin() && options.ensemble().localEnsemble().isPresent();
@@ -38,7 +40,7 @@ final class AdminSizes {
             JsonPart answer = admin.slowApi(
                     "GET",
                     "tree",
-                    znode,
+                    paths.toServer(znode),
                     Map.of(
                             "op",
                             "usage",
@@ -55,7 +57,7 @@ final class AdminSizes {
             }
             return rows.stream()
                     .map(row -> new LargestSubtrees.Size(
-                            Paths.of(row.shown("path")),
+                            Paths.of(paths.toUser(row.shown("path"))),
                             row.number("znodes"),
                             row.number("dataBytes"),
                             row.number("memoryBytes")))

@@ -39,7 +39,7 @@ final class CounterFeatureTest {
     private static final HostEnvironment SERVICES = HostEnvironment.real()
             .withServices(settings -> Services.all(settings).with(new SumService()));
     private static final Features FEATURES = Features.ALL.with(new CounterFeature());
-    private static final List<Verb> VERBS = withVerb(Verb.of("plus", Verb.Group.SERVERS, PlusVerb.class));
+    private static final List<Verb> VERBS = withVerb(Verb.of("plus", Verb.Group.RUN, PlusVerb.class));
 
     @Command(name = "plus", description = "Adds one step to the counter.")
     static final class PlusVerb implements Callable<Integer> {

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,11 +45,13 @@ final class JsonOutputPageTest {
     }
 
     @Test
-    void everyRowHasTheFieldsOfItsCommands() throws IOException, InterruptedException, ExecutionException {
+    void everyRowHasTheFieldsOfItsCommands(@TempDir Path folder)
+            throws IOException, InterruptedException, ExecutionException {
         addZnodes();
         addSessions();
         addWatch();
         addHistory();
+        addBackups(folder);
         fields.add("an error", PageServer.json(1, "get /missing --server " + server.address()));
         fields.check(FILE, "json");
 
@@ -64,6 +69,7 @@ final class JsonOutputPageTest {
                 "create /app", "create /app/secret", "set /app on", "stat /app", "acl /app/secret ip:10.0.0.1:r")) {
             fields.add("`set`, `stat`, `create`, `acl` with a new ACL", server.json(line));
         }
+        fields.add("`acl --recursive`", server.json("acl --recursive /app/secret ip:10.0.0.1:ra"));
         fields.add("`get`", server.json("get /app"));
         fields.add("the object `stat`", Fields.at(server.json("get /app"), "stat"));
         fields.add("`ls`", server.json("ls -l /app"));
@@ -79,6 +85,17 @@ final class JsonOutputPageTest {
         fields.add("`guard`", server.json("guard"));
         server.json("quota set /app --count 10");
         fields.add("`quota`", server.json("quota"));
+    }
+
+    private void addBackups(Path folder) throws IOException {
+        assertThat(server.run("backup save " + folder).code()).isZero();
+        List<Map<String, @Nullable Object>> listed = PageServer.json(0, "backup list " + folder);
+        fields.add("`backup list`", listed);
+        Files.writeString(folder.resolve("torn.backup"), "torn");
+        List<Map<String, @Nullable Object>> verified = PageServer.json(1, "backup verify " + folder);
+        fields.add("`backup verify`", verified);
+        assertThat(Fields.at(verified, "good")).containsExactlyInAnyOrder(true, false);
+        assertThat(Fields.at(verified, "zxid")).containsAll(Fields.at(listed, "zxid"));
     }
 
     private void addSessions() throws IOException {

@@ -67,6 +67,11 @@ final class PageServer implements AutoCloseable {
         return json(0, line + " --server " + address() + " --auth-file " + login);
     }
 
+    /** Runs a command as the super user. */
+    CommandRun run(String line) {
+        return CommandRun.of(List.of((line + " --server " + address() + " --auth-file " + login).split(" ", -1)));
+    }
+
     /** Runs a command with {@code --json}, and returns the objects of both outputs. A plus sign is a space within a word. */
     static List<Map<String, @Nullable Object>> json(int exitCode, String line) {
         List<String> words = Stream.of((line + " --json").split(" ", -1))

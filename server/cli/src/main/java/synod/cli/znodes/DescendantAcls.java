@@ -1,0 +1,87 @@
+package synod.cli.znodes;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.ServerError;
+import synod.client.ServerErrorException;
+import synod.tree.ErrorCode;
+
+/**
+ * Replaces the ACLs below a znode. Children come before their parent, because the new ACL may forbid listing it. The root stays as it is
+ * after a failure, so that the user can still repeat the command.
+ */
+final class DescendantAcls {
+    private final VerbContext context;
+    private final String root;
+    private final List<AccessRule> acl;
+    private long changed;
+    private long refused;
+    private @Nullable ServerErrorException firstRefusal;
+
+    DescendantAcls(VerbContext context, String root, List<AccessRule> acl) {
+        this.context = context;
+        this.root = root;
+        this.acl = acl;
+    }
+
+    /**
+     * Returns the number of changed znodes.
+     *
+     * @throws ServerErrorException if a znode keeps its ACL, or cannot be listed
+     */
+    long replace() throws InterruptedException {
+        Pipeline<String, Object> pipeline = new Pipeline<>(context.client(), (path, stat, error) -> onReply(error));
+        TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
+        try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete())) {
+            BottomUp.run(walk, root, znode -> {
+                if (znode.depth() == 0 || isOfServers(znode.path())) {
+                    return;
+                }
+                if (znode.refusal() == null) {
+                    pipeline.send(
+                            znode.path(),
+                            Call.setAcl(znode.path(), acl, -1),
+                            znode.path().length());
+                } else {
+                    // The walk skips only znodes that the session may not list. Their children keep their ACLs.
+                    onReply(new ServerErrorException(ErrorCode.NO_AUTH.code(), znode.path()));
+                }
+            });
+            pipeline.finish();
+            end.cancel();
+        }
+        ServerErrorException refusal = firstRefusal;
+        if (refusal != null) {
+            context.warn("changed " + HumanText.count(changed, "ACL", "ACLs") + ", but not that of "
+                    + HumanText.inline(root) + ", because the server has refused "
+                    + HumanText.count(refused, "descendant", "descendants") + ". The first one follows");
+            throw refusal;
+        }
+        return changed;
+    }
+
+    /** Clients must read the members in {@code /zookeeper}, and locks and limits have their own rules. */
+    private boolean isOfServers(String path) {
+        return root.equals("/")
+                && context.servers().chroot().isEmpty()
+                && ((path + "/").startsWith("/zookeeper/") || (path + "/").startsWith("/synod/"));
+    }
+
+    private void onReply(@Nullable ServerErrorException error) {
+        if (error == null) {
+            changed++;
+        } else if (error.code() != ServerError.NO_NODE) {
+            refused++;
+            firstRefusal = firstRefusal == null ? error : firstRefusal;
+        }
+    }
+
+    private String incomplete() {
+        return "only a part of the subtree has the new ACL, at least " + HumanText.count(changed, "znode", "znodes")
+                + ": repeat the command for the rest";
+    }
+}
