@@ -50,6 +50,8 @@ public final class TrainingRun {
             for (int start = 0; start < STARTS; start++) {
                 try (Server server = start(alone)) {
                     TrainingClient.sendRequests(server.clientPort());
+                    ServerConfiguration configuration = Main.read(List.of(alone.toString()));
+                    new ZooKeeperStartLines(LoggerFactory.getLogger("synod"), configuration, server).onServing();
                 }
             }
             runEnsemble(folder);
