@@ -23,8 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
-import synod.it.Commands;
+import synod.feature.migration.ServerReplacement;
 import synod.it.cluster.Clients;
+import synod.server.Features;
 import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
@@ -45,7 +46,7 @@ import synod.testkit.ZooCfg;
 @ExtendWith(ClusterLogs.class)
 class MigrationOracleIT {
     private static final List<String> RELEASES = List.of("3.9", "3.5", "3.6", "3.7", "3.8", "3.10");
-    private static final int ZNODES = 6_000;
+    private static final int ZNODES = 1_000;
     private static final int SNAPSHOTS = 12;
 
     private final Cluster cluster = Cluster.prepare(new Shape(Product.APACHE, 3), RandomTransactions.SETTINGS);
@@ -67,6 +68,11 @@ class MigrationOracleIT {
         everyRelease(0);
     }
 
+    @Test
+    void threeFive() throws Exception {
+        everyRelease(1);
+    }
+
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyRelease(long seed) throws Exception {
@@ -76,47 +82,60 @@ class MigrationOracleIT {
         ServerProcess leader = cluster.awaitLeader();
         ServerProcess follower = cluster.awaitFollower();
         RandomTransactions.fill(leader.address(), ZNODES);
-
-        List<Path> crashed = new ArrayList<>();
-        try (RandomTransactions load = new RandomTransactions(leader.address(), random)) {
-            load.awaitRequests(random.nextInt(300, 600));
+        // This session is older than the load, so each path must take it from a snapshot.
+        try (ZooKeeper reference = Clients.connect(leader.address());
+                RandomTransactions load = new RandomTransactions(leader.address(), random)) {
+            load.awaitRequests(random.nextInt(200, 400));
             addAndRemoveObserver(leader);
+            List<Path> crashed = new ArrayList<>();
             for (ServerProcess server : List.of(leader, follower)) {
-                load.awaitRequests(random.nextInt(100, 400));
+                load.awaitRequests(random.nextInt(50, 250));
                 // These are the files that a kill would leave. A restart would bring ZooKeeper's bugs into the
                 // reference.
                 server.pause();
                 crashed.add(copy(dataOf(server), ""));
                 server.resume();
             }
-        }
-        for (Path directory : crashed) {
-            compareImports(directory);
-        }
-        assertThat(fuzzySnapshots).as("fuzzy snapshots").isPositive();
-
-        try (RandomTransactions load = new RandomTransactions(leader.address(), random)) {
-            for (ServerProcess server : List.of(newcomer, follower)) {
-                load.awaitRequests(random.nextInt(100, 400));
-                // A join soon writes a snapshot of its own. With this heap, a takeover rolls back from the fuzzy one.
-                server.javaOptions("-Xmx256m");
-                steps.toSynod(server);
-                cluster.awaitServing();
-                assertThat(server.countInLog("closed a connection between servers"))
-                        .isZero();
+            load.pause();
+            for (Path directory : crashed) {
+                compareImports(directory);
             }
-        }
-        compareServers(leader);
+            assertThat(fuzzySnapshots).as("fuzzy snapshots").isPositive();
 
-        for (ServerProcess server : List.of(newcomer, follower)) {
-            try (RandomTransactions load = new RandomTransactions(leader.address(), random)) {
+            load.resume();
+            for (ServerProcess server : List.of(newcomer, follower)) {
+                load.awaitRequests(random.nextInt(50, 200));
+                join(server, load, random);
+            }
+            load.pause();
+            compareServers(leader, reference, List.of(newcomer, follower));
+
+            for (ServerProcess server : List.of(newcomer, follower)) {
+                load.resume();
                 load.awaitRequests(random.nextInt(1, 200));
                 server.kill();
+                // The leader is now needed for a quorum, so it logs all that the server has received.
+                load.awaitRequests(10);
+                load.pause();
+                compareExport(server, leader);
+                MigrationSteps.startApache(server);
+                cluster.awaitServing();
             }
-            compareExport(server, leader);
-            MigrationSteps.startApache(server);
-            cluster.awaitServing();
         }
+    }
+
+    /** The load runs when the server is killed and while it syncs. While its JVM starts, the load would only slow it down. */
+    private void join(ServerProcess server, RandomTransactions load, SplittableRandom random) throws Exception {
+        server.kill();
+        load.awaitRequests(random.nextInt(1, 100));
+        load.pause();
+        // A join soon writes a snapshot of its own. With these options, a takeover rolls back from the fuzzy one.
+        server.javaOptions("-Xmx256m");
+        steps.toSynod(server);
+        Await.until(() -> server.countInLog("answering over HTTP") > 0);
+        load.resume();
+        cluster.awaitServing();
+        assertThat(server.countInLog("closed a connection between servers")).isZero();
     }
 
     /** Both are needed for a quorum, so both have logged whatever their snapshots contain. */
@@ -126,6 +145,11 @@ class MigrationOracleIT {
             server.editConfiguration(text -> text.replaceAll("(?m)^clientPort.*\\n", ""));
             server.list(cluster.serverLines(1, 2, 3));
             server.addJavaOptions(List.of(
+                    // Slow snapshots are as fuzzy as those of a large tree, which would be costly to compare.
+                    "-XX:CompileCommand=exclude,org.apache.zookeeper.server.DataTree::serializeNode*",
+                    "-XX:CompileCommand=exclude,org.apache.zookeeper.server.DataNode::serialize",
+                    "-XX:CompileCommand=exclude,org.apache.zookeeper.data.StatPersisted::*",
+                    "-XX:CompileCommand=exclude,java.util.zip.CheckedOutputStream::*",
                     "-Dzookeeper.snapCount=100",
                     "-Dzookeeper.preAllocSize=16",
                     "-Dzookeeper.forceSync=no",
@@ -144,7 +168,7 @@ class MigrationOracleIT {
 
     /** Imports from each of the newest snapshots, because each is fuzzy in another way. */
     private void compareImports(Path directory) throws Exception {
-        StateFacts expected = StateFacts.loadedByApache(release, copy(directory, "log."));
+        StateFacts expected = ApacheReleases.load(release, copy(directory, "log."));
         compareOwnLoad(copy(directory, ""), expected);
         List<Path> snapshots = new ArrayList<>(files(directory, "snapshot."));
         snapshots.sort(Comparator.comparingLong(MigrationOracleIT::zxidOf).reversed());
@@ -171,7 +195,7 @@ class MigrationOracleIT {
     }
 
     /** Checks that ZooKeeper loads the reference from its snapshot too, except for its known bugs. */
-    private void compareOwnLoad(Path directory, StateFacts expected) throws InterruptedException {
+    private void compareOwnLoad(Path directory, StateFacts expected) throws ReflectiveOperationException {
         // DataTree.processTxn repairs the parent of an existing znode for create, but not for create2, containers and
         // TTL znodes.
         String bugs = ".*/busy.* (cversion|pzxid)";
@@ -181,7 +205,7 @@ class MigrationOracleIT {
         // counts twice for a quota (3.5), or leaves them out of their parent (3.9).
         bugs += "|.*/zookeeper_stats data|.*/busy/[0-9]/.*";
         try {
-            assertThat(StateFacts.loadedByApache(release, directory).differencesFrom(expected, bugs))
+            assertThat(ApacheReleases.load(release, directory).differencesFrom(expected, bugs))
                     .as("ZooKeeper's own load")
                     .isEmpty();
         } catch (IOException e) {
@@ -190,33 +214,39 @@ class MigrationOracleIT {
         }
     }
 
-    private void compareServers(ServerProcess leader) throws Exception {
-        try (ZooKeeper reference = Clients.connect(leader.address())) {
-            for (ServerProcess server : cluster.servers()) {
-                if (server.product() == Product.ZAB) {
-                    try (ZooKeeper client = Clients.connect(server.address())) {
-                        // The last containers and TTL znodes may still expire.
-                        Await.await("equal trees")
-                                .untilAsserted(() -> assertThat(StateFacts.servedTo(client)
-                                                .differencesFrom(StateFacts.servedTo(reference), notInLog()))
-                                        .as("server " + server.id())
-                                        .isEmpty());
-                    }
+    private void compareServers(ServerProcess leader, ZooKeeper reference, List<ServerProcess> joined) {
+        // The last containers and TTL znodes may still expire.
+        Await.await("equal trees").untilAsserted(() -> {
+            StateFacts znodes = StateFacts.servedTo(reference);
+            for (ServerProcess server : joined) {
+                try (ZooKeeper client = Clients.connect(server.address())) {
+                    assertThat(StateFacts.servedTo(client).differencesFrom(znodes, notInLog()))
+                            .as("the znodes of server " + server.id())
+                            .isEmpty();
                 }
             }
-        }
+        });
+        Await.await("equal sessions").untilAsserted(() -> {
+            // A leader does not list the timeouts.
+            StateFacts sessions =
+                    ApacheReleases.load(release, copy(dataOf(leader), "log.")).sessions();
+            for (ServerProcess server : joined) {
+                assertThat(StateFacts.sessionsOf(server).differencesFrom(sessions, ""))
+                        .as("the sessions of server " + server.id())
+                        .isEmpty();
+            }
+        });
     }
 
     /** None of ZooKeeper's bugs is excused here, because Synod must write files that avoid them. */
     private void compareExport(ServerProcess server, ServerProcess leader) throws Exception {
-        Commands.Outcome export = MigrationSteps.export(server);
-        assertThat(export.code()).as(export.err()).isZero();
-        StateFacts exported = StateFacts.loadedByApache(release, copy(dataOf(server), ""));
+        ServerReplacement.export(Features.ALL.parser(), MigrationSteps.fileOf(server));
+        StateFacts exported = ApacheReleases.load(release, copy(dataOf(server), ""));
         Path history = copy(dataOf(leader), "log.");
         try (FileTxnLog log = new FileTxnLog(history.resolve("version-2").toFile())) {
             log.truncate(exported.zxid());
         }
-        assertThat(exported.differencesFrom(StateFacts.loadedByApache(release, history), notInLog()))
+        assertThat(exported.differencesFrom(ApacheReleases.load(release, history), notInLog()))
                 .as("the export of server " + server.id())
                 .isEmpty();
     }

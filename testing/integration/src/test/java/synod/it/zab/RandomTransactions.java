@@ -1,5 +1,7 @@
 package synod.it.zab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -10,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,6 +59,7 @@ final class RandomTransactions implements AutoCloseable {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong answeredAt = new AtomicLong(System.nanoTime());
     private final AtomicLong longestPauseNanos = new AtomicLong();
+    private final Semaphore turns = new Semaphore(CLIENTS, true);
     private volatile boolean isClosed;
 
     /** Starts the clients on a tree from {@link #fill}. */
@@ -109,8 +113,10 @@ final class RandomTransactions implements AutoCloseable {
     }
 
     private void runSession(String servers, SplittableRandom random) throws KeeperException, InterruptedException {
-        try (ZooKeeper client = Clients.connect(servers)) {
+        // Different timeouts show if a session gets that of another.
+        try (ZooKeeper client = Clients.connect(servers, Clients.TIMEOUT_MILLIS - random.nextInt(1_000), event -> {})) {
             for (int left = random.nextInt(300); left > 0 && !isClosed; left--) {
+                turns.acquire();
                 try {
                     send(client, random);
                     long now = System.nanoTime();
@@ -120,6 +126,8 @@ final class RandomTransactions implements AutoCloseable {
                     if (!EXPECTED.contains(e.code())) {
                         throw e;
                     }
+                } finally {
+                    turns.release();
                 }
             }
         }
@@ -171,6 +179,18 @@ final class RandomTransactions implements AutoCloseable {
         return acl;
     }
 
+    /** Waits for the open requests, and holds back further ones. The sessions stay open. */
+    void pause() throws InterruptedException {
+        assertThat(turns.tryAcquire(CLIENTS, Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
+                .as("the open requests end")
+                .isTrue();
+    }
+
+    /** Ends a {@link #pause}. */
+    void resume() {
+        turns.release(CLIENTS);
+    }
+
     /** Returns the longest time without a successful request since the last call. */
     long takeLongestPauseMillis() {
         return TimeUnit.NANOSECONDS.toMillis(longestPauseNanos.getAndSet(0));
@@ -192,6 +212,7 @@ final class RandomTransactions implements AutoCloseable {
     @Override
     public void close() throws ExecutionException, InterruptedException, TimeoutException {
         isClosed = true;
+        resume();
         try {
             for (Future<?> client : clients) {
                 client.get(Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS);

@@ -2,11 +2,7 @@ package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +12,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
@@ -25,56 +22,17 @@ import synod.kernel.Bytes;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.ZnodeRow;
-import synod.testkit.Cluster;
-import synod.testkit.JavaCommand;
+import synod.testkit.ServerProcess;
 import synod.tree.Lifetime;
 import synod.tree.Paths;
 
 /** The znodes and sessions of a state, by keys such as "/a acl". It leaves out the member list, which each server takes from its configuration. */
 record StateFacts(Map<String, String> values) {
     private static final int MAX_OPEN_READS = 900;
+    private static final Pattern SESSION_LINE = Pattern.compile("(?m)^0x([0-9a-f]+)\t([0-9]+)ms$");
 
     StateFacts {
         values.keySet().removeIf(key -> key.startsWith("/zookeeper/config "));
-    }
-
-    /**
-     * Returns what a release of ZooKeeper loads from a directory.
-     *
-     * @throws IOException with its log, if it cannot load the directory
-     */
-    static StateFacts loadedByApache(String release, Path directory) throws IOException, InterruptedException {
-        Path facts = directory.resolve("facts");
-        Path log = directory.resolve("loader.log");
-        Process loader = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dzookeeper.extendedTypesEnabled=true",
-                        "-Dzookeeper.snapshot.trust.empty=true",
-                        "-cp",
-                        JavaCommand.classpathOfApache(release)
-                                + File.pathSeparator
-                                + System.getProperty("java.class.path"),
-                        ApacheLoader.class.getName(),
-                        directory.toString(),
-                        facts.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            if (!loader.waitFor(Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS) || loader.exitValue() != 0) {
-                throw new IOException(
-                        "ZooKeeper " + release + " cannot load " + directory + ": " + Files.readString(log));
-            }
-        } finally {
-            loader.destroyForcibly();
-        }
-        Map<String, String> values = new HashMap<>();
-        Files.readAllLines(facts).stream()
-                .map(line -> line.split("=", 2))
-                .forEach(parts -> values.put(parts[0], parts[1]));
-        return new StateFacts(values);
     }
 
     /** Returns the facts of a state that Synod has loaded, in the format of {@link ApacheLoader}. */
@@ -119,10 +77,21 @@ record StateFacts(Map<String, String> values) {
         Map<String, String> values = new ConcurrentHashMap<>();
         Queue<String> waiting = new ConcurrentLinkedQueue<>(List.of("/"));
         Semaphore room = new Semaphore(MAX_OPEN_READS);
+        AsyncCallback.ChildrenCallback addChildren = (code, path, context, children) -> {
+            if (code == 0) {
+                children.forEach(child -> waiting.add((path.equals("/") ? "" : path) + "/" + child));
+            }
+            room.release();
+        };
         client.sync("/", (code, path, context) -> values.put("sync", "" + code), null);
         while (!waiting.isEmpty()) {
             for (String next = waiting.poll(); next != null; next = waiting.poll()) {
                 room.acquire();
+                client.getACL(
+                        next,
+                        new Stat(),
+                        (code, path, context, acl, stat) -> values.put(path + " acl", code + " " + acl),
+                        null);
                 client.getData(
                         next,
                         false,
@@ -133,21 +102,11 @@ record StateFacts(Map<String, String> values) {
                                 stat.setPzxid(0);
                                 values.put(path + " stat", stat.toString());
                             }
-                        },
-                        null);
-                client.getACL(
-                        next,
-                        new Stat(),
-                        (code, path, context, acl, stat) -> values.put(path + " acl", code + " " + acl),
-                        null);
-                client.getChildren(
-                        next,
-                        false,
-                        (code, path, context, children) -> {
-                            if (code == 0) {
-                                children.forEach(child -> waiting.add((path.equals("/") ? "" : path) + "/" + child));
+                            if (code == 0 && stat.getNumChildren() > 0) {
+                                client.getChildren(path, false, addChildren, null);
+                            } else {
+                                room.release();
                             }
-                            room.release();
                         },
                         null);
             }
@@ -158,12 +117,33 @@ record StateFacts(Map<String, String> values) {
         return new StateFacts(values);
     }
 
+    /** Returns the sessions that a follower lists. */
+    static StateFacts sessionsOf(ServerProcess follower) {
+        Map<String, String> values = new HashMap<>();
+        SESSION_LINE
+                .matcher(follower.ask("dump").orElseThrow())
+                .results()
+                .forEach(line -> values.put(Long.parseUnsignedLong(line.group(1), 16) + " session", line.group(2)));
+        return new StateFacts(values);
+    }
+
+    /** Returns only the sessions. It fails if there is none, because a comparison would then prove nothing. */
+    StateFacts sessions() {
+        Map<String, String> sessions = new HashMap<>(values);
+        sessions.keySet().removeIf(key -> !key.endsWith(" session"));
+        assertThat(sessions).isNotEmpty();
+        return new StateFacts(sessions);
+    }
+
     long zxid() {
         return Long.parseLong(Objects.requireNonNull(values.get("last zxid")));
     }
 
     /** Returns the first differences from another state, except in the keys that match a regular expression. */
     List<String> differencesFrom(StateFacts expected, String excused) {
+        if (values.equals(expected.values)) {
+            return List.of();
+        }
         return Stream.concat(values.keySet().stream(), expected.values.keySet().stream())
                 .filter(key -> !Objects.equals(values.get(key), expected.values.get(key)) && !key.matches(excused))
                 .distinct()
