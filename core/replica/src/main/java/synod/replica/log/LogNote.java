@@ -37,8 +37,7 @@ public sealed interface LogNote extends Note {
         @Override
         public LogLine logLine() {
             if (before == FeatureLevel.NONE) {
-                // Each restart replays this entry until the first snapshot.
-                return LogLine.debug("the ensemble begins with feature level {}", level);
+                return LogLine.info("the ensemble begins with feature level {}", level);
             }
             return LogLine.info(
                     "the ensemble has feature level {} now, before {}. Older releases cannot join it any more",

@@ -10,11 +10,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.kernel.FeatureLevel;
 import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
+import synod.replica.log.LogNote;
 import synod.server.process.RateLimitedLog;
 import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientNote;
@@ -46,6 +48,7 @@ public final class OperatorLog {
     /** One for each class of notes, so that the subjects of clients cannot displace other lines. */
     private final Map<Class<?>, RateLimitedLog> limits = new HashMap<>();
 
+    private boolean hadJournal;
     private Supplier<String> fullDataCause = () -> "";
 
     /**
@@ -82,6 +85,11 @@ public final class OperatorLog {
 
     private void write(Note note, long now) {
         leadership.onNote(note, now);
+        hadJournal |= note instanceof ReplicaNote.Restored restored && restored.journalSlot() > 0;
+        // Each restart replays the beginning of the ensemble, until there is a snapshot.
+        if (hadJournal && note instanceof LogNote.LevelRaised raised && raised.before() == FeatureLevel.NONE) {
+            return;
+        }
         LogLine line = note.logLine();
         Consumer<String> output = outputOf(line);
         if (output == null) {

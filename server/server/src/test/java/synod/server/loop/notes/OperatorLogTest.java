@@ -22,6 +22,7 @@ import synod.multipaxos.ConsensusNote.StepDownReason;
 import synod.paxos.Ballot;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
+import synod.replica.log.LogNote;
 import synod.server.process.StallHistory;
 import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
@@ -243,6 +244,15 @@ final class OperatorLogTest {
                 .containsExactly(
                         "INFO not serving clients yet: the ensemble has switched its protocol without this server, which must copy the"
                                 + " data from it. Server 2 is not connected: start it, or check the network");
+    }
+
+    @Test
+    void logsTheFirstFeatureLevelOnlyAtTheFirstStart() {
+        log.onNote(new LogNote.LevelRaised(0, 5), 0);
+        assertThat(lines()).containsExactly("INFO the ensemble begins with feature level 5");
+        log.onNote(new ReplicaNote.Restored(0, 80, 0, 0, 0), 0);
+        log.onNote(new LogNote.LevelRaised(0, 5), 0);
+        assertThat(lines()).singleElement().asString().contains("to replay");
     }
 
     @Test
