@@ -19,6 +19,7 @@ import synod.replica.snapshot.HostedService;
 import synod.service.capacity.CapacityService;
 import synod.service.locks.master.LockService;
 import synod.service.outcomes.RegistryService;
+import synod.service.tokens.TokenService;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.clients.ZooKeeperService;
@@ -59,7 +60,8 @@ public final class Services {
         Services services = new Services(settings);
         return services.with(new LockService(services.zookeeper))
                 .with(new RegistryService(services.zookeeper))
-                .with(new CapacityService(services.zookeeper));
+                .with(new CapacityService(services.zookeeper))
+                .with(new TokenService());
     }
 
     /** Creates the ZooKeeper service with an empty state. */

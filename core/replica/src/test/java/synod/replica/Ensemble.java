@@ -350,6 +350,11 @@ final class Ensemble {
             pending.add(() -> replica().onSaslStep(client.connection, step));
         }
 
+        /** Gives an input to the next turn. */
+        void input(Runnable input) {
+            pending.add(input);
+        }
+
         void handOver() {
             pending.add(() -> replica().handOver());
         }

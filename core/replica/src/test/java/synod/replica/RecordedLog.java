@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +20,11 @@ import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.service.tokens.TokenRequests;
+import synod.service.tokens.TokenService;
+import synod.service.tokens.state.TokenCommand;
+import synod.service.tokens.state.TokenHash;
+import synod.service.tokens.state.TokenResult;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SessionRules;
@@ -153,11 +159,33 @@ final class RecordedLog {
         leader.start();
         ensemble.runUntilServing();
         connect(1).create("/end", "", 0);
+        changeTokens();
         ensemble.run(TIMEOUT);
     }
 
     private TestClient connect(int server) {
         return TestClient.connect(ensemble, ensemble.node(server), TIMEOUT);
+    }
+
+    /** Records each command of the token service. */
+    private void changeTokens() {
+        TokenHash login = new TokenHash("ann@console", "admin", "s", "1");
+        List<TokenCommand> commands = List.of(
+                new TokenCommand.BeginLogin(login, 2, TIMEOUT),
+                new TokenCommand.Issue(new TokenHash("bob", "viewer", "s", "2")),
+                new TokenCommand.Issue(new TokenHash("bob", "admin", "s", "3")),
+                new TokenCommand.Revoke("cy", List.of(new TokenHash("cy", "admin", "s", "4"))),
+                new TokenCommand.Revoke("bob", List.of()),
+                new TokenCommand.EndLogin(login),
+                new TokenCommand.Forget("cy"));
+        for (TokenCommand command : commands) {
+            List<TokenResult> results = new ArrayList<>();
+            Ensemble.Node node = ensemble.node(2);
+            node.input(
+                    () -> ((TokenRequests) node.replica().clientSide(TokenService.ID)).submit(command, results::add));
+            ensemble.runUntil("the token command is applied", () -> !results.isEmpty());
+            assertThat(results).containsExactly(TokenResult.DONE);
+        }
     }
 
     /** Records the exact size from which writes are refused. */

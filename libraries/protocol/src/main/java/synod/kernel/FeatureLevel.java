@@ -46,7 +46,7 @@ public final class FeatureLevel {
      */
     public static final int FIFTH = 5;
 
-    /** The level of release 0.4.0. */
+    /** A service replicates the hashes of admin tokens and their revocations. */
     public static final int SIXTH = 6;
 
     /** The levels that this release supports. */

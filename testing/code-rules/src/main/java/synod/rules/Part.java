@@ -32,6 +32,7 @@ public enum Part {
                     "synod.service.locks.state",
                     "synod.service.outcomes.state",
                     "synod.service.mirror.state",
+                    "synod.service.tokens.state",
                     "synod.service.work"),
             Set.of("KERNEL", "PROTOCOL", "STORAGE")),
     /** The code that connects each state machine to the log and to its clients. It does not depend on a protocol. */

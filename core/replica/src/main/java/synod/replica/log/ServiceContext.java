@@ -14,6 +14,7 @@ import synod.kernel.Membership;
  * @param calls the calls that arrive at ZooKeeper's client port
  * @param flowControl applies the operator's limits for single clients to a service with a port of its own
  * @param ensembleId supplies the random number of the ensemble; 0 before it is formed
+ * @param clusterId supplies the id that outlasts protocol switches and forced recoveries; 0 before the ensemble is formed
  * @param members supplies the newest members in the log. Ask each time, and keep no copy
  */
 public record ServiceContext(
@@ -23,4 +24,5 @@ public record ServiceContext(
         CallPort calls,
         Consumer<CallLimits.Limited> flowControl,
         LongSupplier ensembleId,
+        LongSupplier clusterId,
         Supplier<Membership> members) {}

@@ -328,6 +328,7 @@ public final class ReplicaStart implements DiskReader {
                             clients.serviceCalls(),
                             admission::cover,
                             log::ensembleId,
+                            () -> log.cluster().id(),
                             log::membership),
                     sides::add);
             MirrorPort mirrors = ports.mirrors();
