@@ -36,6 +36,7 @@ public enum Check {
     LOCK_LISTINGS("the lists of the lock service show the changes of a client"),
     RATE_LIMIT("a client keeps the rate limit of a subtree"),
     READ_ONLY("a read-only server keeps the order of a session, and takes no writes"),
+    TOKENS("a server that has caught up knows each confirmed token and revocation"),
     ISSUED_ONCE("a loss of power lets no session id, sequence number or zxid be issued twice"),
     PROGRESS("a quorum makes progress after the faults"),
     PROGRESS_BESIDE_FAULTS("a quorum makes progress beside faults that stay"),

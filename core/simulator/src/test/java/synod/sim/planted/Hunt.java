@@ -256,6 +256,10 @@ public final class Hunt {
         return foundBy("AccessWorkload", seed, WorkloadKind.ACCESS);
     }
 
+    public static @Nullable String tokens(long seed) {
+        return foundBy("TokenWorkload", seed, WorkloadKind.TOKENS, WorkloadKind.BACKUP);
+    }
+
     public static @Nullable String multi(long seed) {
         return foundBy("MultiWorkload", seed, WorkloadKind.MULTI);
     }

@@ -63,6 +63,21 @@ final class WorkloadPlantedBugTest {
                                         "reach(request.path(), Acl.WRITE,",
                                         "reach(request.path(), Acl.READ | Acl.WRITE,"))),
                 new BugList(
+                        "tokens",
+                        List.of(
+                                PlantedBug.of(
+                                        "a seeded copy accepts the tokens of its backup",
+                                        "accepts the foreign token",
+                                        "TokenTable",
+                                        "return cluster == owner",
+                                        "return cluster != 0"),
+                                PlantedBug.of(
+                                        "a revocation leaves the issued token",
+                                        "was confirmed as REVOKED",
+                                        "TokenTable",
+                                        "!entry.isRevoked() && entry.token().name().equals(command.name())",
+                                        "entry.kind() == Kind.LOGIN"))),
+                new BugList(
                         "multi",
                         List.of(PlantedBug.of(
                                 "a multi skips its later parts",

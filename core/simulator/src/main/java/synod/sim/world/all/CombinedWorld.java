@@ -32,6 +32,7 @@ import synod.sim.world.mirror.MirrorWorkload;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
 import synod.sim.world.overload.SmallHostWorkload;
+import synod.sim.world.tokens.TokenWorkload;
 import synod.sim.world.upgrade.UpgradeWorkload;
 import synod.sim.world.zookeeper.AccessWorkload;
 import synod.sim.world.zookeeper.KeyWorkload;
@@ -152,6 +153,7 @@ public final class CombinedWorld {
             case RESTORE -> new RestoreWorkload();
             case LOCK_LISTINGS -> new LockListingWorkload(seed);
             case RATE_LIMITS -> new RateLimitWorkload();
+            case TOKENS -> new TokenWorkload(seed);
             case BACKUP -> new BackupWorkload(seed);
             case RECOVERY -> new RecoveryWorkload(seed);
             case HISTORY -> new HistoryWorkload(seed);

@@ -53,6 +53,8 @@ public enum WorkloadKind {
     LOCK_LISTINGS(6),
     /** A rate limit for a subtree, and a default for all clients. */
     RATE_LIMITS(4),
+    /** Admin tokens that are issued and revoked at any server. */
+    TOKENS(4),
     /** Backups, of which one seeds a new ensemble. */
     BACKUP(4),
     /** Recoveries from a minority of the disks, of which one seeds a new ensemble. */

@@ -16,6 +16,7 @@ import synod.sim.world.World;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.backup.WriteLedger.Saved;
+import synod.sim.world.tokens.TokenWorkload;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
@@ -137,6 +138,7 @@ final class SeededEnsemble implements Workload {
     @Override
     public void onHealed(World world) {
         world.await("the client writes", 60 * SECOND, () -> hasWritten);
+        TokenWorkload.requireOwnTokens(world);
         world.await("the old sessions end", 60 * SECOND, () -> isEphemeralGone);
         world.await(
                 "the client reads all saved znodes",

@@ -55,6 +55,7 @@ final class CombinedSimTest {
             case RESTORE -> Check.RESTORE.rule();
             case LOCK_LISTINGS -> Check.LOCK_LISTINGS.rule();
             case RATE_LIMITS -> Check.RATE_LIMIT.rule();
+            case TOKENS -> "token forgotten";
             case BACKUP -> Check.BACKUP.rule();
             case RECOVERY -> Check.RECOVERY.rule();
             case HISTORY -> Check.HISTORY.rule();
