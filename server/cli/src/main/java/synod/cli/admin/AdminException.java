@@ -12,6 +12,7 @@ public final class AdminException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int exitCode;
+    private boolean isUnavailable;
 
     AdminException(int exitCode, String message, Throwable cause) {
         this(exitCode, message);
@@ -21,6 +22,18 @@ public final class AdminException extends RuntimeException {
     public AdminException(int exitCode, String message) {
         super(message);
         this.exitCode = exitCode;
+    }
+
+    /** Returns a refusal, with the {@code code} in the answer of the server. */
+    static AdminException refusal(String message, String code) {
+        AdminException refusal = new AdminException(FAILED, message);
+        refusal.isUnavailable = code.equals("unavailable");
+        return refusal;
+    }
+
+    /** Returns true if the server may accept the same request later, for example when it has loaded its data. */
+    public boolean isUnavailable() {
+        return isUnavailable;
     }
 
     public int exitCode() {

@@ -205,7 +205,8 @@ final class SwitchOptions {
                         report.run(command, arguments);
                     }
                 } catch (AdminException e) {
-                    if (e.exitCode() != AdminException.NOT_CONNECTED) {
+                    // A server cannot check credentials while it loads its data for the other protocol.
+                    if (e.exitCode() != AdminException.NOT_CONNECTED && !e.isUnavailable()) {
                         throw e;
                     }
                 }
