@@ -12,6 +12,12 @@ step 1 first-write
 step 1 health
 step 1 login
 
+step 1 token-issue
+reads() { curl -fs -H "Authorization: Bearer $(cut -d: -f2 prometheus.auth)" http://127.0.0.1:$ADMIN$1/api/v1/settings > /dev/null; }
+reads 2
+step 1 token-revoke
+if reads 1; then exit 1; fi
+
 step 1 backup-save
 step 1 backup-verify
 

@@ -17,13 +17,13 @@ install_package 1
 install_package 2
 step 1 token s/admin.auth/east.auth/
 step 2 token s/admin.auth/west.auth/
+step_on '1 2' start
+await health 1 ready
+await health 2 ready
 step 1 mirror-token
 step 2 mirror-login
 step 2 mirror-token "$swap"
 step 1 mirror-login "$swap"
-step_on '1 2' start
-await health 1 ready
-await health 2 ready
 
 synod create --server 127.0.0.1:${CLIENT}1 --parents /app/config one
 step 2 mirror-add

@@ -26,7 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.cli.admin.LoginVerb;
 import synod.cli.client.LocalEnsemble;
 import synod.cli.output.HumanText;
 import synod.feature.console.LoginLinks;
@@ -209,7 +208,7 @@ final class EnsembleVerb implements Callable<Integer> {
         if (hasUsualAdminPorts()) {
             String admin = address(basePort + ADMIN_DISTANCE);
             String link = new LoginLinks(tokenFile())
-                    .create("http://" + admin, "ensemble" + LoginVerb.SUFFIX, AdminRole.ADMIN, Instant.now());
+                    .create("http://" + admin, "ensemble" + AdminTokens.LOGIN_SUFFIX, AdminRole.ADMIN, Instant.now());
             summary.add("  web console      " + link);
             summary.add("  log in again     " + launcher() + " login --data-dir " + quoted(home) + " --admin " + admin);
         }

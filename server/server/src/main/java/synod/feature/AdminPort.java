@@ -6,7 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import synod.server.api.ApiCalls;
 import synod.server.config.AdminSettings;
-import synod.server.http.TokenFile;
+import synod.server.http.AcceptedTokens;
+import synod.server.http.ReplicatedTokens;
 import synod.server.metrics.MetricsSink;
 import synod.server.state.HealthPages;
 
@@ -21,7 +22,8 @@ import synod.server.state.HealthPages;
 public record AdminPort(
         AdminSettings settings,
         ScheduledExecutorService thread,
-        TokenFile tokens,
+        AcceptedTokens tokens,
+        ReplicatedTokens replicatedTokens,
         HealthPages health,
         ApiCalls api,
         Consumer<Supplier<ChannelHandler>> filters,

@@ -17,6 +17,7 @@ import synod.feature.members.MembersFeature;
 import synod.feature.migration.MigrationFeature;
 import synod.feature.mirror.MirrorFeature;
 import synod.feature.symptoms.SymptomsFeature;
+import synod.feature.tokens.TokensFeature;
 import synod.feature.zookeeper.ZooKeeperFeature;
 import synod.server.config.KeyGroup;
 import synod.server.config.ZooConfig;
@@ -42,6 +43,7 @@ public record Features(List<Feature> all) {
             new LocksFeature(),
             new ClientsFeature(),
             new SymptomsFeature(),
+            new TokensFeature(),
             new ConsoleFeature(),
             new DoctorFeature()));
 

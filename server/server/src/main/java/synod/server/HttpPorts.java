@@ -19,11 +19,13 @@ import synod.server.api.MemberRelay;
 import synod.server.config.AdminSettings;
 import synod.server.config.MetricsSettings;
 import synod.server.config.ServerConfiguration;
+import synod.server.http.AcceptedTokens;
 import synod.server.http.AdminCallers;
 import synod.server.http.AdminPage;
 import synod.server.http.AdminServer;
 import synod.server.http.AdminTls;
 import synod.server.http.PageRoute;
+import synod.server.http.ReplicatedTokens;
 import synod.server.http.Route;
 import synod.server.http.RouteDescriptions;
 import synod.server.http.RouteRole;
@@ -48,7 +50,8 @@ final class HttpPorts implements AutoCloseable {
     private final List<OpenFeature> features;
     private final TlsContexts tls;
     private final Sockets http;
-    private final TokenFile tokens;
+    private final ReplicatedTokens replicated;
+    private final AcceptedTokens tokens;
     private final boolean isOpen;
     private final HealthPages health;
     private final PauseMeter pauses = new PauseMeter();
@@ -64,7 +67,12 @@ final class HttpPorts implements AutoCloseable {
         this.context = context;
         this.features = List.copyOf(features);
         this.tls = tls;
-        this.tokens = new TokenFile(configuration.access().tokenFile());
+        this.replicated = new ReplicatedTokens(context.node(), context.loop());
+        this.tokens = new AcceptedTokens(
+                new TokenFile(configuration.access().tokenFile()),
+                replicated::entries,
+                () -> context.node().self().value(),
+                System::currentTimeMillis);
         this.isOpen = configuration.access().isOpen();
         this.http = Sockets.open(configuration.transport(), "synod-http");
         this.health = new HealthPages(context.state()::latest, context.node()::waitsForDisk);
@@ -102,7 +110,8 @@ final class HttpPorts implements AutoCloseable {
     private AdminServer admin(AdminSettings settings, ApiCalls calls, Refusals refusals) {
         List<Supplier<ChannelHandler>> filters = new ArrayList<>();
         MetricsPage figures = new MetricsPage(context, features, tls, pauses, true);
-        AdminPort port = new AdminPort(settings, http.loop(), tokens, health, calls, filters::add, figures::sample);
+        AdminPort port =
+                new AdminPort(settings, http.loop(), tokens, replicated, health, calls, filters::add, figures::sample);
         List<Route> routes = features.stream()
                 .flatMap(feature -> feature.routes(port).stream())
                 .toList();
@@ -130,6 +139,7 @@ final class HttpPorts implements AutoCloseable {
                 node,
                 context.sockets(),
                 tokens,
+                replicated,
                 context.background(),
                 (user, address, command, isAllowed) ->
                         features.forEach(feature -> feature.onCommand(user, address, command, isAllowed)));
@@ -172,8 +182,9 @@ final class HttpPorts implements AutoCloseable {
     /** Opens the ports. Not for an event loop. */
     void start() {
         context.state().start();
-        tokens.reload();
-        http.every(TOKEN_SECONDS, TimeUnit.SECONDS, () -> context.background().execute(tokens::reload));
+        replicated.start();
+        tokens.file().reload();
+        http.every(TOKEN_SECONDS, TimeUnit.SECONDS, () -> context.background().execute(tokens.file()::reload));
         http.every(PauseMeter.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, () -> pauses.tick(System.nanoTime()));
         if (admin != null) {
             adminPort = admin.start();

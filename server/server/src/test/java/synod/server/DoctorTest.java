@@ -437,6 +437,7 @@ final class DoctorTest {
                 FindingKind.REFUSED_WORD,
                 FindingKind.OPEN_ROOT,
                 FindingKind.LISTED_HASH,
+                FindingKind.DIFFERENT_TOKENS,
                 FindingKind.UNFINISHED_MIGRATION,
                 FindingKind.SHORT_HISTORY,
                 FindingKind.BACKUP_FAILS,

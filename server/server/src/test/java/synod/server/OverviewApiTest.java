@@ -188,7 +188,7 @@ final class OverviewApiTest extends ApiTestCase {
             upTo(socket, "\"mayFail\":1");
         }
         assertRefused(ask(first, viewer, "GET top?member=3"), 502, "unreachable");
-        assertThat(ask(first, viewer, "GET top?member=3").body()).contains("the same file of tokens");
+        assertThat(ask(first, viewer, "GET top?member=3").body()).contains("it does not know your token");
         close(second);
         close(third);
         assertRefused(ask(first, viewer, "GET now?member=2"), 502, "unreachable");

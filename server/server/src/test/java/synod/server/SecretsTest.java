@@ -29,6 +29,8 @@ import synod.testkit.Wire;
 final class SecretsTest extends ServersTestCase {
     private static final String SECRET = SelfMade.SECRET;
 
+    private String issuedSecret = "";
+
     @Test
     void logsContainNoSecrets() throws Exception {
         AdminTokens.Created token = AdminTokens.NONE.with("robot", AdminRole.ADMIN);
@@ -51,9 +53,15 @@ final class SecretsTest extends ServersTestCase {
         }
         all.append(Files.readString(folder.resolve("audit")));
         assertThat(all.toString())
-                .contains("closing ", "ssl.keyStore.password", "znode=/a", "robot", "result=failure")
+                .contains(
+                        "closing ", "ssl.keyStore.password", "znode=/a", "robot", "result=failure", "tokens/job/revoke")
                 .doesNotContain(
-                        SECRET, HexFormat.of().formatHex(ascii(SECRET)), token.secret(), "super:test", "D/InIHSb7y");
+                        SECRET,
+                        HexFormat.of().formatHex(ascii(SECRET)),
+                        token.secret(),
+                        issuedSecret,
+                        "super:test",
+                        "D/InIHSb7y");
     }
 
     /** Sends secrets in good and bad requests. Returns the settings, which a server logs at its start. */
@@ -81,6 +89,15 @@ final class SecretsTest extends ServersTestCase {
                 SECRET)) {
             get(ports(server).adminPort(), "/commands/upgrade_finish", "*/*\r\nAuthorization: " + login);
         }
+        String admin = "Authorization: Bearer " + token;
+        issuedSecret = ApiTestCase.ok(server, admin, "POST tokens/job/issue?role=viewer")
+                .field("token");
+        ApiTestCase.ok(server, admin, "POST tokens/job/issue?role=viewer", SECRET.repeat(3));
+        assertThat(ApiTestCase.ask(server, admin, "POST tokens/job/issue?role=viewer", ascii(SECRET + "!"))
+                        .body())
+                .contains("32 to 512")
+                .doesNotContain(SECRET);
+        ApiTestCase.ok(server, admin, "POST tokens/job/revoke");
         String settings = get(server, "/commands/initial_configuration");
         close(server);
         return settings;

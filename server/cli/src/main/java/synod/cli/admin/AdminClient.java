@@ -110,7 +110,10 @@ public final class AdminClient {
         if (secondLogin != null) {
             request.header("Synod-Login", secondLogin);
         }
-        HttpResponse<String> response = send(request);
+        return fieldsOrRefusal(send(request), route);
+    }
+
+    private JsonPart fieldsOrRefusal(HttpResponse<String> response, String route) {
         boolean isJson =
                 response.headers().firstValue("content-type").orElse("").startsWith("application/json");
         JsonPart answer = new JsonPart(isJson ? JsonText.parse(response.body()) : null);
@@ -179,6 +182,15 @@ public final class AdminClient {
     /** Returns the fields of a znode. Fails as {@link #run(String)} does. */
     public JsonPart znode(String path) throws InterruptedException {
         return api("tree" + encoded(path), Map.of());
+    }
+
+    /** Sends a body to a route below {@code /api/v1}, and returns the fields as {@link #slowApi} does. */
+    JsonPart post(String route, Map<String, String> arguments, String content) throws InterruptedException {
+        return fieldsOrRefusal(
+                send(HttpRequest.newBuilder(uri("").resolve("/api/v1/" + route + query(arguments)))
+                        .timeout(atLeast(PAGE_TIMEOUT))
+                        .POST(HttpRequest.BodyPublishers.ofString(content))),
+                route);
     }
 
     private static String encoded(String znode) {
@@ -351,7 +363,8 @@ public final class AdminClient {
             Object error = fields.get("error");
             if (response.statusCode() != 200 || error != null) {
                 String advice = response.statusCode() == 401 ? "; " + reason(401) : "";
-                throw new AdminException(AdminException.FAILED, "the server refused: " + error + advice);
+                throw AdminException.refusal(
+                        "the server refused: " + error + advice, String.valueOf(fields.get("code")));
             }
             return fields;
         } catch (IllegalArgumentException e) {

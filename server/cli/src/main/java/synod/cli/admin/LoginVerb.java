@@ -20,6 +20,7 @@ import synod.cli.client.UsageException;
 import synod.client.Servers;
 import synod.feature.console.LoginLinks;
 import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
 
 /** Implements {@code synod login}, which prints a link to the web console. */
 @Command(
@@ -29,12 +30,13 @@ import synod.server.http.AdminRole;
         footer = {
             "",
             "Run it on the server's host, as the owner of the data directory. The link",
-            "expires after 15 minutes, and the browser session after 8 hours. To revoke the",
-            "session, run synod token delete NAME@console, or create a new link with the",
-            "same name.",
+            "expires after 15 minutes, and the browser session after 8 hours. To end the",
+            "session earlier, run synod token revoke NAME@console, or create a new link with",
+            "the same name.",
             "",
-            "To see the other servers in the console, copy the admin-tokens file to them, or",
-            "log in with a token that all servers accept.",
+            "The console shows all servers, because they accept the session's token too.",
+            "With ZAB or an unfinished upgrade they do not: copy the admin-tokens file to",
+            "them, or log in with a token that all servers accept.",
             "",
             "Exit codes: 0 success, 1 the file cannot be written, 2 invalid command line.",
             "",
@@ -43,14 +45,11 @@ import synod.server.http.AdminRole;
             "  synod login ada --role viewer --data-dir data --admin https://db1:8080"
         })
 public final class LoginVerb implements Callable<Integer> {
-    /** The end of the names of these tokens. It keeps a link from replacing the token of a script. */
-    public static final String SUFFIX = "@console";
-
     @Parameters(
             arity = "0..1",
             paramLabel = "NAME",
             defaultValue = "${sys:user.name}",
-            description = "Your name, for the audit log. The token is NAME" + SUFFIX + ".")
+            description = "Your name, for the audit log. The token is NAME" + AdminTokens.LOGIN_SUFFIX + ".")
     private String name = "";
 
     @Option(
@@ -87,7 +86,8 @@ public final class LoginVerb implements Callable<Integer> {
             String console = (address.contains("://") ? address : "http://" + address).replaceFirst("/+$", "");
             spec.commandLine()
                     .getOut()
-                    .println(new LoginLinks(file).create(console, name + SUFFIX, given, Instant.now()));
+                    .println(new LoginLinks(file)
+                            .create(console, name + AdminTokens.LOGIN_SUFFIX, given, Instant.now()));
             return ExitCode.OK;
         } catch (AdminException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());

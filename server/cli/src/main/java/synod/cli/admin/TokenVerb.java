@@ -8,6 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,28 +21,32 @@ import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 
-/** Implements {@code synod token}, which manages the logins for the HTTP port of a server. */
+/** Implements {@code synod token}, which manages the tokens of an ensemble and those in the file of one server. */
 @Command(
         name = "token",
         description = "Creates, lists and revokes access tokens for the admin port.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Run it on the server's host, as the server's user or as root. The admin-tokens",
-            "file in the data directory stores only hashes, and a running server reloads it",
-            "within seconds. For an ensemble, copy the file to every server.",
+            "issue, revoke, status and forget act on the whole ensemble, through any server.",
+            "They need the role admin, and Multi-Paxos at feature level 6.",
+            "",
+            "create, delete and list act on the admin-tokens file of one server, and need no",
+            "token: use create for the first one. Run them on the server's host, as the",
+            "server's user or as root. A running server reloads the file within seconds.",
             "",
             "Roles: viewer reads metrics and listings; operator also takes backups and",
             "finishes upgrades; mirror replicates all changes and may fence this ensemble;",
             "admin may do everything.",
             "",
-            "Exit codes: 0 success, 1 the file cannot be written, 2 invalid command line.",
+            "Exit codes: 0 success, 1 refused, or the file cannot be written, 2 invalid",
+            "command line, 3 no answer from the server.",
             "",
             "Examples:",
-            "  synod token create backup --role operator --data-dir /var/lib/synod > auth",
-            "  synod backup save FILE --auth-file auth",
-            "  synod token list --data-dir /var/lib/synod",
-            "  synod token delete backup --data-dir /var/lib/synod"
+            "  synod token create first --role admin --data-dir /var/lib/synod > first.auth",
+            "  synod token issue backup --server db1 --auth-file first.auth > backup.auth",
+            "  synod token status --server db1 --auth-file first.auth",
+            "  synod token revoke backup --server db1 --auth-file first.auth"
         })
 public final class TokenVerb {
     // Picocli sets it before a subcommand is called.
@@ -51,7 +56,7 @@ public final class TokenVerb {
 
     /** Options that name the file. */
     static final class Location {
-        @picocli.CommandLine.Mixin
+        @Mixin
         final ServerOption ensemble = new ServerOption();
 
         @Option(
@@ -81,66 +86,156 @@ public final class TokenVerb {
             }
             return path;
         }
+
+        /** Returns false for the default, the file that all servers of {@code synod ensemble} read. */
+        boolean isOfOneServer() {
+            return file != null || dataDirectory != null;
+        }
+    }
+
+    /** Options that describe a new token. */
+    static final class NewToken {
+        @Option(
+                names = "--role",
+                defaultValue = "operator",
+                paramLabel = "ROLE",
+                description = "viewer, mirror, operator or admin (${DEFAULT-VALUE}).")
+        private String role = "";
+
+        @Option(
+                names = "--from",
+                paramLabel = "FILE",
+                description = "Reads the token from this file instead of generating one. It needs at least 32 random"
+                        + " letters or digits.")
+        private @Nullable Path source;
+
+        AdminRole role() {
+            AdminRole given = AdminRole.of(role);
+            if (given == null) {
+                throw new IllegalArgumentException(
+                        "--role must be one of " + Arrays.toString(AdminRole.values()) + ", not " + role);
+            }
+            return given;
+        }
+
+        /** Returns null without {@code --from}. */
+        @Nullable
+        String secret() {
+            try {
+                return source == null
+                        ? null
+                        : AdminTokens.checkedSecret(
+                                TypedText.read(source).strip().replaceFirst("^bearer:", ""));
+            } catch (IOException e) {
+                throw new IllegalArgumentException("cannot read --from: " + e, e);
+            }
+        }
+    }
+
+    @Command(
+            name = "issue",
+            mixinStandardHelpOptions = true,
+            description = "Creates a token for all servers and prints it. It is shown only once.",
+            footer = {"", "An issued token with the same name and another secret is revoked."})
+    int issue(
+            @Parameters(paramLabel = "NAME", description = "Owner of the token, for the audit log.") String name,
+            @Mixin NewToken token,
+            @Mixin AdminOptions server)
+            throws InterruptedException {
+        return ask(() -> {
+            AdminRole role = token.role();
+            String secret = token.secret();
+            String owner = AdminTokens.checkedName(name);
+            tokens(server).issue(owner, role, secret);
+        });
+    }
+
+    @Command(
+            name = "revoke",
+            mixinStandardHelpOptions = true,
+            description = "Revokes a token on all servers, even if their files have it.")
+    int revoke(
+            @Parameters(paramLabel = "NAME", description = "Owner of the token.") String name,
+            @Mixin AdminOptions server)
+            throws InterruptedException {
+        return ask(() -> {
+            String owner = AdminTokens.checkedName(name);
+            tokens(server).revoke(owner);
+        });
+    }
+
+    @Command(
+            name = "status",
+            mixinStandardHelpOptions = true,
+            description = "Lists the tokens and revocations of the ensemble, and the tokens in each server's file.")
+    int status(
+            @Option(names = "--json", description = "Prints the list as JSON.") boolean isJson,
+            @Mixin AdminOptions server)
+            throws InterruptedException {
+        return ask(() -> tokens(server).status(isJson));
+    }
+
+    @Command(
+            name = "forget",
+            mixinStandardHelpOptions = true,
+            description = "Removes the revocations of an owner, to make room for new tokens.",
+            footer = {"", "It refuses while the file of a server may still have a revoked token."})
+    int forget(
+            @Parameters(paramLabel = "NAME", description = "Owner of the revoked tokens.") String name,
+            @Option(names = "--force", description = "Skips the check of the files. A token in one is valid again.")
+                    boolean isForced,
+            @Mixin AdminOptions server)
+            throws InterruptedException {
+        return ask(() -> {
+            String owner = AdminTokens.checkedName(name);
+            tokens(server).forget(owner, isForced);
+        });
     }
 
     @Command(
             name = "create",
             mixinStandardHelpOptions = true,
-            description = "Creates a token and prints it. It is shown only once.",
-            footer = {"", "An existing token with the same name is revoked."})
+            description = "Adds a token to one server's file and prints it. It is shown only once.",
+            footer = {"", "It replaces a token with the same name in that file."})
     int create(
             @Parameters(paramLabel = "NAME", description = "Owner of the token, for the audit log.") String name,
-            @Option(
-                            names = "--role",
-                            defaultValue = "operator",
-                            paramLabel = "ROLE",
-                            description = "viewer, mirror, operator or admin (${DEFAULT-VALUE}).")
-                    String role,
-            @Option(
-                            names = "--from",
-                            paramLabel = "FILE",
-                            description =
-                                    "Reads the token from this file instead of generating one. It needs at least 32 random"
-                                            + " letters or digits.")
-                    @Nullable
-                    Path source,
-            @picocli.CommandLine.Mixin Location location) {
-        AdminRole given = AdminRole.of(role);
-        if (given == null) {
-            return usage("--role must be one of " + Arrays.toString(AdminRole.values()) + ", not " + role);
-        }
-        if (source != null) {
-            try {
-                String token = TypedText.read(source).strip();
-                return change(
-                        location,
-                        file -> file.write(
-                                file.tokens().with(name, given, token).all()));
-            } catch (IOException e) {
-                return usage("cannot read --from: " + e);
-            }
-        }
+            @Mixin NewToken token,
+            @Mixin Location location) {
         return change(location, file -> {
-            AdminTokens.Created created = file.tokens().with(name, given);
+            AdminRole role = token.role();
+            String given = token.secret();
+            AdminTokens.Created created =
+                    file.tokens().with(name, role, given == null ? AdminTokens.newSecret() : given);
             file.write(created.all());
-            out().println("bearer:" + created.secret());
+            if (given == null) {
+                out().println("bearer:" + created.secret());
+            }
+            sayOnlyHere(location, "For a token that all servers accept, use synod token issue");
         });
     }
 
-    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Revokes a token.")
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Removes a token from one server's file.")
     int delete(
             @Parameters(paramLabel = "NAME", description = "Owner of the token.") String name,
-            @picocli.CommandLine.Mixin Location location) {
+            @Mixin Location location) {
         return change(location, file -> {
             if (file.tokens().entries().stream().noneMatch(entry -> entry.name().equals(name))) {
-                throw new IllegalArgumentException(file.path() + " has no token of " + name);
+                throw new IllegalArgumentException(
+                        file.path() + " has no token of " + name + ". For an issued token, use synod token revoke");
             }
             file.write(file.tokens().without(name));
+            sayOnlyHere(location, "Other servers may still accept the token. To end it on all, use synod token revoke");
         });
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists each token's owner and role.")
-    int list(@picocli.CommandLine.Mixin Location location) {
+    private void sayOnlyHere(Location location, String advice) {
+        if (location.isOfOneServer()) {
+            err().println("synod: changed only the token file of this server. " + advice);
+        }
+    }
+
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "Lists the tokens in one server's file.")
+    int list(@Mixin Location location) {
         return change(location, file -> {
             for (AdminTokens.Entry entry : file.tokens().entries()) {
                 out().printf("%-20s %s%n", entry.name(), entry.role());
@@ -161,9 +256,33 @@ public final class TokenVerb {
         } catch (IllegalArgumentException | UsageException e) {
             return usage(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            spec.commandLine().getErr().println("synod: cannot read or write " + location.path() + ": " + e);
+            err().println("synod: cannot read or write " + location.path() + ": " + e);
             return ExitCode.SOFTWARE;
         }
+    }
+
+    private interface Request {
+        void run() throws InterruptedException;
+    }
+
+    private int ask(Request request) throws InterruptedException {
+        try {
+            request.run();
+            return ExitCode.OK;
+        } catch (IllegalArgumentException e) {
+            return usage(String.valueOf(e.getMessage()));
+        } catch (AdminException e) {
+            err().println("synod: " + e.getMessage());
+            return e.exitCode();
+        }
+    }
+
+    private EnsembleTokens tokens(AdminOptions server) {
+        return new EnsembleTokens(server.client(), out(), err());
+    }
+
+    private PrintWriter err() {
+        return spec.commandLine().getErr();
     }
 
     private PrintWriter out() {
@@ -171,7 +290,7 @@ public final class TokenVerb {
     }
 
     private int usage(String message) {
-        spec.commandLine().getErr().println("synod: " + message);
+        err().println("synod: " + message);
         return ExitCode.USAGE;
     }
 }

@@ -51,6 +51,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             The lock service grants nothing for 120 s. Mirrors and transaction managers see a new ensemble.
             Each server keeps its present files in synod-aside. An unfinished upgrade becomes final.
             The change history begins anew. The earlier history and backups stay until you delete them.
+            A recently revoked token can become valid again. Check synod token status afterwards.
             """;
 
     // Picocli sets it before call() is called.

@@ -328,15 +328,16 @@ public final class MigrateVerb {
                     String to,
             @Option(
                             names = "--drop",
-                            paramLabel = "locks",
+                            paramLabel = "locks,tokens",
                             defaultValue = "",
-                            description = "Deletes the lock service's state, which ZAB does not support.")
+                            description =
+                                    "Deletes the lock service's state, the replicated tokens, or both. ZAB supports neither.")
                     String drop)
             throws InterruptedException {
         return run(() -> {
-            if (!List.of(PAXOS, ZAB).contains(to) || !List.of("", "locks").contains(drop)) {
+            if (!List.of(PAXOS, ZAB).contains(to) || !drop.matches("((locks|tokens)(,(locks|tokens))?)?")) {
                 throw new AdminException(
-                        AdminException.USAGE, "--to must be paxos or zab, and --drop accepts only locks");
+                        AdminException.USAGE, "--to must be paxos or zab, and --drop accepts only locks and tokens");
             }
             List<SwitchOptions.Report> all = servers.askAll();
             Map<String, String> request = Map.of("to", to, "drop", drop);

@@ -174,6 +174,9 @@ final class HttpApiPageTest {
                 "`GET /api/v1/backups/NAME`",
                 ok("GET backups/" + Fields.at(backups.get("backups"), "name").get(0)));
         fields.add("`GET /api/v1/settings`", ok("GET settings"));
+        fields.add("`POST /api/v1/tokens/NAME/issue`", ok("POST tokens/job/issue?role=viewer"));
+        fields.add("`GET /api/v1/tokens`", ok("GET tokens"));
+        fields.add("`POST /api/v1/tokens/NAME/revoke`", ok("POST tokens/job/revoke"));
         fields.check(FILE, "lists");
     }
 

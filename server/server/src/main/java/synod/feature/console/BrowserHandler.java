@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
     private final BrowserLogins logins;
     private final LoginLinks links;
     private final Executor background;
+    private final BiConsumer<String, Runnable> share;
 
     /** True if this handler has taken the request. It then drops the rest of the input. */
     private boolean isTaken;
@@ -75,12 +77,18 @@ final class BrowserHandler extends ChannelDuplexHandler {
 
     /** @param readingPaths the routes outside the API that the pages read with GET */
     BrowserHandler(
-            ConsoleFiles files, Set<String> readingPaths, BrowserLogins logins, LoginLinks links, Executor background) {
+            ConsoleFiles files,
+            Set<String> readingPaths,
+            BrowserLogins logins,
+            LoginLinks links,
+            Executor background,
+            BiConsumer<String, Runnable> share) {
         this.files = files;
         this.readingPaths = readingPaths;
         this.logins = logins;
         this.links = links;
         this.background = background;
+        this.share = share;
     }
 
     @Override
@@ -167,7 +175,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
         } else if (given.startsWith(LINK)) {
             background.execute(() -> {
                 String authorization = BEARER + redeem(given.substring(LINK.length()));
-                context.executor().execute(() -> check.accept(authorization));
+                share.accept(authorization, () -> context.executor().execute(() -> check.accept(authorization)));
             });
         } else {
             check.accept(given);

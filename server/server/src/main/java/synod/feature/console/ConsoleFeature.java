@@ -28,8 +28,11 @@ public final class ConsoleFeature implements Feature {
         @SuppressWarnings("FutureReturnValueIgnored") // The tasks end with the thread of the HTTP server.
         public List<Route> routes(AdminPort port) {
             if (context.configuration().get(ConsoleKeys.GROUP)) {
-                WebConsole console =
-                        new WebConsole(port.tokens().path(), port.settings().root(), context.background());
+                SharedLogins shared =
+                        new SharedLogins(context.node(), context.loop(), port.tokens(), port.replicatedTokens());
+                context.state().onEach(state -> shared.reconcile());
+                WebConsole console = new WebConsole(
+                        port.tokens().file().path(), port.settings().root(), context.background(), shared::share);
                 port.filters().accept(console::newHandler);
                 port.thread().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
             }

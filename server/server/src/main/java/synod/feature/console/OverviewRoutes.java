@@ -9,10 +9,9 @@ import synod.server.api.JsonObject;
 import synod.server.api.SideThread;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.ClientGateway;
-import synod.server.http.AdminTokens;
+import synod.server.http.AcceptedTokens;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
-import synod.server.http.TokenFile;
 
 /** The routes that show one server: its state, its events, its settings and its busiest clients. For the event loop only. */
 final class OverviewRoutes {
@@ -20,7 +19,7 @@ final class OverviewRoutes {
     private static final int WAITING_SUMS = 16;
 
     private final ApiCalls api;
-    private final TokenFile tokens;
+    private final AcceptedTokens tokens;
     private final EventFeed events;
     private final FigureSeries series;
     private final ServerPicture picture;
@@ -88,9 +87,7 @@ final class OverviewRoutes {
                 .headers()
                 .getOrDefault("last-event-id", call.arguments().text("after", ""));
         boolean wantsPictures = call.arguments().flag("now", false);
-        AdminTokens.Entry token = tokens.entryOf(call.request().authorization());
-        BooleanSupplier isAllowed =
-                () -> token == null || tokens.tokens().entries().contains(token);
+        BooleanSupplier isAllowed = tokens.whileValid(call.request().authorization());
         call.then().accept(api.lasting((request, channel) -> events.open(channel, lastId, wantsPictures, isAllowed)));
     }
 }

@@ -70,6 +70,7 @@ final class DoctorRoute implements OpenFeature {
     private long latestNanos;
     private Map<String, Long> latestLoad = Map.of();
     private IntFunction<@Nullable HostPort> adminPorts = member -> null;
+    private Supplier<List<String>> tokens = List::of;
 
     DoctorRoute(FeatureContext context, Function<PublishedState, @Nullable Problem> outage) {
         this.outage = outage;
@@ -86,6 +87,7 @@ final class DoctorRoute implements OpenFeature {
     @Override
     public List<Route> routes(AdminPort port) {
         adminPorts = port.api()::adminPortOf;
+        tokens = port.tokens()::namesAndRoles;
         return List.of(Route.of(
                         "/doctor member=1",
                         RouteRole.OPEN,
@@ -219,6 +221,7 @@ final class DoctorRoute implements OpenFeature {
         HistoryFiles.Figures kept = history.get();
         facts.put("history_reach_millis", kept == null ? 0 : kept.reachMillis());
         facts.put("load", latestLoad);
+        facts.putAll(TokenChecks.facts(tokens.get(), caller));
         // The other checks may be some seconds old, but availability must not be.
         PublishedState state = states.refresh();
         facts.put("admin_ports", adminPortsOf(state.servers()));

@@ -69,7 +69,7 @@ public final class EnsembleChecks {
             return fact("id").text();
         }
 
-        private String name() {
+        String name() {
             return fact("id").number(-1) < 0 ? address : "server " + id();
         }
     }
@@ -98,6 +98,7 @@ public final class EnsembleChecks {
         checks.compareSettings();
         checks.comparePlaces();
         checks.compareClocks();
+        checks.findings.addAll(TokenChecks.compare(answers));
         answers.forEach(checks::checkLossOfAnother);
         return new DoctorReport(areas, checks.findings);
     }

@@ -129,6 +129,10 @@ public enum FindingKind {
             false,
             "The owner of the root can lock others out. By default, it can also download all data with the snapshot command."),
     LISTED_HASH(CheckArea.ACCESS, false, "With the hash, a client can brute-force the password offline."),
+    DIFFERENT_TOKENS(
+            CheckArea.ACCESS,
+            false,
+            "A token that was deleted on one server still works at the others, and a new one fails there."),
     UNFINISHED_MIGRATION(
             CheckArea.ACCESS,
             false,

@@ -255,7 +255,7 @@ final class MigrationCommands {
         return node.protocol().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Set<String> dropped(@Nullable String service) {
-        return service == null ? Set.of() : Set.of(service);
+    private static Set<String> dropped(@Nullable String services) {
+        return services == null ? Set.of() : Set.copyOf(List.of(services.split(",", -1)));
     }
 }

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import synod.server.http.AcceptedTokens;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
 import synod.server.http.AdminRequest;
@@ -23,7 +25,6 @@ import synod.server.http.AdminTokens;
 import synod.server.http.HiddenPaths;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
-import synod.server.http.TokenFile;
 import synod.server.loop.MirrorInputs;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientRules;
@@ -52,12 +53,13 @@ final class MirrorRoutes {
     private final MirrorHost host;
     private final NodeView node;
     private final ScheduledExecutorService loop;
-    private final TokenFile tokens;
+    private final AcceptedTokens tokens;
     private final ClientRules rules;
     private final Semaphore readers = new Semaphore(MAX_READERS);
 
     /** @param loop the event loop of the node */
-    MirrorRoutes(MirrorHost host, NodeView node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
+    MirrorRoutes(
+            MirrorHost host, NodeView node, ScheduledExecutorService loop, AcceptedTokens tokens, ClientRules rules) {
         this.host = host;
         this.node = node;
         this.loop = loop;
@@ -95,18 +97,18 @@ final class MirrorRoutes {
         void open(HttpRequest request, Channel channel, MirrorInputs inputs);
     }
 
-    /** Returns an answer that keeps the connection, until the caller's token is deleted. */
+    /** Returns an answer that keeps the connection, until the caller's token is deleted or revoked. */
     private AdminAnswer connection(AdminRequest request, Opening opening) {
         MirrorInputs inputs = inputs();
         if (inputs == null) {
             return unavailable();
         }
-        AdminTokens.Entry token = tokens.entryOf(request.authorization());
+        BooleanSupplier isAllowed = tokens.whileValid(request.authorization());
         return AdminAnswer.ofConnection((http, channel) -> {
             ScheduledFuture<?> check = channel.eventLoop()
                     .scheduleAtFixedRate(
                             () -> {
-                                if (token != null && !tokens.tokens().entries().contains(token)) {
+                                if (!isAllowed.getAsBoolean()) {
                                     channel.close();
                                 }
                             },

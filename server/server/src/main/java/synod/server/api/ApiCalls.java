@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
+import synod.server.http.AcceptedTokens;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminConnection;
 import synod.server.http.AdminTokens;
-import synod.server.http.TokenFile;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientRules;
 
@@ -24,7 +24,7 @@ public final class ApiCalls implements AutoCloseable {
 
     private final NodeView node;
     private final ScheduledExecutorService loop;
-    private final TokenFile tokens;
+    private final AcceptedTokens tokens;
     private final ClientRules rules;
     private final MemberRelay relay;
     private final int pages;
@@ -37,7 +37,7 @@ public final class ApiCalls implements AutoCloseable {
     public ApiCalls(
             NodeView node,
             ScheduledExecutorService loop,
-            TokenFile tokens,
+            AcceptedTokens tokens,
             ClientRules rules,
             MemoryBudget memory,
             MemberRelay relay) {

@@ -178,7 +178,7 @@ public final class MemberRelay {
             } else if (message instanceof HttpResponse response && !isUsable(response)) {
                 end(
                         response.status().code() == HttpResponseStatus.UNAUTHORIZED.code()
-                                ? "it does not know your login: all servers need the same file of tokens"
+                                ? "it does not know your token: use one from synod token issue or synod login"
                                 : "it has an older release, or is not Synod");
                 context.close();
             } else if (isEnded) {

@@ -57,7 +57,8 @@ public final class AdminCallers {
     private final AdminAccess access;
     private final NodeView node;
     private final Sockets sockets;
-    private final TokenFile tokens;
+    private final AcceptedTokens tokens;
+    private final ReplicatedTokens replicated;
     private final Background background;
     private final Listener listener;
     private final AddressDelays delays = new AddressDelays();
@@ -69,7 +70,8 @@ public final class AdminCallers {
             AdminAccess access,
             NodeView node,
             Sockets sockets,
-            TokenFile tokens,
+            AcceptedTokens tokens,
+            ReplicatedTokens replicated,
             Background background,
             Listener listener) {
         this.rules = rules;
@@ -77,6 +79,7 @@ public final class AdminCallers {
         this.node = node;
         this.sockets = sockets;
         this.tokens = tokens;
+        this.replicated = replicated;
         this.background = background;
         this.listener = listener;
     }
@@ -126,9 +129,10 @@ public final class AdminCallers {
             delay(then, () -> decide(request, needed, then, allowed));
         } else if (request.authorization() != null && tokens.entryOf(request.authorization()) == null) {
             // The token may be new.
+            Runnable decision = () -> decide(request, needed, then, allowed);
             boolean isQueued = background.offer(() -> {
-                tokens.reload();
-                sockets.loop().execute(() -> decide(request, needed, then, allowed));
+                tokens.file().reload();
+                sockets.loop().execute(isToken(request) ? () -> replicated.catchUp(decision) : decision);
             });
             if (!isQueued) {
                 then.accept(busy());
@@ -136,6 +140,10 @@ public final class AdminCallers {
         } else {
             decide(request, needed, then, allowed);
         }
+    }
+
+    private static boolean isToken(AdminRequest request) {
+        return AdminTokens.secretOf(request.authorization()) != null;
     }
 
     private void delay(Consumer<AdminAnswer> then, Runnable check) {
@@ -158,8 +166,9 @@ public final class AdminCallers {
 
     private void decide(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
         Node replica = node.replica();
-        if (replica == null && request.authorization() != null) {
-            // The login may be right. A 401 would end it in the console.
+        replicated.refresh();
+        if (isToken(request) ? replicated.isLoading() : replica == null && request.authorization() != null) {
+            // The login may be right, or revoked. A 401 would end it in the console.
             then.accept(new AdminAnswer(
                     UNAVAILABLE, Map.of("code", "unavailable"), "this server loads its data: try again in a moment"));
             return;

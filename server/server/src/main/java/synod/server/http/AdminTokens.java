@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.service.tokens.state.TokenHash;
 
 /**
  * The tokens with which callers log in at the HTTP port. Their file has one line for each token: {@code name role salt
@@ -17,6 +18,10 @@ public final class AdminTokens {
     /** No tokens. */
     public static final AdminTokens NONE = new AdminTokens(List.of(), List.of());
 
+    /** The end of the names of the tokens in login links. It keeps a link from replacing the token of a script. */
+    public static final String LOGIN_SUFFIX = "@console";
+
+    private static final String BEARER = "bearer ";
     private static final int BYTES = 32;
     private static final String NAME = "[A-Za-z0-9._@-]{1,64}";
 
@@ -26,6 +31,21 @@ public final class AdminTokens {
      * @param name the name of its owner, for the audit log
      */
     public record Entry(String name, AdminRole role, String salt, String hash) {
+        /** Returns null if the role is one of a later release. */
+        static @Nullable Entry of(TokenHash token) {
+            AdminRole role = AdminRole.of(token.role());
+            return role == null ? null : new Entry(token.name(), role, token.salt(), token.hash());
+        }
+
+        /**
+         * Returns the form for the log.
+         *
+         * @throws IllegalArgumentException if the salt or the hash is too long
+         */
+        public TokenHash stored() {
+            return new TokenHash(name, role.toString(), salt, hash);
+        }
+
         private String line() {
             return name + ' ' + role + ' ' + salt + ' ' + hash;
         }
@@ -91,7 +111,7 @@ public final class AdminTokens {
      * @throws IllegalArgumentException if the name has other characters than letters, digits and {@code . _ @ -}
      */
     public Created with(String name, AdminRole role) {
-        return with(name, role, randomText(BYTES));
+        return with(name, role, newSecret());
     }
 
     /**
@@ -100,18 +120,41 @@ public final class AdminTokens {
      * @throws IllegalArgumentException if the name is not valid, or if the token is too short to be a good random one
      */
     public Created with(String name, AdminRole role, String token) {
-        if (!token.matches("[A-Za-z0-9+/=_-]{32,512}")) {
-            throw new IllegalArgumentException(
-                    "a token needs 32 to 512 random letters or digits, as from \"openssl rand -hex 32\"");
-        }
-        if (!name.matches(NAME)) {
-            throw new IllegalArgumentException(
-                    "a name has 1 to 64 letters, digits or the characters . _ @ -, unlike \"" + name + "\"");
-        }
+        checkedSecret(token);
+        checkedName(name);
         String salted = randomText(BYTES / 2);
         List<Entry> more = new ArrayList<>(without(name).entries);
         more.add(new Entry(name, role, salted, hash(salted, token)));
         return new Created(token, new AdminTokens(more, List.of()));
+    }
+
+    /** @throws IllegalArgumentException if the token is too short to be a good random one. The message does not contain it */
+    public static String checkedSecret(String token) {
+        if (!token.matches("[A-Za-z0-9+/=_-]{32,512}")) {
+            throw new IllegalArgumentException(
+                    "a token needs 32 to 512 random letters or digits, as from \"openssl rand -hex 32\"");
+        }
+        return token;
+    }
+
+    /** @throws IllegalArgumentException if a token cannot have this name */
+    public static String checkedName(String name) {
+        if (!name.matches(NAME)) {
+            throw new IllegalArgumentException(
+                    "a name has 1 to 64 letters, digits or the characters . _ @ -, unlike \"" + name + "\"");
+        }
+        return name;
+    }
+
+    public static String newSecret() {
+        return randomText(BYTES);
+    }
+
+    /** Returns the token in a header {@code Authorization}; null if the header has another scheme. */
+    static @Nullable String secretOf(@Nullable String authorization) {
+        return authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? authorization.substring(BEARER.length()).strip()
+                : null;
     }
 
     private static String randomText(int length) {
@@ -131,13 +174,21 @@ public final class AdminTokens {
         Entry found = null;
         for (Entry entry : entries) {
             // Compare all entries in full, so that the time says nothing about them.
-            if (MessageDigest.isEqual(
-                    hash(entry.salt, token).getBytes(StandardCharsets.US_ASCII),
-                    entry.hash.getBytes(StandardCharsets.UTF_8))) {
+            if (matches(entry.salt, entry.hash, token)) {
                 found = entry;
             }
         }
         return found;
+    }
+
+    /** Returns true if a replicated entry has the hash of this token. */
+    public static boolean matches(TokenHash stored, String token) {
+        return matches(stored.salt(), stored.hash(), token);
+    }
+
+    private static boolean matches(String salt, String hash, String token) {
+        return MessageDigest.isEqual(
+                hash(salt, token).getBytes(StandardCharsets.US_ASCII), hash.getBytes(StandardCharsets.UTF_8));
     }
 
     public static String hash(String salt, String token) {

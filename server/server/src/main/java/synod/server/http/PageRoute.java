@@ -19,7 +19,7 @@ public record PageRoute(String path, RouteRole role, String description, AdminPa
      *
      * @param isOpen true if the routes for viewers need no login
      */
-    public AdminPage protect(TokenFile tokens, boolean isOpen) {
+    public AdminPage protect(AcceptedTokens tokens, boolean isOpen) {
         if (isOpen || role == RouteRole.NONE) {
             return page;
         }

@@ -16,7 +16,6 @@ public final class TokenFile {
     /** The usual name of the file, in the data folder. */
     public static final String NAME = AdminAccess.TOKEN_FILE;
 
-    private static final String BEARER = "bearer ";
     private static final Logger log = LoggerFactory.getLogger("admin");
 
     private final Path path;
@@ -89,10 +88,9 @@ public final class TokenFile {
                 .replace(all.text());
     }
 
-    /** Returns the token in a header {@code Authorization}; null if there is none, or if it is not valid. */
+    /** Returns the entry of the token in a header {@code Authorization}, or null. It may be revoked: see {@link AcceptedTokens}. */
     public AdminTokens.@Nullable Entry entryOf(@Nullable String authorization) {
-        return authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                ? tokens.find(authorization.substring(BEARER.length()).strip())
-                : null;
+        String secret = AdminTokens.secretOf(authorization);
+        return secret == null ? null : tokens.find(secret);
     }
 }

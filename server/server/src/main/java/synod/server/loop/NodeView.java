@@ -116,6 +116,11 @@ public final class NodeView {
         return loop().current();
     }
 
+    /** Returns true while the node applies the journal that it has found at its start. */
+    public boolean isReplaying() {
+        return replica() instanceof PaxosReplica paxos && paxos.log().isReplaying();
+    }
+
     /** Returns true if this server serves clients. Any thread may call it. */
     public boolean isServing() {
         return events.isServing();

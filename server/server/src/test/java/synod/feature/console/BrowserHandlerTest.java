@@ -60,7 +60,9 @@ final class BrowserHandlerTest {
     private @Nullable String remoteLogin(String authorization, String... more) throws IOException {
         SocketAddress remote = new InetSocketAddress(InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1}), 1);
         EmbeddedChannel channel =
-                new EmbeddedChannel(new WebConsole(folder.resolve("tokens"), "/commands", Runnable::run).newHandler()) {
+                new EmbeddedChannel(new WebConsole(
+                                folder.resolve("tokens"), "/commands", Runnable::run, (token, then) -> then.run())
+                        .newHandler()) {
                     @Override
                     protected SocketAddress remoteAddress0() {
                         return remote;

@@ -1,0 +1,277 @@
+package synod.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.cli.CommandRun;
+import synod.cli.LocalServers;
+import synod.server.Server;
+import synod.server.http.AdminTokens;
+import synod.testkit.Await;
+import synod.testkit.Http;
+import synod.testkit.ZooCfg;
+
+/** Issues and revokes tokens at three servers, each with a token file of its own. */
+@Tag("full")
+@Timeout(300)
+final class EnsembleTokensTest {
+    private static final String DATA = "/api/v1/tree/";
+
+    private final LocalServers local = new LocalServers();
+    private final Map<Integer, Server> running = new TreeMap<>();
+    private final List<ZooCfg> files = new ArrayList<>();
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        local.close();
+    }
+
+    private void startAll(int size, String... settings) throws IOException {
+        for (ZooCfg file : local.prepare(folder, size, true)) {
+            files.add(file.with(ZooCfg.SUPER_USER, "synod.admin.open=health").with(settings));
+            start(files.size());
+        }
+        Files.writeString(folder.resolve("super"), "digest:super:test");
+        local.awaitServing();
+    }
+
+    private void start(int id) throws IOException {
+        running.put(id, local.start(files.get(id - 1)));
+    }
+
+    private void stop(int id) {
+        local.stop(Objects.requireNonNull(running.remove(id)));
+    }
+
+    private static CommandRun run(String line) {
+        return CommandRun.of(List.of(line.split(" ", -1)));
+    }
+
+    /** Runs a command at the admin port of a server, as the super user. */
+    private CommandRun at(int id, String line) {
+        return run(line + " --admin 127.0.0.1:" + local.adminPort(id) + " --auth-file " + folder.resolve("super"));
+    }
+
+    private CommandRun inFile(int id, String line) {
+        return run(line + " --data-dir " + folder.resolve(Integer.toString(id)));
+    }
+
+    private static String ok(CommandRun run) {
+        assertThat(run.code()).as(run.text()).isZero();
+        return run.text();
+    }
+
+    private static void assertFails(CommandRun run, String reason) {
+        assertThat(run.code()).as(run.text()).isOne();
+        assertThat(run.text()).contains(reason);
+    }
+
+    private static String secret(CommandRun run) {
+        return ok(run).lines().findFirst().orElseThrow().substring("bearer:".length());
+    }
+
+    private String fileWith(String secret) throws IOException {
+        return Files.writeString(Files.createTempFile(folder, "token", ""), "bearer:" + secret)
+                .toString();
+    }
+
+    private int status(int id, String secret, String path) throws IOException {
+        return Http.at(local.adminPort(id)).as("Bearer " + secret).get(path).statusCode();
+    }
+
+    private void assertStatusAtAll(String secret, int expected) throws IOException {
+        for (int id : running.keySet()) {
+            // The first request makes a server catch up, which a scrape does not.
+            for (String path : List.of(DATA, "/metrics")) {
+                assertThat(status(id, secret, path))
+                        .as("%s at server %d", path, id)
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    private String doctor(String more) {
+        return run("doctor --ensemble 127.0.0.1:" + local.adminPort(1) + ",127.0.0.1:" + local.adminPort(2)
+                        + ",127.0.0.1:" + local.adminPort(3) + more)
+                .text();
+    }
+
+    @Test
+    void revocationEndsTheCopiesInAllFiles() throws IOException {
+        startAll(3, "synod.admin.open=all");
+        String shared = AdminTokens.newSecret();
+        for (int id = 1; id <= 3; id++) {
+            assertThat(ok(inFile(id, "token create bob --from " + fileWith(shared))))
+                    .contains("changed only the token file of this server")
+                    .doesNotContain(shared);
+            assertThat(status(id, shared, DATA)).isEqualTo(200);
+        }
+        String asSuper = " --auth-file " + folder.resolve("super");
+        assertThat(doctor(asSuper)).doesNotContain("different-tokens");
+
+        assertThat(ok(inFile(1, "token delete bob"))).contains("Other servers may still accept", "synod token revoke");
+        Await.text(() -> doctor(asSuper), "The token bob (operator) works at server 2, server 3, but not at server 1");
+        assertThat(doctor("")).contains("0 at server 1, 1 at server 2").doesNotContain("bob");
+
+        String own = secret(inFile(3, "token create bob"));
+        assertThat(ok(at(1, "token revoke bob"))).isEqualToIgnoringNewLines("Revoked the token of bob on all servers.");
+        for (int id = 1; id <= 3; id++) {
+            assertThat(List.of(status(id, shared, DATA), status(id, own, DATA))).containsOnly(401);
+        }
+        assertThat(doctor(asSuper)).doesNotContain("different-tokens");
+        assertThat(ok(at(1, "token status"))).containsPattern("bob +operator +file of servers 2, 3 +revoked");
+        assertFails(at(2, "token issue eve --from " + fileWith(shared)), "this secret is revoked");
+        assertFails(at(2, "token revoke bo"), "nothing was revoked");
+
+        assertFails(at(1, "token forget bob"), "synod token delete bob on servers 2, 3");
+        ok(inFile(2, "token delete bob"));
+        ok(inFile(3, "token delete bob"));
+        ok(at(1, "token forget bob"));
+        assertThat(ok(at(3, "token status --json")))
+                .isEqualToIgnoringWhitespace("{\"tokens\":[],\"files\":{\"3\":[],\"1\":[],\"2\":[]}}");
+    }
+
+    @Test
+    void serversLearnWhatTheyMissedAndRememberItWithoutAQuorum() throws IOException {
+        startAll(3);
+        String old = secret(at(1, "token issue old --role viewer"));
+        assertStatusAtAll(old, 200);
+        assertThat(Http.at(local.adminPort(2))
+                        .as("Bearer " + old)
+                        .send("POST", "/api/v1/tokens/old/issue?role=admin")
+                        .statusCode())
+                .isEqualTo(403);
+        String ofFile = secret(inFile(1, "token create boot --role admin"));
+
+        stop(3);
+        Await.until(() -> at(2, "token issue warm-up").code() == 0);
+        String scraper = secret(at(2, "token issue prometheus --role viewer"));
+        ok(at(1, "token issue prometheus --role viewer --from " + fileWith(scraper)));
+        assertThat(ok(at(1, "token revoke old"))).contains("server 3 has not confirmed", "It ends at server 3");
+        ok(at(2, "token revoke boot"));
+        assertFails(at(1, "token forget old"), "may still be in the file of server 3");
+        start(3);
+        local.awaitServing();
+        assertStatusAtAll(scraper, 200);
+        assertStatusAtAll(old, 401);
+
+        // An empty replacement has no file, and gets the tokens with the data.
+        stop(3);
+        Files.move(folder.resolve("3"), folder.resolve("lost"));
+        ZooCfg.writeId(folder.resolve("3"), 3);
+        start(3);
+        Await.until(() -> status(3, scraper, "/metrics") == 200);
+
+        List.of(3, 2, 1).forEach(this::stop);
+        start(1);
+        Await.until(() -> status(1, scraper, DATA) == 200);
+        assertStatusAtAll(scraper, 200);
+        assertStatusAtAll(old, 401);
+        assertStatusAtAll(ofFile, 401);
+        assertFails(at(1, "token revoke prometheus"), "nothing was changed, because this server has no quorum");
+        assertThat(ok(at(1, "token status"))).contains("may be stale", "prometheus");
+    }
+
+    /** Redeems a link of {@code synod login}, and returns a client with the cookie. */
+    private Http logIn(int id) throws IOException {
+        String address = "127.0.0.1:" + local.adminPort(id);
+        String link = ok(inFile(id, "login ann --admin " + address)).strip();
+        HttpResponse<String> answer = Http.at(address)
+                .with("Origin", "http://" + address)
+                .as("Link " + link.substring(link.indexOf("code=") + "code=".length()))
+                .send("POST", "/api/v1/login");
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return Http.at(address)
+                .with(
+                        "Cookie",
+                        answer.headers().firstValue("set-cookie").orElseThrow().split(";", 2)[0])
+                .with("X-Synod-Key", answer.headers().firstValue("x-synod-key").orElseThrow());
+    }
+
+    private static int statusAt(Http console, int member) throws IOException {
+        return console.get("/api/v1/sessions?member=" + member).statusCode();
+    }
+
+    @Test
+    void oneLoginReachesAllServersUntilItsTokenEnds() throws IOException {
+        startAll(3);
+        Http first = logIn(1);
+        assertThat(List.of(statusAt(first, 2), statusAt(first, 3))).containsOnly(200);
+        assertThat(ok(at(2, "token status"))).containsPattern("ann@console +admin +ensemble +valid until");
+        assertThat(doctor(" --auth-file " + folder.resolve("super"))).doesNotContain("different-tokens");
+        ok(at(3, "token revoke ann@console"));
+        assertThat(statusAt(first, 1)).isEqualTo(401);
+
+        Http second = logIn(1);
+        ok(inFile(1, "token delete ann@console"));
+        Await.until(() -> !ok(at(2, "token status")).contains("valid until"));
+        assertThat(statusAt(second, 2)).isEqualTo(401);
+
+        stop(2);
+        stop(3);
+        Await.until(() -> local.running().stream().noneMatch(Server::isServing));
+        Http inOutage = logIn(1);
+        assertThat(statusAt(inOutage, 1)).isEqualTo(200);
+        start(2);
+        Await.until(() -> statusAt(inOutage, 2) == 200);
+    }
+
+    @Test
+    void copyFromABackupKeepsOnlyTheRevocations() throws IOException {
+        startAll(1);
+        String issued = secret(at(1, "token issue ann --role admin"));
+        String revoked = secret(inFile(1, "token create bob"));
+        String kept = secret(inFile(1, "token create cy"));
+        ok(at(1, "token revoke bob"));
+        Path backup = folder.resolve("backup");
+        ok(at(1, "backup save " + backup));
+        stop(1);
+        start(1);
+        local.awaitServing();
+        assertStatusAtAll(issued, 200);
+
+        stop(1);
+        Path old = Files.move(folder.resolve("1"), folder.resolve("old"));
+        ZooCfg.writeId(folder.resolve("1"), 1);
+        Files.copy(old.resolve("admin-tokens"), folder.resolve("1/admin-tokens"));
+        ok(inFile(1, "seed --from " + backup));
+        start(1);
+        local.awaitServing();
+        assertStatusAtAll(kept, 200);
+        assertStatusAtAll(issued, 401);
+        assertStatusAtAll(revoked, 401);
+    }
+
+    @Test
+    void zabHasOnlyFilesAndARollbackToItNeedsConsent() throws IOException {
+        startAll(3, "synod.protocol=zab");
+        assertFails(at(1, "token issue ann"), "uses ZAB");
+        assertThat(statusAt(logIn(1), 1)).isEqualTo(200);
+
+        String all = " --admin 127.0.0.1:" + local.adminPort(1) + ",127.0.0.1:" + local.adminPort(2) + ",127.0.0.1:"
+                + local.adminPort(3) + " --auth-file " + folder.resolve("super");
+        ok(run("migrate switch" + all));
+        Await.until(() -> at(1, "token issue warm-up").code() == 0);
+        String issued = secret(at(1, "token issue ann"));
+        assertStatusAtAll(issued, 200);
+        Await.text(() -> run("migrate switch --to zab" + all).text(), "add --drop tokens");
+        ok(run("migrate switch --to zab --drop locks,tokens" + all));
+        assertStatusAtAll(issued, 401);
+    }
+}
