@@ -1,13 +1,11 @@
 // Merges what the servers know about sessions. SessionStory and SessionsVerb do the same in the command line.
 import {exactTime} from './format.js';
-import {getFromAll} from './others.js';
+import {getFromAll, getFromHeard, missingOf} from './others.js';
 
 const EXPIRED = 'expired';
 const CLOSED = 'closed by the client';
 const STALL = /; in (that time|the minute before), /;
 const MAX_ROWS = 1_000;
-
-const missingOf = all => all.filter(({error}) => error).map(({id, error}) => `No answer from server ${id}: ${error.message}`);
 
 function eventsOf(reports) {
     const events = [];
@@ -80,4 +78,16 @@ export async function getEnded(path, {match = '', limit}) {
     const wanted = match.toLowerCase();
     const sessions = [...byId.values()].map(merged).filter(session => session.id.includes(wanted) || session.address?.includes(wanted));
     return {sessions: sessions.sort((one, other) => other.timeMillis - one.timeMillis).slice(0, limit), missing: missingOf(all)};
+}
+
+/** Reads one page of the connected sessions of all members. Each sends its first ones after the cursor, in the order of their ids. */
+export async function getConnected(path, query) {
+    const all = await getFromHeard(path, query);
+    const answered = all.filter(({answer}) => answer);
+    const sorted = answered.flatMap(({id, answer}) => answer.sessions.map(session => ({...session, server: id})))
+        .sort((one, other) => BigInt(one.id) < BigInt(other.id) ? -1 : 1);
+    const sessions = sorted.slice(0, query.limit);
+    const hasMore = sorted.length > sessions.length || answered.some(({answer}) => answer.next);
+    const total = answered.reduce((sum, {answer}) => sum + answer.total, 0);
+    return {total, sessions, next: hasMore ? sessions.at(-1).id : null, missing: missingOf(all)};
 }

@@ -15,10 +15,10 @@ import {TrafficPage} from './traffic.js';
 export const PAGES = [
     {name: 'now', key: 'n', view: NowPage, showsMember: true, purpose: 'Ensemble health'},
     {name: 'members', key: 'm', view: MembersPage, showsMember: true, purpose: 'Servers, roles and membership changes'},
-    {name: 'traffic', key: 't', view: TrafficPage, showsMember: true, purpose: 'Load on this server, by client and path'},
+    {name: 'traffic', key: 't', view: TrafficPage, showsMember: true, purpose: 'Load by server, client and path'},
     {name: 'data', key: 'd', view: DataPage, worksAlone: true, purpose: 'The znodes that you may read'},
     {name: 'history', key: 'h', view: HistoryPage, worksAlone: true, purpose: 'Changes and their authors'},
-    {name: 'sessions', key: 's', view: SessionsPage, showsMember: true, purpose: 'Clients of this server, and why sessions ended'},
+    {name: 'sessions', key: 's', view: SessionsPage, showsMember: true, purpose: 'Connected clients, and why sessions ended'},
     {name: 'locks', key: 'l', view: LocksPage, purpose: 'Locks and leader elections'},
     {name: 'mirrors', key: 'r', view: MirrorsPage, purpose: 'Replication to and from other ensembles'},
     {name: 'storage', key: 'o', view: StoragePage, showsMember: true, purpose: 'Disks, snapshots and backups of this server'},

@@ -217,17 +217,18 @@ function Change({change, onPutBack, onUndo, onUndoSession}) {
             isOperator && !group && !multiSize && before && h('button.small', {onClick: () => onPutBack(change)}, 'Revert this znode')));
 }
 
-export function HistoryPage({query: {path, subtree, each, op, by, minutes, before}}) {
+export function HistoryPage({query: given}) {
+    const {path = '/', subtree = given.path ? null : 'true', each, op, by, minutes, before} = given;
     const {isOperator} = useRole();
     const [form, setForm] = useState({});
-    useEffect(() => setForm({path: path ?? '/', subtree: path ? Boolean(subtree) : true, each: Boolean(each), op: op ?? '', by: by ?? '', minutes: minutes ?? ''}),
+    useEffect(() => setForm({path, subtree: Boolean(subtree), each: Boolean(each), op: op ?? '', by: by ?? '', minutes: minutes ?? ''}),
         [path, subtree, each, op, by, minutes]);
     const [chosen, setChosen] = useState(null);
     const [restored, setRestored] = useState(null);
     const [undone, setUndone] = useState(null);
     const actions = {onPutBack: setChosen, onUndo: setUndone, onUndoSession: session => setUndone({path, session})};
     const until = useMemo(() => minutes > 0 ? Math.round(Date.now() - minutes * 60_000) : null, [minutes]);
-    const isValid = path?.startsWith('/');
+    const isValid = path.startsWith('/');
     const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, group: each ? null : true, op, by, until, before, limit: PAGE_ROWS});
     const submit = event => {
         event.preventDefault();

@@ -51,14 +51,14 @@ function Lock({lock, stuck, onEnd}) {
         h(Table, {columns, rows, empty: 'This lock is free.'}));
 }
 
-function Guards({match, after}) {
+function Guards({match, after, isServiceUsed}) {
     const answer = useAnswer('api/v1/guards', {after}, EVERY_MILLIS);
     const columns = [
         ['Subtree', guard => h(PathLink, {path: guard.path}), 'main'],
         ['Only the holder of this lock may write', guard => h('a.mono', {href: href('locks', {match: guard.lock})}, guard.lock)],
     ];
     const empty = match ? 'No matching guards.' : 'No subtree is guarded. To add a guard, run bin/synod guard add.';
-    return h(Card, {title: 'Guards'}, h(Loaded, {answer}, ({guards, next}) => [
+    return (isServiceUsed || answer.data?.guards.length > 0) && h(Card, {title: 'Guards'}, h(Loaded, {answer}, ({guards, next}) => [
         h(Table, {columns, empty, rows: guards.filter(guard => guard.path.includes(match) || guard.lock.includes(match))}),
         next != null && h('div.tools', h('a.button', {href: href('locks', {match, guardsAfter: next})}, 'More guards')),
     ]));
@@ -70,22 +70,26 @@ export function LocksPage({query}) {
     const hasPort = live.use(state => state.now?.server.hasLocks);
     const answer = useAnswer('api/v1/locks', {after}, EVERY_MILLIS);
     const filter = h('div.tools', h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}));
+    const hasLocks = Boolean(after) || answer.data?.locks.length > 0;
+    // Other servers may have the port, and a failure may hide locks.
+    const isServiceUsed = hasPort || hasLocks || Boolean(answer.error);
+    const recipes = h(Recipes, {key: 'recipes', query, onEnd: setEnding});
+    const title = answer.data ? `${plural(answer.data.locks.length, 'lock')} of the lock service` : 'Lock service';
+    const service = isServiceUsed && h(Card, {key: 'service', title, tools: h(Reload, {answer})}, h(Loaded, {answer}, ({locks, next}) => {
+        const stuck = deadlocked(locks);
+        const shown = locks.filter(lock => [lock.path, ...[...lock.holders, ...lock.queue].map(nameOf)].some(text => text.includes(match)));
+        return [
+            stuck.size > 0 && h(Notice, {level: 'critical'}, `${stuck.size} sessions wait for each other. End one of these clients.`),
+            shown.map(lock => h(Lock, {key: lock.path, lock, stuck, onEnd: setEnding})),
+            shown.length === 0 && h(Empty, 'No matching locks.'),
+            next != null && h('div.tools', h('a.button', {href: href('locks', {match, after: next})}, 'Next page')),
+        ];
+    }));
     return [
         filter,
-        h(Card, {title: answer.data ? `${plural(answer.data.locks.length, 'lock')} of the lock service` : 'Lock service', tools: h(Reload, {answer})}, h(Loaded, {answer}, ({locks, next}) => {
-            const stuck = deadlocked(locks);
-            const shown = locks.filter(lock => [lock.path, ...[...lock.holders, ...lock.queue].map(nameOf)].some(text => text.includes(match)));
-            return [
-                stuck.size > 0 && h(Notice, {level: 'critical'}, `${stuck.size} sessions wait for each other. End one of these clients.`),
-                shown.map(lock => h(Lock, {key: lock.path, lock, stuck, onEnd: setEnding})),
-                shown.length === 0 && h(Empty, hasPort
-                    ? 'No matching locks.'
-                    : 'The lock service is disabled on this server. Set synod.locks.port to enable it.'),
-                next != null && h('div.tools', h('a.button', {href: href('locks', {match, after: next})}, 'Next page')),
-            ];
-        })),
-        h(Recipes, {query, onEnd: setEnding}),
-        h(Guards, {match, after: guardsAfter}),
+        ...hasLocks ? [service, recipes] : [recipes, service],
+        h(Guards, {match, after: guardsAfter, isServiceUsed}),
+        !isServiceUsed && answer.data && h('p.muted', 'Named locks appear here too. To offer them at this server, set synod.locks.port.'),
         ending != null && h(EndSessionDialog, {id: ending, onClose: () => setEnding(null)}),
     ];
 }

@@ -2,7 +2,7 @@
 import {h} from '../core/view.js';
 import {amount, bytes, count, millis, percent, rate, serverList, span} from '../core/format.js';
 import {live} from '../core/live.js';
-import {attentionOf, others} from '../core/others.js';
+import {attentionOf, loadsOf, others} from '../core/others.js';
 import {href} from '../core/route.js';
 import {Chart} from '../ui/chart.js';
 import {Card, Figures, Notice, SiteLink} from '../ui/parts.js';
@@ -38,6 +38,10 @@ export function NowPage() {
     const {items, unchecked} = attentionOf(now, answers);
     const failed = unchecked.filter(id => answers[id]?.error);
     const here = `on server ${server.id}`;
+    const loads = loadsOf(now, answers);
+    const known = loads.filter(load => load.server);
+    const sum = valueOf => known.reduce((total, load) => total + (valueOf(load) ?? 0), 0);
+    const summed = known.length === loads.length ? 'ensemble-wide' : `on ${serverList(known.map(load => load.id))}`;
     return [
         items.length > 0 && h(Card, {title: 'Needs attention', class: 'fresh'},
             h('div.stack', items.map(item => h(Notice, {level: item.level}, h('strong', item.text), ' ', item.advice,
@@ -46,10 +50,10 @@ export function NowPage() {
         h('ul.members', serversOf(now).map(each => h(MemberCard, {key: each.id, server: each, now}))),
         h(Figures, {
             rows: [
-                ['Requests', rate(current?.ops), here],
+                ['Requests', rate(sum(load => load.current?.ops)), summed],
                 ['Latency, p99', millis(current?.p99Millis), here],
                 ['Sessions', count(server.sessions), 'ensemble-wide'],
-                ['Watches', count(server.watches), here],
+                ['Watches', count(sum(load => load.server.watches)), summed],
                 ['Znodes', count(server.znodes), 'ensemble-wide'],
                 dataFigure(server),
             ],

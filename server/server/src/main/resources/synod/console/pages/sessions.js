@@ -1,12 +1,12 @@
-// Sessions of the clients of one server, and what all servers know about a session.
+// The sessions of the clients, and what all servers know about a session.
 import {h, useState} from '../core/view.js';
 import {count, millis, NONE, plural, sentence} from '../core/format.js';
-import {live} from '../core/live.js';
 import {useAnswer} from '../core/requests.js';
 import {useRole} from '../core/roles.js';
 import {adjust, href} from '../core/route.js';
-import {getEnded, getSession} from '../core/session-story.js';
+import {getConnected, getEnded, getSession} from '../core/session-story.js';
 import {Badge, Card, Choice, Empty, Filter, Loaded, PathLink, Reload, SessionLink, Table, Time} from '../ui/parts.js';
+import {placeOf, useScope} from '../ui/scope.js';
 import {EndSessionDialog} from './client-actions.js';
 
 const EVERY_MILLIS = 10_000;
@@ -36,24 +36,33 @@ const ENDED = [
 
 const endButton = (id, onEnd) => h('button.small', {onClick: () => onEnd(id)}, 'End session');
 
-function SessionList({query: {member, ended = '', match, after}, onEnd}) {
+function SessionList({query, onEnd}) {
+    const {member, ended = '', match, after} = query;
+    const scope = useScope(query);
     const {isAdmin} = useRole();
-    const answer = useAnswer('api/v1/sessions', {member, ended, match, after, limit: PAGE_ROWS}, EVERY_MILLIS, ended ? getEnded : undefined);
-    const here = `on server ${live.use(state => state.now?.server.id)}`;
+    const answer = useAnswer('api/v1/sessions', {member, ended, match, after, limit: PAGE_ROWS}, EVERY_MILLIS,
+        ended ? getEnded : scope.isWhole ? getConnected : undefined);
+    const here = placeOf(scope, answer);
     const total = answer.data?.total;
     return h(Card, {title: ended ? 'Ended sessions of all servers' : `${total == null ? 'Sessions' : plural(total, 'connected session')} ${here}`, tools: h(Reload, {answer})},
         h('div.tools',
             h(Choice, {label: 'State', options: [['', 'Connected'], ['true', 'Ended']], value: ended, onChange: value => adjust({ended: value, after: null})}),
+            !ended && scope.choice,
             h(Filter, {label: 'Address or session', value: match, onChange: text => adjust({match: text, after: null})})),
         h(Loaded, {answer}, ({sessions, next, missing = []}) => [
             missing.map(text => h('p.muted', text)),
             h(Table, {
-                columns: ended ? ENDED : [...CONNECTED, isAdmin && ['Actions', session => endButton(session.id, onEnd)]], rows: sessions,
-                empty: ended ? 'No matching ended sessions.' : 'This server has no such session. Each server knows only its own clients.',
+                columns: ended ? ENDED : [
+                    ...CONNECTED,
+                    scope.isWhole && ['Server', session => session.server, 'number'],
+                    isAdmin && ['Actions', session => endButton(session.id, onEnd)],
+                ],
+                rows: sessions,
+                empty: ended ? 'No matching ended sessions.' : `No matching sessions ${here}.`,
             }),
             (after || next) && h('div.tools',
-                after && h('a.button', {href: href('sessions', {ended, match})}, 'First page'),
-                next && h('a.button', {href: href('sessions', {ended, match, after: next})}, 'Next page')),
+                after && h('a.button', {href: href('sessions', {ended, match, scope: query.scope})}, 'First page'),
+                next && h('a.button', {href: href('sessions', {ended, match, scope: query.scope, after: next})}, 'Next page')),
         ]));
 }
 
@@ -79,7 +88,7 @@ function Session({query: {id}, onEnd}) {
 export function SessionsPage({query}) {
     const [ending, setEnding] = useState(null);
     return [
-        h(query.id ? Session : SessionList, {query, onEnd: setEnding}),
+        h(query.id ? Session : SessionList, {key: query.scope, query, onEnd: setEnding}),
         ending != null && h(EndSessionDialog, {id: ending, onClose: () => setEnding(null)}),
     ];
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +16,10 @@ import synod.it.Commands;
 import synod.it.cluster.Clients;
 import synod.server.http.AdminRole;
 import synod.testkit.Await;
+import synod.testkit.Cluster;
+import synod.testkit.Product;
 import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Stops servers and changes the members of an ensemble, and reads the console in Chromium. */
 @Tag("full")
@@ -100,6 +105,65 @@ final class ConsoleEnsembleIT {
             tab.press("Enter");
             tab.await(
                     "[...document.querySelectorAll('.events .badge')].filter(badge => badge.textContent === 'start').length === 2");
+        }
+    }
+
+    @Test
+    void oneLinkShowsAllServers() throws Exception {
+        Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of());
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, cluster, false);
+                ZooKeeper holder = Clients.connect(cluster.servers().get(1).address(), 60_000, event -> {});
+                ZooKeeper other = Clients.connect(cluster.servers().get(2).address(), 60_000, event -> {})) {
+            holder.create("/job", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            holder.create(
+                    "/job/" + "0".repeat(32) + "__lock__",
+                    "worker-1".getBytes(UTF_8),
+                    ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.EPHEMERAL_SEQUENTIAL);
+            other.create("/elsewhere", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            servers.logIn(tab, servers.first());
+            tab.await("document.querySelector('.figures .scope').textContent === 'ensemble-wide'");
+            assertThat(tab.text()).doesNotContain("are unknown", "not checked");
+            photograph(tab, "now-of-all");
+
+            tab.go("traffic?by=paths&window=600");
+            assertThat(tab.text())
+                    .contains("Top on all servers", "/job", "/elsewhere")
+                    .doesNotContain("no answer");
+            photograph(tab, "traffic-of-all");
+            tab.click("Server 1");
+            tab.awaitText("No matching requests in this period.");
+
+            tab.go("sessions");
+            assertThat(tab.text()).contains("2 connected sessions on all servers");
+            assertThat(tab.texts("td[data-label=Server]")).containsExactlyInAnyOrder("2", "3");
+            photograph(tab, "sessions-of-all");
+            assertThat(tab.list(withModule("core/session-story.js", """
+                            async ({getConnected}) => {
+                              const first = await getConnected('api/v1/sessions', {limit: 1});
+                              const second = await getConnected('api/v1/sessions', {limit: 1, after: first.next});
+                              return [...first.sessions, ...second.sessions].map(each => each.server).sort().concat(second.next);
+                            }"""))).containsExactly("2", "3", "null");
+
+            tab.go("locks");
+            tab.awaitText("127.0.0.1");
+            assertThat(tab.texts("main h2")).containsExactly("Locks and elections in znodes");
+            assertThat(tab.text()).contains("worker-1", "holder");
+            photograph(tab, "locks-in-znodes");
+
+            tab.go("history");
+            assertThat(tab.text()).contains("/job", "/elsewhere");
+            photograph(tab, "history-at-first");
+
+            cluster.servers().get(2).pause();
+            tab.go("now");
+            tab.awaitText("Server 3 is unreachable.");
+            tab.go("sessions");
+            assertThat(tab.text())
+                    .contains("1 connected session on the servers that answer", "No answer from server 3");
+            photograph(tab, "sessions-of-some");
+            cluster.servers().get(2).resume();
         }
     }
 

@@ -42,6 +42,11 @@ public final class ConsoleServers implements AutoCloseable {
 
     /** Starts a prepared cluster. */
     ConsoleServers(Path folder, Cluster cluster) throws IOException {
+        this(folder, cluster, true);
+    }
+
+    /** @param isFileShared false if only the first server reads the file of tokens */
+    ConsoleServers(Path folder, Cluster cluster, boolean isFileShared) throws IOException {
         int size = cluster.servers().size();
         this.tokens = new TokenFile(folder.resolve(TokenFile.NAME));
         this.cluster = cluster;
@@ -52,7 +57,7 @@ public final class ConsoleServers implements AutoCloseable {
         for (ServerProcess server : cluster.servers()) {
             server.openAdminPort(
                     port(server),
-                    "synod.admin.tokens=" + tokens.path(),
+                    "synod.admin.tokens=" + (isFileShared || server.id() == 1 ? tokens.path() : folder.resolve("none")),
                     "synod.admin.serverPorts=" + all,
                     "maxSessionTimeout=600000");
         }
