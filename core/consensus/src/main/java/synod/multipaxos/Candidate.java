@@ -36,6 +36,9 @@ final class Candidate {
     /** The voters that may have lost early votes. */
     private long inDoubt;
 
+    /** The voters that have answered as old copies. */
+    private long oldCopies;
+
     /** The reported values of each slot, by index of the voter. */
     private final TreeMap<Long, @Nullable Entry[]> reports = new TreeMap<>();
 
@@ -154,6 +157,7 @@ final class Candidate {
         onProgress(now);
         chosen[index] = Math.max(chosen[index], promise.chosenUpTo());
         inDoubt = promise.isInDoubt() ? inDoubt | 1L << index : inDoubt & ~(1L << index);
+        oldCopies |= promise.isOldCopy() ? 1L << index : 0;
         if (promise.nextSlot() == 0) {
             answered |= 1L << index;
             // A later question to this voter only shows that the election continues, and needs no values.
@@ -219,6 +223,9 @@ final class Candidate {
         if (isBehind || !members.quorums().isPrepareQuorum(answered)) {
             return null;
         }
+        if (needsAllVoters() && answered != members.quorums().allVoters()) {
+            return null;
+        }
         // Each voter has held a value that was chosen early. So it takes one that has lost nothing, or all that there
         // are.
         long reliable = answered == members.quorums().allVoters() ? answered : answered & ~inDoubt;
@@ -272,6 +279,11 @@ final class Candidate {
             slot++;
         }
         return new LeaderTerm(membershipSlot, ballot, gaps, slot);
+    }
+
+    /** Any one voter may have the only copy of a write that old copies have helped to choose. A recovering candidate ignores its own report. */
+    private boolean needsAllVoters() {
+        return (oldCopies & ~(isRecovering ? members.bit(members.self()) : 0)) != 0;
     }
 
     boolean hasPromiseOf(NodeId voter) {

@@ -61,7 +61,7 @@ final class Follower {
             prepareHandler.refuse(from, message.ballot(), settled, out);
             return;
         }
-        if (members.isVoter() && !votingStatus.isVoting()) {
+        if (members.isVoter() && !votingStatus.votesFor(message.ballot())) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
         } else if (message.firstSlot() < acceptor.log().first()) {
             // Without the chosen values, this node cannot tell a deposed leader that proposes others. So the leader has
@@ -135,7 +135,7 @@ final class Follower {
             // This makes an idle leader fill the slots. Safe before the disk: the request depends on no durable state.
             out.sendAhead(from, new Message.LearnRequest(doubtUpTo, doubtUpTo));
         }
-        boolean isVoting = votingStatus.isVoting();
+        boolean isVoting = votingStatus.votesFor(message.ballot());
         if (isVoting) {
             boolean isFull = message.leaseNanos() == Message.Heartbeat.FULL_LEASE;
             acceptor.holdLease(message.ballot(), now, isFull ? settings.leaseNanos() : message.leaseNanos());

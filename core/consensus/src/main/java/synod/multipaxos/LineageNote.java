@@ -35,6 +35,17 @@ public sealed interface LineageNote extends Note {
         }
     }
 
+    /** This old copy has its vote back without a recovery, after an election by all voters. */
+    record OldCopyContinues(long slot) implements LineageNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "this old copy votes again, because too few voters were intact for a recovery. The ensemble continues at slot {} with"
+                            + " the newest data of all voters. Writes that are newer than all copies are lost",
+                    slot);
+        }
+    }
+
     /** One branch of a forked log, as one replica has it. */
     record Branch(Ballot lineage, long chosenUpTo, long membershipSlot, boolean isWorking) {
         @Override

@@ -152,6 +152,7 @@ public sealed interface Message {
      * @param chosenUpTo the sender knows that every slot up to this one is chosen, so its entries up to here are chosen
      * @param generations the generations that the sender knows, its own among them
      * @param isInDoubt true if the sender may have lost early votes
+     * @param isOldCopy true if the sender is an {@link OldCopy}. The candidate then needs the promises of all voters
      */
     record Promise(
             Ballot ballot,
@@ -160,8 +161,26 @@ public sealed interface Message {
             long nextSlot,
             long chosenUpTo,
             NodeNumbers generations,
-            boolean isInDoubt)
+            boolean isInDoubt,
+            boolean isOldCopy)
             implements Message {
+        /** Creates the promise of a voter whose disk is current. */
+        public Promise(
+                Ballot ballot,
+                long firstSlot,
+                List<Entry> entries,
+                long nextSlot,
+                long chosenUpTo,
+                NodeNumbers generations,
+                boolean isInDoubt) {
+            this(ballot, firstSlot, entries, nextSlot, chosenUpTo, generations, isInDoubt, false);
+        }
+
+        /** Returns the same page from an old copy. */
+        public Promise ofOldCopy() {
+            return new Promise(ballot, firstSlot, entries, nextSlot, chosenUpTo, generations, isInDoubt, true);
+        }
+
         /** Creates the promise of a voter that has all its votes. */
         public Promise(
                 Ballot ballot,

@@ -9,7 +9,6 @@ import synod.kernel.Effects;
 import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.kernel.PeerState;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.multipaxos.ConsensusNote.IgnoreReason;
 import synod.multipaxos.ConsensusNote.Ignored;
@@ -153,22 +152,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     /** Returns the state of this node and of its peers. */
     public Health health(long now) {
-        // On a thin link, the news of the leader is as late as its values. The reports of the others are not.
-        long missingSlots = Math.max(learner.missingSlots(), peers.highestLearnt(now) - learner.chosenUpTo());
-        boolean isClose = missingSlots <= settings.windowSlots();
-        PeerState own = ownState(now, isClose);
-        boolean isInSync = own == PeerState.REPLICATING || (own == PeerState.FROM_JOURNAL && isClose);
-        return peers.health(now, own, isInSync, isVoting(), leader(), earlyVotes.chosenSlots());
-    }
-
-    private PeerState ownState(long now, boolean isClose) {
-        if (!disk.canWrite(now)) {
-            return PeerState.UNABLE_TO_WRITE;
-        }
-        if (disk.isOutOfSpace()) {
-            return PeerState.OUT_OF_SPACE;
-        }
-        return isClose || learner.isBehind() ? learner.state() : PeerState.FROM_JOURNAL;
+        OwnProgress own = OwnProgress.of(now, settings, learner, disk);
+        return peers.health(now, own.state(), own.isInSync(), isVoting(), leader(), earlyVotes.chosenSlots());
     }
 
     /** Returns true if this node leads and is established: all inherited slots and its own first value are chosen. */
@@ -295,6 +280,11 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return identityStore.identity();
     }
 
+    /** Returns the part of this replica that handles a restored disk. */
+    public OldCopy oldCopy() {
+        return votingStatus.oldCopy();
+    }
+
     /** Returns false for an observer, before the ensemble is formed, and during a recovery. */
     public boolean isVoting() {
         return votingStatus.isVoting();
@@ -326,6 +316,13 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
             onPause(now - Math.max(steppedAt, deadline()));
         }
         steppedAt = now;
+        if (votingStatus.hasJustLostVote(now)) {
+            stepDown(now, StepDownReason.QUORUM_LOST, out);
+            candidate = null;
+        }
+        if (oldCopy().isOld() && !votingStatus.mayLead()) {
+            preVoting.end();
+        }
         event.handle(this, now, out);
         afterEvent(now, out);
         learner.afterEvent(now);
@@ -395,6 +392,9 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         detector.onLog(now, acceptor.log().lastLive(), learner.chosenUpTo());
         useNewestMembership(now, out);
         votingStatus.storeMembership(out);
+        if (oldCopy().isOld()) {
+            votingStatus.reviewOldCopy(matching.lineage(), isLeaderWorking(now), out);
+        }
         if (votingStatus.hasBecomeReady(isLeading(), out)) {
             detector.restart(now, members.isPrepareQuorumAlone());
         }
@@ -508,7 +508,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         long from = learner.chosenUpTo() + 1;
         candidate =
                 new Candidate(members, settings, filter, ballot, released, from, detector.campaignTimeoutNanos(), now);
-        if (!isVoting()) {
+        if (!votingStatus.mayPromise()) {
             candidate.distrustOwnReport();
         }
         candidate.onTick(now, out);

@@ -85,7 +85,7 @@ final class PrepareHandler {
         if (message.chosenUpTo() < members.slot()) {
             learner.tell(from, out);
         }
-        if (!votingStatus.isVoting() || disk.isStalled()) {
+        if (!votingStatus.mayPromise() || disk.isStalled()) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
         } else if (isProposer || !detector.isLeaderMissing(now, from)) {
             out.note(Ignored.of(IgnoreReason.LEADER_ALIVE));
@@ -110,7 +110,7 @@ final class PrepareHandler {
      */
     boolean onPrepare(long now, NodeId from, Message.Prepare message, Effects<Message, Record, Value> out) {
         Ballot ballot = message.ballot();
-        if (!(from.equals(members.self()) ? votingStatus.mayLead() : votingStatus.isVoting())) {
+        if (!(from.equals(members.self()) ? votingStatus.mayLead() : votingStatus.mayPromise())) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
             return false;
         }
@@ -124,7 +124,7 @@ final class PrepareHandler {
             return false;
         }
         // A recovering candidate does not rely on its own report.
-        if (message.firstSlot() <= learner.forgotten() && votingStatus.isVoting()) {
+        if (message.firstSlot() <= learner.forgotten() && votingStatus.mayPromise()) {
             // The candidate would take a slot without a value for a free one, although this node may have helped to
             // choose it.
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
@@ -141,8 +141,10 @@ final class PrepareHandler {
             detector.onCandidateHeard(now, from);
         }
         Message.Promise page = acceptor.page(message.firstSlot(), learner.chosenUpTo(), identityStore.generations());
+        OldCopy copy = votingStatus.oldCopy();
+        copy.onPromised(ballot);
         if (from.equals(members.self()) || isDue(now, page)) {
-            out.send(from, page);
+            out.send(from, copy.isOld() ? page.ofOldCopy() : page);
         }
         return isNew;
     }

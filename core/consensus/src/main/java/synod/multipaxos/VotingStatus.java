@@ -6,6 +6,7 @@ import synod.kernel.Effects;
 import synod.kernel.NodeId;
 import synod.multipaxos.ConsensusNote.IgnoreReason;
 import synod.multipaxos.ConsensusNote.Ignored;
+import synod.paxos.Ballot;
 
 /**
  * Tracks whether this replica may vote. A replica may vote after the ensemble is formed, or after it has recovered its
@@ -19,6 +20,7 @@ final class VotingStatus {
     private final Acceptor acceptor;
     private final Learner learner;
     private final Restored restored;
+    private final OldCopy oldCopy = new OldCopy();
     private @Nullable Bootstrap bootstrap;
     private @Nullable Recovery recovery;
 
@@ -73,7 +75,7 @@ final class VotingStatus {
             boolean isNamed = membership.diskIds().of(self) == identity.diskId();
             // The voter was added while it was not connected. Any disk may recover for it, also that of a former voter.
             boolean hasNoDisk = membership.diskIds().of(self) == 0 && Generations.isFirst(listed);
-            if (identity.isVoting() && !isNamed && !hasNoDisk) {
+            if (identity.isVoting() && !isNamed && !hasNoDisk && !oldCopy.isOld()) {
                 throw new DiskReplacedException(self);
             }
             return next.withVoting(isNamed);
@@ -99,12 +101,51 @@ final class VotingStatus {
     }
 
     boolean isVoting() {
+        return isIntactVoter() && !oldCopy.isOld();
+    }
+
+    OldCopy oldCopy() {
+        return oldCopy;
+    }
+
+    /** Returns true if this replica may answer another candidate. */
+    boolean mayPromise() {
+        return isVoting() || (members.isVoter() && oldCopy.mayPromise());
+    }
+
+    /** Returns true if this replica may accept the values of a leader, and grant it a lease. */
+    boolean votesFor(Ballot leader) {
+        return isVoting() || (members.isVoter() && oldCopy.follows(leader));
+    }
+
+    /** Returns true once, after the host has revealed this replica as an old copy. What an earlier recovery has found is outdated too. */
+    boolean hasJustLostVote(long now) {
+        boolean isNew = oldCopy.begin(isIntactVoter());
+        if (isNew && members.isVoter() && identityStore.identity().isFormed()) {
+            startRecovery(now);
+        }
+        return isNew;
+    }
+
+    private boolean isIntactVoter() {
         return members.isVoter() && identityStore.identity().isVoting();
+    }
+
+    /** Gives an old copy its vote back after an election by all voters. One that is no voter needs only the newest members. */
+    void reviewOldCopy(@Nullable Lineage lineage, boolean isLeaderWorking, Effects<Message, Record, Value> out) {
+        if (members.isVoter() && oldCopy.hasCaughtUp(lineage, learner.chosenUpTo())) {
+            oldCopy.end();
+            recovery = null;
+            identityStore.save(identityStore.identity().withVoting(true), out);
+            out.note(new LineageNote.OldCopyContinues(learner.chosenUpTo()));
+        } else if (!members.isVoter() && isLeaderWorking && learner.missingSlots() == 0) {
+            oldCopy.end();
+        }
     }
 
     /** Returns true if this replica may start an election, and vote for its own ballot. */
     boolean mayLead() {
-        return isVoting() || (recovery != null && recovery.mustLead());
+        return mayPromise() || (recovery != null && recovery.mustLead());
     }
 
     /** Returns the disk id of each current voter when it became a voter. */
@@ -236,6 +277,10 @@ final class VotingStatus {
             case FORMED -> {
                 bootstrap = null;
                 isJustFormed = true;
+                if (oldCopy.isOld() && members.isVoter()) {
+                    // The copy is from before the bootstrap, in which its disk id has got a vote.
+                    startRecovery(now);
+                }
                 out.note(new ConsensusNote.EnsembleFormed(
                         identityStore.identity().ensembleId()));
                 if (restored.isBlank() || members.isAlone()) {
@@ -265,6 +310,15 @@ final class VotingStatus {
         }
         long newest = Generations.in(message).of(members.self());
         if (newest <= identityStore.generations().of(members.self())) {
+            return true;
+        }
+        if (oldCopy.mayPromise() && Generations.membershipSlot(newest) <= members.slot()) {
+            // The copy is from before a recovery of this voter.
+            identityStore.save(
+                    identityStore
+                            .identity()
+                            .withGenerations(identityStore.generations().with(members.self(), newest)),
+                    out);
             return true;
         }
         if (Generations.membershipSlot(newest) <= members.slot()) {
@@ -312,6 +366,7 @@ final class VotingStatus {
     boolean hasBecomeReady(boolean isLeading, Effects<Message, Record, Value> out) {
         if (recovery != null && (recovery.isComplete() || isLeading)) {
             recovery.complete(out);
+            oldCopy.end();
             recovery = null;
             return true;
         }

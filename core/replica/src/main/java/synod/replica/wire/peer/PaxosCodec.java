@@ -47,6 +47,9 @@ final class PaxosCodec {
     /** Since feature level 5. */
     private static final int LINEAGE_REPORT = 26;
 
+    /** Only for peers that support feature level 6. One byte says whether the sender is in doubt, and a promise follows. */
+    private static final int PROMISE_OF_OLD_COPY = 27;
+
     /** Minimum size of an entry: slot, ballot, and the kind of the value. */
     private static final int SMALLEST_ENTRY = 8 + 9 + 1;
 
@@ -172,7 +175,12 @@ final class PaxosCodec {
     }
 
     private static void write(Message.Promise promise, ByteWriter out) {
-        out.writeByte(promise.isInDoubt() ? PROMISE_IN_DOUBT : PROMISE);
+        if (promise.isOldCopy()) {
+            out.writeByte(PROMISE_OF_OLD_COPY);
+            out.writeBoolean(promise.isInDoubt());
+        } else {
+            out.writeByte(promise.isInDoubt() ? PROMISE_IN_DOUBT : PROMISE);
+        }
         Fields.writeBallot(promise.ballot(), out);
         out.writeLong(promise.firstSlot());
         writeEntries(promise.entries(), out);
@@ -250,6 +258,7 @@ final class PaxosCodec {
             case PRE_VOTE_REPLY -> new Message.PreVoteReply(Fields.readBallot(in), Fields.readNatural(in));
             case PREPARE -> new Message.Prepare(Fields.readBallot(in), Fields.readSlot(in), Fields.readBallot(in));
             case PROMISE, PROMISE_IN_DOUBT -> decodePromise(in, kind == PROMISE_IN_DOUBT);
+            case PROMISE_OF_OLD_COPY -> decodePromise(in, in.readBoolean()).ofOldCopy();
             case WRITTEN -> new Message.Written(decodeAccepted(in));
             case EARLY_VOTES_STORED -> new Message.EarlyVotesStored(Fields.readSlot(in));
             case ACCEPT -> decodeAccept(in);
@@ -295,7 +304,7 @@ final class PaxosCodec {
         };
     }
 
-    private static Message decodePromise(ByteReader in, boolean isInDoubt) throws MalformedBytesException {
+    private static Message.Promise decodePromise(ByteReader in, boolean isInDoubt) throws MalformedBytesException {
         Ballot ballot = Fields.readBallot(in);
         long from = Fields.readSlot(in);
         List<Entry> entries = readEntries(from, in);

@@ -166,6 +166,8 @@ class PeerCodecTest {
         messages.add(new Message.Written(new Message.Accepted(ballot(), first, first + random.nextInt(9), numbers())));
         messages.add(new Message.EarlyVotesStored(slot()));
         messages.add(new Message.Promise(ballot(), from, entries(from, false), next, slot(), numbers(), true));
+        messages.add(new Message.Promise(ballot(), from, entries(from, false), next, slot(), numbers(), true, true));
+        messages.add(new Message.Promise(ballot(), from, entries(from, false), next, slot(), numbers()).ofOldCopy());
         messages.add(new Message.Refused(ballot(), ballot()));
         messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of()));
         messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of(), 75_000_000));
