@@ -30,6 +30,8 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.peer.RecordCodec;
+import synod.service.leaps.Leaps;
+import synod.service.mirror.state.ShippingState;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
@@ -49,10 +51,6 @@ import synod.wire.zookeeper.OrderedTransaction;
 public final class StoppedServer implements DiskReader {
     private static final int TICK_MILLIS = 2_000;
     private static final int BATCHES = 1;
-    private static final int EPOCH_BITS = 32;
-
-    /** A thousand elections, and a switch to another site and back, each of which leaps 65,536 epochs. */
-    private static final long LOST_EPOCHS = 1_000 + 2 * 65_536;
 
     private final NodeId self;
     private final Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
@@ -285,14 +283,21 @@ public final class StoppedServer implements DiskReader {
 
     /** Returns the state of {@link #apply} as a new ensemble needs it, in a later epoch. */
     public LogApplier recover(SortedMap<Long, Entry> decided) {
-        LogApplier recovered = apply(decided);
+        return restore(apply(decided));
+    }
+
+    private LogApplier restore(LogApplier recovered) {
         if (recovered.appliedSlot() == 0) {
             // A server that loses a snapshot of slot 0 would replay its journal on the empty state, and notice nothing.
             recovered.skip(1);
         }
         // Before the leap, or a mirror that has the lost writes would look as if it were merely behind.
         zookeeper().shipping().onRestored(zookeeper().zxid());
-        beginLaterEpoch();
+        // A whole mirror or a fenced source continues with the zxids of another ensemble, and would go back from its
+        // own.
+        if (!zookeeper().shipping().isFrozen()) {
+            beginLaterEpoch();
+        }
         return recovered;
     }
 
@@ -302,7 +307,7 @@ public final class StoppedServer implements DiskReader {
      */
     private void beginLaterEpoch() {
         ZooKeeperState zookeeper = services.zookeeper();
-        long zxid = ((zookeeper.zxid() >>> EPOCH_BITS) + LOST_EPOCHS) << EPOCH_BITS;
+        long zxid = Leaps.afterRecovery(zookeeper.zxid());
         Txn nothing = new Txn.Failed(zxid, lastMillis(), ErrorCode.RUNTIME_INCONSISTENCY);
         new OrderedTransactions(new ZooKeeperCommands(zookeeper))
                 .apply(new OrderedTransaction(0, 0, zxid, lastMillis(), OpCode.ERROR, 0, nothing));
@@ -326,21 +331,26 @@ public final class StoppedServer implements DiskReader {
      * Returns the first state of a new timeline: that of {@link #recover}, at feature level 5 or later, and with all sessions ended.
      *
      * @param intactUpTo the end of the intact values, as the running server has judged them
+     * @param awaitsMirrors false if the admin has confirmed that no mirror was promoted
+     * @param coin 64 random bits
      */
-    public LogApplier recoverWithoutSessions(long intactUpTo) {
+    public LogApplier recoverWithoutSessions(long intactUpTo, boolean awaitsMirrors, long coin) {
         if (isDamaged) {
             // A damaged slot may still show an earlier proposal. The gap ends the log there.
             hint = Math.min(hint, intactUpTo);
             accepted.remove(new SlotRange(intactUpTo + 1, intactUpTo + 1));
         }
-        LogApplier recovered = recover(undecidedWithoutGap());
+        LogApplier recovered = apply(undecidedWithoutGap());
+        ShippingState shipping = zookeeper().shipping();
+        List<String> awaited = awaitsMirrors ? shipping.mirrorsToAwait() : List.of();
+        restore(recovered);
         recovered.apply(
                 recovered.appliedSlot() + 1, LogApplier.raise(FeatureLevel.FIFTH), new OutgoingBatches(self, 1, 1));
         ZooKeeperState zookeeper = zookeeper();
         // The lost writes may contain the first grant of a lock, so the next master must wait in any case.
         Objects.requireNonNull(services.commands().locks()).onReplaced(ensembleId());
         // The sessions of a whole mirror belong to its source.
-        if (zookeeper.shipping().whole() == null) {
+        if (shipping.whole() == null) {
             OrderedTransactions transactions = new OrderedTransactions(services.commands());
             for (long session : zookeeper.sessions().ids()) {
                 long zxid = zookeeper.zxid() + 1;
@@ -350,6 +360,7 @@ public final class StoppedServer implements DiskReader {
                         new OrderedTransaction(session, 0, zxid, lastMillis(), OpCode.CLOSE_SESSION, 0, end));
             }
         }
+        shipping.onRecovered(zookeeper.zxid(), coin, awaited);
         return recovered;
     }
 

@@ -6,14 +6,12 @@ import synod.kernel.NodeId;
 import synod.replica.identity.StoredData;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.data.Ownership;
-import synod.replica.identity.links.StartHistory;
 import synod.replica.members.list.ServerList;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.data.DataSurvey;
-import synod.server.peers.StartFiles;
 
 /** Reads the facts of the data at the paths of a configuration. */
 public class ConfiguredData implements StoredData {
@@ -50,10 +48,5 @@ public class ConfiguredData implements StoredData {
     @Override
     public Ownership ownership() throws IOException {
         return DataFolder.ownership(paths);
-    }
-
-    @Override
-    public StartHistory.Store starts() {
-        return new StartFiles(paths.starts(), Runnable::run);
     }
 }

@@ -20,6 +20,8 @@ public final class Overview {
         IS_FENCED,
         /** The reason why the last scheduled backup of this server has failed, until any server has taken another. */
         BACKUP_FAILURE,
+        /** True if a recovered source serves no clients until its mirrors have connected. */
+        AWAITS_MIRRORS,
         /** The presence of a lock port. */
         HAS_LOCKS,
         /** The state of a move from Apache ZooKeeper. */

@@ -14,18 +14,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.feature.migration.SavedState;
-import synod.feature.migration.SeedCommand;
 import synod.feature.migration.StoppedFolder;
 import synod.journal.JournalExtent;
 import synod.replica.identity.StartStep;
 import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.QuarantineVeto;
-import synod.replica.paxos.RecoveryPlan;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.FileVolumes;
 import synod.server.files.Directories;
+import synod.server.peers.StartFiles;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
@@ -178,15 +176,16 @@ final class MemberRepairTest {
         machine.close();
         putBack(copy, machine.home);
 
-        assertThat(machine.start().serves()).isFalse();
-        assertThat(machine.refusal).contains("is an old copy");
-        machine.close();
+        start(List.of(machine));
 
-        assertRecovers(machine);
+        Await.until(
+                () -> machine.votes() && !StartFiles.isOldCopy(machine.paths().starts()));
+        assertThat(machine.find(written)).isEqualTo(written);
+        assertThat(machine.paths().quarantine().copies()).isZero();
     }
 
     @Test
-    void threeRestoredCopiesNeedRecover() throws Exception {
+    void threeRestoredCopiesContinueWithTheNewest() throws Exception {
         List<Machine> site = running("site", 3, 30);
         List<Path> copies = new ArrayList<>();
         for (Machine machine : site) {
@@ -198,29 +197,7 @@ final class MemberRepairTest {
             putBack(copies.get(i), site.get(i).home);
         }
         site.get(2).start();
-        for (Machine old : site.subList(0, 2)) {
-            assertThat(old.start().serves()).isFalse();
-            old.close();
-            assertRefuses(old, "is an old copy", "no leader", "move nothing", "synod recover");
-        }
-        stop();
-
-        List<StoppedFolder> stopped = new ArrayList<>();
-        List<RecoveryPlan.Disk> disks = new ArrayList<>();
-        for (Machine machine : site) {
-            stopped.add(StoppedFolder.read(
-                    machine.paths().dataDirectory(), machine.paths().journalDirectory()));
-            disks.add(stopped.get(stopped.size() - 1).facts());
-        }
-        RecoveryPlan plan = RecoveryPlan.of(disks);
-        Path saved = folder.resolve("saved.backup");
-        SavedState.writeRecovered(stopped.get(plan.base().server() - 1), plan.decided(), saved);
-        for (Machine machine : site) {
-            machine.paths().quarantine().run(null, places -> {});
-            SeedCommand.seed(
-                    saved, machine.paths().dataDirectory(), machine.paths().journalDirectory());
-        }
-        start(site);
+        start(site.subList(0, 2));
         assertThat(site.get(0).find(written)).isEqualTo(written.subList(0, written.size() - 1));
     }
 

@@ -29,6 +29,7 @@ public enum Part {
                     "synod.service.zookeeper.access",
                     "synod.service.zookeeper.history",
                     "synod.service.zookeeper.restore",
+                    "synod.service.leaps",
                     "synod.service.locks.state",
                     "synod.service.outcomes.state",
                     "synod.service.mirror.state",

@@ -76,7 +76,7 @@ class MachineFaultsIT {
         }
     }
 
-    /** The others know a later start of the server. It sets the copy aside, and joins again in the same process. */
+    /** The others know a later start of the server. It recovers its vote in the same process, and keeps its data. */
     @Test
     void aServerWithAnOldBackupRepairsItself() throws Exception {
         try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
@@ -93,7 +93,7 @@ class MachineFaultsIT {
             load.awaitAcknowledged(AFTER);
             victim.start();
             Await.text(() -> victim.logTail(200), "this server votes again");
-            assertThat(victim.logTail(200)).contains("is an old copy: server ", "quarantined the data of this server");
+            assertThat(victim.logTail(200)).contains("is an old copy: server ").doesNotContain("quarantined");
             cluster.awaitServing();
             // The leader is down. If the restored server voted for entries that it does not have, writes could be lost.
             cluster.awaitLeader().kill();

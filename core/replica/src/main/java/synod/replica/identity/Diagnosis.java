@@ -33,9 +33,6 @@ record Diagnosis(
     /** A shorter time without a quorum is a failover. */
     static final long LASTING_NANOS = 5_000_000_000L;
 
-    /** A shorter time outside a working quorum may be a slow link or a busy leader, and says nothing against the data. */
-    private static final long EXCLUDED_NANOS = 180_000_000_000L;
-
     IdentityStatus status() {
         IdentityStatus found = withCause(classify());
         boolean awaitsBootstrap = found.remedy() == Remedy.START_VOTERS || found.remedy() == Remedy.COMPARE_SEEDS;
@@ -92,7 +89,7 @@ record Diagnosis(
     }
 
     private Remedy remedyBesideQuorum() {
-        return loss.lostNanos(now) < EXCLUDED_NANOS ? Remedy.CHECK_LINKS : Remedy.REJOIN;
+        return loss.lostNanos(now) < LinkTable.EXCLUDED_NANOS ? Remedy.CHECK_LINKS : Remedy.REJOIN;
     }
 
     /** Returns true if a new timeline only waits for connected voters to copy its data. */
@@ -265,7 +262,10 @@ record Diagnosis(
                 .map(Member::id)
                 .filter(this::hasLostItsVote)
                 .toList();
-        if (loss.lostNanos(now) >= LASTING_NANOS && !loss.hasOtherQuorum(now) && isHopeless(emptied)) {
+        if (loss.lostNanos(now) >= LASTING_NANOS
+                && !loss.hasOtherQuorum(now)
+                && isHopeless(emptied)
+                && !mayElectOldCopies(emptied)) {
             return new IdentityStatus(
                     State.STUCK,
                     "too many voters have lost their data, so waiting cannot restore the quorum: "
@@ -290,9 +290,19 @@ record Diagnosis(
                 : found;
     }
 
+    private PeerMessage.@Nullable CopyReport copyOf(NodeId voter) {
+        return voter.equals(self) ? QuorumLoss.reportOf(now, node) : loss.of(now, voter);
+    }
+
     private boolean hasLostItsVote(NodeId voter) {
-        PeerMessage.CopyReport report = voter.equals(self) ? QuorumLoss.reportOf(now, node) : loss.of(now, voter);
+        PeerMessage.CopyReport report = copyOf(voter);
         return report != null && !report.isVoting();
+    }
+
+    /** Voters that have data and no vote may be old copies. These continue when the missing voters start, or when their election ends. */
+    private boolean mayElectOldCopies(List<NodeId> withoutVote) {
+        return withoutVote.stream().map(this::copyOf).allMatch(copy -> copy != null && OldCopyRules.hasData(copy))
+                && (!missing().isEmpty() || loss.stalledNanos(now) < LASTING_NANOS);
     }
 
     /** Returns true if all other voters together can neither elect a leader nor give one of these its vote back. */

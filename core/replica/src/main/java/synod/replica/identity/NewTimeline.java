@@ -51,7 +51,7 @@ public final class NewTimeline {
         NodeNumbers disks = NodeNumbers.NONE.with(self, diskId);
         this.previewed = recovery.previewed();
         this.cluster = survivor.cluster().afterRecovery(survivor.ensembleId());
-        this.state = survivor.recoverWithoutSessions(recovery.keptSlot());
+        this.state = survivor.recoverWithoutSessions(recovery.keptSlot(), recovery.awaitsMirrors(), diskId);
         state.changeMembership(state.appliedSlot() + 1, alone);
         this.first =
                 new ChosenMembership(state.appliedSlot(), new Ballot(1, self.value()), alone, disks, NodeNumbers.NONE);

@@ -27,6 +27,7 @@ import synod.replica.wire.peer.PeerMessage;
  * @param copies one for each present and each future member, in the order of their numbers
  * @param keptSlot the last slot that the new timeline keeps
  * @param highestSlot the highest slot on a reachable server. If it is above {@code keptSlot}, values after a gap or damage are dropped
+ * @param mirrors the ids of the mirrors that must connect before the new timeline serves clients
  * @param waitMillis the recovery must not begin before this time has passed. It counts from the first consent
  * @param obstacle the reason why it cannot begin even then, with the next step; null if there is none
  * @param code confirms this preview. It changes with everything that could increase the loss
@@ -36,6 +37,7 @@ public record RecoveryPreview(
         List<Copy> copies,
         long keptSlot,
         long highestSlot,
+        List<String> mirrors,
         long waitMillis,
         @Nullable String obstacle,
         String code) {
@@ -87,9 +89,20 @@ public record RecoveryPreview(
                 copies,
                 node.log().intactUpTo(),
                 highest,
+                node.front().state().shipping().mirrorsToAwait(),
                 facts.loss().sessionMillisLeft(facts.now()),
                 obstacleOf(facts, members, copies),
                 Integer.toHexString(stake.hashCode()));
+    }
+
+    /** Returns the code that confirms this preview, and waives the wait for its {@link #mirrors}; null if there are none. */
+    public @Nullable String codeWithoutMirrors() {
+        return mirrors.isEmpty() ? null : Integer.toHexString((code + mirrors).hashCode());
+    }
+
+    /** Returns true if an admin's code belongs to this preview. */
+    public boolean isConfirmedBy(String given) {
+        return given.equals(code) || given.equals(codeWithoutMirrors());
     }
 
     /** Returns the other processes that have described their copies. */

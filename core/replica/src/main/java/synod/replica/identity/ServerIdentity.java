@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
+import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
@@ -17,7 +18,6 @@ import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.identity.IdentityStatus.State;
-import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.links.LinkEvents;
 import synod.replica.identity.links.LinkHost;
 import synod.replica.identity.links.LinkOwner;
@@ -146,7 +146,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         RecoveryPreview preview = previewRecovery();
         if (preview == null || preview.obstacle() != null) {
             return preview == null ? IdentityStatus.LOADING.reason() : preview.obstacle();
-        } else if (!preview.code().equals(code)) {
+        } else if (!preview.isConfirmedBy(code)) {
             return "the code is wrong, or the copies have changed since the preview: run the command again";
         } else if (preview.waitMillis() > 0) {
             loss.onFenced(loop.now());
@@ -156,6 +156,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                         preview.members(),
                         preview.keptSlot(),
                         preview.previewed(links),
+                        code.equals(preview.code()),
                         "an admin has run synod recover"))
                 ? null
                 : "an embedded server cannot restart itself";
@@ -167,6 +168,9 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     public void onInstalled(PaxosReplica node) {
         // A request of the last node has ended with it.
         links.expect(new TreeMap<>());
+        if (starts.isOldCopy()) {
+            host.input("old copy", installed -> installed.log().oldCopy().reveal());
+        }
         links.forEachLinked(this::onLinkUp);
         foreign.onInstalled(loop.now(), node);
         state = state.become(IdentityRules.decide(state, factsOf(node)).state());
@@ -212,6 +216,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         foreign.seek(loop.now(), node, links);
         starts.review();
         loss.review(loop.now(), node);
+        reviewOldCopy(node);
         foreign.review(loop.now(), node, state);
         decide(node);
         if (state == IdentityState.STOPPING) {
@@ -224,8 +229,19 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         IdentityStatus status = diagnosis.status();
         log.report(diagnosis, status);
         boolean isHealthy = status.state() == State.VOTING || status.state() == State.OBSERVING;
-        if (!isHealthy || node.log().membershipSlot() != node.log().newestMembershipSlot()) {
+        if (!isHealthy
+                || starts.isOldCopy()
+                || node.log().membershipSlot() != node.log().newestMembershipSlot()) {
             planReview();
+        }
+    }
+
+    private void reviewOldCopy(PaxosReplica node) {
+        if (node.log().oldCopy().isOld()) {
+            boolean isAllowed = OldCopyRules.allowsElection(loop.now(), self, node, loss);
+            host.input("old copy", same -> same.log().oldCopy().allowElection(isAllowed));
+        } else if (starts.isOldCopy() && !node.log().isOldCopyOnDisk()) {
+            starts.onRecovered();
         }
     }
 
@@ -352,9 +368,24 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
-    public void onOldCopy(DataProblem problem, boolean isMarked) {
-        // Without the mark on the disk, the next start would run on the copy again.
-        stopFor(isMarked ? new StartStep.Inspect(problem.text()) : new StartStep.Refuse(problem.text(), null));
+    public void onOldCopy(String cause, boolean isMarked) {
+        host.input("old copy", node -> node.log().oldCopy().reveal());
+        if (isMarked) {
+            loop.log(LogLine.warn(
+                    "{}. It keeps its data, and has no vote until it has caught up with the other voters", cause));
+            planReview();
+        } else {
+            // Without the mark on the disk, the next start would vote with the copy again.
+            stopFor(new StartStep.Refuse(
+                    cause
+                            + ", and it cannot record that. Its data is unchanged. Make the directory writable, and start it again",
+                    null));
+        }
+    }
+
+    @Override
+    public boolean isExcluded() {
+        return test(node -> OldCopyRules.isExcluded(loop.now(), node, links, loss));
     }
 
     // ---- questions of the links

@@ -46,8 +46,13 @@ public sealed interface StartStep {
     /** Write a mark, and run the node again without clients and links. */
     record Stop(StopMark mark, String reason) implements StartStep {}
 
-    /** Start a new timeline with the data of this server up to a slot, and with these members. */
-    record Recover(ServerList members, long keptSlot, Previewed previewed, String reason) implements StartStep {}
+    /**
+     * Start a new timeline with the data of this server up to a slot, and with these members.
+     *
+     * @param awaitsMirrors false if the admin has waived the wait for the mirrors
+     */
+    record Recover(ServerList members, long keptSlot, Previewed previewed, boolean awaitsMirrors, String reason)
+            implements StartStep {}
 
     /**
      * End the process with the exit code for unusable data.

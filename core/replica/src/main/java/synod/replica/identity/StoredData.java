@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.data.Ownership;
-import synod.replica.identity.links.StartHistory;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 
@@ -25,8 +24,6 @@ public interface StoredData {
 
     Ownership ownership() throws IOException;
 
-    StartHistory.Store starts();
-
     /** Returns the first reason why the server must not start on this data, or null. */
     static @Nullable DataProblem firstProblem(StoredData data) throws IOException {
         DataProblem problem = data.brokenPart();
@@ -39,6 +36,6 @@ public interface StoredData {
         if (own.isObserver() || data.mayHaveZooKeeperPeers() || !ownership.needsNewNumber(own.id())) {
             problem = ownership.otherWriter(own.id());
         }
-        return problem != null || data.mayHaveZooKeeperPeers() ? problem : StartHistory.problemOf(data.starts());
+        return problem;
     }
 }

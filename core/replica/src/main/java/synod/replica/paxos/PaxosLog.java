@@ -26,6 +26,7 @@ import synod.multipaxos.LineageNote;
 import synod.multipaxos.LogMemory;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
+import synod.multipaxos.OldCopy;
 import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
@@ -67,6 +68,10 @@ public final class PaxosLog implements OrderedLog {
     private LongFunction<ClusterId> clusters = ClusterId::first;
     private boolean isOutOfSpace;
     private boolean isHeld;
+
+    /** The end of the records that this server has written as an old copy. */
+    private long oldCopyPosition;
+
     private boolean wasFull;
     private long memoryWaits;
     /** The answer to the last change of the members; null if it was proposed. */
@@ -134,6 +139,21 @@ public final class PaxosLog implements OrderedLog {
     /** See {@link MultiPaxos#isInDoubt}. */
     public boolean isInDoubt() {
         return core.isInDoubt();
+    }
+
+    /** See {@link MultiPaxos#oldCopy}. */
+    public OldCopy oldCopy() {
+        return core.oldCopy();
+    }
+
+    /** Returns true until the disk has all that this server has learnt again as an old copy. */
+    public boolean isOldCopyOnDisk() {
+        return core.oldCopy().isOld() || journal.durable() < oldCopyPosition;
+    }
+
+    /** Returns true if the journal has a lineage, which it has from feature level 5 on. */
+    public boolean matchesLogs() {
+        return core.matching().lineage() != null;
     }
 
     JournalSource source() {
@@ -339,7 +359,9 @@ public final class PaxosLog implements OrderedLog {
 
     private void stepCore(long now, Event event) {
         try {
+            boolean wasOld = core.oldCopy().isOld();
             core.step(now, event, effects);
+            oldCopyPosition = wasOld ? journal.persisted() : oldCopyPosition;
         } catch (DiskReplacedException e) {
             throw new UnusableStateException("this data directory is out of date: " + e.getMessage()
                     + ". Start the server with the newer directory. If that is lost, move the directory synod away in dataDir"

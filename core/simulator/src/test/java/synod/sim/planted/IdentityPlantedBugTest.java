@@ -39,14 +39,14 @@ final class IdentityPlantedBugTest {
                         "a new timeline keeps the sessions",
                         "sessions of the old one",
                         "StoppedServer",
-                        "zookeeper.shipping().whole() == null",
+                        "shipping.whole() == null",
                         "false"),
                 PlantedBug.of(
                         "a new timeline drops the accepted values",
                         "lacks its writes",
                         "StoppedServer",
-                        "recover(undecidedWithoutGap())",
-                        "recover(new java.util.TreeMap<>())"));
+                        "apply(undecidedWithoutGap())",
+                        "apply(new java.util.TreeMap<>())"));
     }
 
     @ParameterizedTest

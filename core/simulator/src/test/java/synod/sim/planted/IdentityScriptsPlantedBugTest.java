@@ -27,7 +27,9 @@ final class IdentityScriptsPlantedBugTest {
                         ofDiagnoses(),
                         ofMessages(),
                         ofGivingUpData(),
-                        ofTimelines())
+                        ofTimelines(),
+                        ofOldCopies(),
+                        ofMirrors())
                 .flatMap(bugs -> bugs);
     }
 
@@ -127,11 +129,25 @@ final class IdentityScriptsPlantedBugTest {
     private static Stream<PlantedBug> ofCopies() {
         return Stream.of(
                 PlantedBug.of(
-                                "an outage puts matched data in question again",
-                                "stopped as an old copy",
+                                "one peer takes the vote of a server in a quorum",
+                                "has lost its vote",
                                 "StartHistory",
-                                "if (wasMatched) {",
-                                "if (owner.isMatched()) {")
+                                "(wasMatched ||",
+                                "(false ||")
+                        .inScript("witnessOfACopyMeetsAQuorum"),
+                PlantedBug.of(
+                                "a restart forgets that a peer has met a copy",
+                                "has lost its vote",
+                                "StartHistory",
+                                "|| known.equals(peers.get(self))",
+                                "")
+                        .inScript("witnessOfACopyMeetsAQuorum"),
+                PlantedBug.of(
+                                "an outage puts matched data in question again",
+                                "has lost its vote",
+                                "OldCopyRules",
+                                "(loss.hasOtherQuorum(now) ||",
+                                "(true ||")
                         .inScript("witnessOfACopyDuringAnOutage"),
                 PlantedBug.of(
                                 "two serving members get no advice about a start",
@@ -142,7 +158,7 @@ final class IdentityScriptsPlantedBugTest {
                         .inScript("followersDisagreeAboutAStart"),
                 PlantedBug.of(
                                 "an empty server names the starts of its peers",
-                                "stopped as an old copy",
+                                "has lost its vote",
                                 "PeerAdmission",
                                 "isDoubted || ensembleId() == 0 ?",
                                 "isDoubted ?")
@@ -247,14 +263,14 @@ final class IdentityScriptsPlantedBugTest {
                                 "a missing peer leads to the advice to discard data",
                                 "intact data is to be discarded",
                                 "Diagnosis",
-                                "< EXCLUDED_NANOS",
+                                "< LinkTable.EXCLUDED_NANOS",
                                 "< LASTING_NANOS")
                         .inScript("followerRestartsBesideSlowAndMissingPeers"),
                 PlantedBug.of(
                                 "slow peers lead to the advice to discard data",
                                 "intact data is to be discarded",
                                 "Diagnosis",
-                                "< EXCLUDED_NANOS",
+                                "< LinkTable.EXCLUDED_NANOS",
                                 "< LASTING_NANOS")
                         .inScript("followerRestartsBesideSlowPeers"),
                 PlantedBug.of(
@@ -352,5 +368,111 @@ final class IdentityScriptsPlantedBugTest {
                                 "facts.later() != LaterTimeline.NONE",
                                 "false")
                         .inScript("supersededSiteReturns"));
+    }
+
+    private static Stream<PlantedBug> ofOldCopies() {
+        return Stream.of(
+                PlantedBug.of(
+                                "a futile recovery makes an old copy incomplete",
+                                "waited in vain",
+                                "Recovery",
+                                "known = known.with(members.self(), generation);",
+                                "known = known.with(members.self(), generation); identityStore.save(identityStore.identity().withVoting(false), out);")
+                        .inScript("oldCopyRestartsAfterAFutileRecovery"),
+                PlantedBug.of(
+                                "a reverted memory keeps its verdict",
+                                "the recovery",
+                                "StartHistory",
+                                "&& !owner.isExcluded()",
+                                "")
+                        .inScript("followerRevertedWithMemory"),
+                PlantedBug.of(
+                                "an old copy gets a new folder number",
+                                "waited in vain",
+                                "StartHistory",
+                                "List.of(forgotten.folder(), next)",
+                                "List.of(forgotten.folder() + 2, next)")
+                        .inScript("copyRestoredTwice"),
+                PlantedBug.of(
+                                "old copies never continue",
+                                "waited in vain",
+                                "OldCopy",
+                                "isAllowed ? Phase.ELECTABLE",
+                                "false ? Phase.ELECTABLE")
+                        .inScript("coldCopiesRestored"),
+                PlantedBug.of(
+                                "a quorum of old copies is enough",
+                                "by themselves",
+                                "Candidate",
+                                "needsAllVoters() &&",
+                                "false &&")
+                        .inScript("newestCopyMissesTheElection"),
+                PlantedBug.of(
+                                "a restart returns the vote of an old copy",
+                                "after a restart",
+                                "StartHistory",
+                                "this.isOldCopy = store.isMarked();",
+                                "")
+                        .inScript("newestCopyMissesTheElection"),
+                PlantedBug.of(
+                                "an old copy keeps its vote",
+                                "has forgotten",
+                                "VotingStatus",
+                                "isIntactVoter() && !oldCopy.isOld()",
+                                "isIntactVoter()")
+                        .inScript("oldCopyMeetsALaggingVoter"));
+    }
+
+    private static Stream<PlantedBug> ofMirrors() {
+        return Stream.of(
+                PlantedBug.of(
+                                "a source forgets a mirror that it refuses",
+                                "both sites take writes",
+                                "DumpTask",
+                                "new Subscriber(idOf(request), Long.MAX_VALUE, false)",
+                                "new Subscriber(\"reader\", Long.MAX_VALUE, false)")
+                        .inScript("refusedMirrorIsPromoted"),
+                PlantedBug.of(
+                                "a recovered source does not wait for its mirror",
+                                "both sites take writes",
+                                "StoppedServer",
+                                "awaitsMirrors ? shipping",
+                                "false ? shipping")
+                        .inScript("sourceRecoveredAfterAPromotion"),
+                PlantedBug.of(
+                                "the leap of a recovery counts as a later promotion",
+                                "the fence",
+                                "ShippingState",
+                                "(whole == null ? leapZxid : zxid)",
+                                "zxid")
+                        .inScript("sourceRecoveredAfterAPromotion"),
+                PlantedBug.of(
+                                "a promoted mirror stays below the fenced zxid",
+                                "goes back",
+                                "MirrorMachine",
+                                "&& step.zxid() >= state.leapZxid",
+                                "&& false")
+                        .inScript("waivedSourceMeetsItsPromotedMirror"),
+                PlantedBug.of(
+                                "a second recovery forgets the awaited mirror",
+                                "has not waited",
+                                "ShippingState",
+                                "Stream.concat(known, awaitedMirrors().stream())",
+                                "known")
+                        .inScript("mirrorIsAheadOfTheRecoveredSource"),
+                PlantedBug.of(
+                                "a following mirror does not end the wait",
+                                "a write at",
+                                "DumpTask",
+                                "endWaitFor(request, () -> subscribe(request))",
+                                "subscribe(request)")
+                        .inScript("mirrorIsAheadOfTheRecoveredSource"),
+                PlantedBug.of(
+                                "a recovered mirror leaps",
+                                "goes back",
+                                "StoppedServer",
+                                "!zookeeper().shipping().isFrozen()",
+                                "true")
+                        .inScript("mirrorIsRecovered"));
     }
 }

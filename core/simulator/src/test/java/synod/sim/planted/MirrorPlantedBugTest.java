@@ -91,9 +91,9 @@ final class MirrorPlantedBugTest {
                 PlantedBug.of(
                         "a promotion takes only the next epoch",
                         "but its successor began with",
-                        "ChangeRecorder",
-                        ">>> 32) + LEAP) << 32",
-                        ">>> 32) + 1) << 32"),
+                        "Leaps",
+                        "leap(zxid, PROMOTION_EPOCHS)",
+                        "leap(zxid, 1)"),
                 PlantedBug.of(
                         "a fenced source takes writes to a part",
                         "has changed after a planned switch",
@@ -134,9 +134,9 @@ final class MirrorPlantedBugTest {
                 PlantedBug.of(
                         "a fence that the successor has never seen begins with the version of the old holder",
                         "RaisesTokenAndFence",
-                        HANDOVER,
-                        "oldest.instance() >>> TERM_SHIFT <<",
-                        "oldest.instance() >>> 63 <<"));
+                        "Leaps",
+                        "instance >>> TERM_SHIFT <<",
+                        "instance >>> 63 <<"));
     }
 
     static Stream<PlantedBug> bugsOfLocks() {

@@ -31,7 +31,7 @@ import synod.kernel.JsonPart;
             "Without --apply, the command only prints what may be lost. It refuses while a",
             "quorum works. You need the role admin.",
             "",
-            "Exit codes: 0 previewed or recovered, 1 refused, or the voters are still",
+            "Exit codes: 0 previewed or recovered, 1 refused, or voters or mirrors are still",
             "missing, 2 invalid command line, 3 no answer from the server.",
             "",
             "Examples:",
@@ -83,6 +83,10 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             if (code == null) {
                 out.println(
                         "Nothing was changed. To recover, repeat the command with --apply " + preview.shown("consent"));
+                if (preview.has("consentWithoutMirrors")) {
+                    out.println("If no mirror was promoted and one is gone, use --apply "
+                            + preview.shown("consentWithoutMirrors") + " instead, which does not wait for them.");
+                }
             } else {
                 apply(client, preview, code, out);
             }
@@ -125,6 +129,11 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                     preview.number("keptSlot") + 1, preview.number("highestSlot"));
         }
         out.println(CONSEQUENCES);
+        if (preview.has("consentWithoutMirrors")) {
+            out.printf(
+                    "Clients are served only after these mirrors have connected: %s.%nIf one of them was promoted, it fences this ensemble.%n%n",
+                    String.join(", ", preview.at("mirrors").texts()));
+        }
         out.printf(
                 "FIRST WIPE OR FENCE %s.%nA quorum of them would go on serving the old timeline.%n%n",
                 unreachable.isEmpty()
@@ -138,7 +147,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
     }
 
     private void apply(AdminClient client, JsonPart preview, String code, PrintWriter out) throws InterruptedException {
-        if (!preview.is("consent", code)) {
+        if (!preview.is("consent", code) && !preview.is("consentWithoutMirrors", code)) {
             throw refusal("the code is not that of this preview. Read it, and use --apply " + preview.shown("consent"));
         }
         long timeline = preview.number("timeline");
@@ -152,9 +161,13 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                     answer.number("waitMillis") / 1_000 + 1);
             Thread.sleep(answer.number("waitMillis") + POLL_MILLIS);
         }
+        JsonPart recovered = awaitQuorum(client, timeline);
         out.printf(
-                "Done. Timeline %s has a quorum, and serves clients.%n",
-                awaitQuorum(client, timeline).shown("timeline"));
+                "Done. Timeline %s has a quorum, %s.%n",
+                recovered.shown("timeline"),
+                recovered.flag("isFenced")
+                        ? "but it is FENCED, so it takes no writes. If a mirror was promoted, follow it with synod mirror add"
+                        : "and serves clients");
     }
 
     private static JsonPart consent(AdminClient client, String code, PrintWriter out) throws InterruptedException {
@@ -173,6 +186,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
     private JsonPart awaitQuorum(AdminClient client, long oldTimeline) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
         String last;
+        List<String> awaited = List.of();
         do {
             Thread.sleep(POLL_MILLIS);
             JsonPart now;
@@ -183,13 +197,23 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                 continue;
             }
             if ((now.is("state", "voting") || now.is("state", "observing")) && now.number("timeline") > oldTimeline) {
-                return now;
+                awaited = now.at("awaitedMirrors").texts();
+                if (awaited.isEmpty() || now.flag("isFenced")) {
+                    return now;
+                }
             }
             if (now.textOrNull("lastFailure") != null && !now.is("state", "loading")) {
                 throw new AdminException(AdminException.FAILED, "the recovery has failed: " + now.shown("lastFailure"));
             }
             last = now.shown("reason");
         } while (System.nanoTime() - deadline < 0);
+        if (!awaited.isEmpty()) {
+            throw new AdminException(
+                    AdminException.FAILED,
+                    "the new timeline has a quorum, but serves no clients until these mirrors connect: "
+                            + String.join(", ", awaited)
+                            + ". For the next steps, run synod mirror status");
+        }
         throw new AdminException(
                 AdminException.FAILED, "no new timeline has a quorum yet: " + last + ". Watch synod status");
     }

@@ -20,6 +20,7 @@ import synod.cli.output.HumanText;
 import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.files.DurableFile;
+import synod.server.files.TransferException;
 import synod.service.mirror.state.Position;
 
 /** The steps of {@code synod mirror} that need several requests to a server. */
@@ -208,37 +209,50 @@ final class MirrorClient {
             if (mirror.is("io", "refused") && mirror.has("applied")) {
                 throw failure(
                         "the source refuses this mirror, which may have the only copy of its data: see synod mirror status."
-                                + " Nothing has changed. To erase that data, take a backup, and add --discard-branch");
+                                + " Nothing has changed. To erase that data, run synod backup save, and add --discard-branch");
             }
             if (mirror.is("io", "connecting")
                     || mirror.is("io", "full")
                     || mirror.is("io", "standby")
                     || !mirror.flag("receives")) {
                 throw failure(
-                        "the mirror has no link to its source, so a branch cannot be saved: see synod mirror status, or add --discard-branch");
+                        "the mirror has no link to its source, so a branch cannot be saved: see synod mirror status. Or run synod backup save, and add --discard-branch");
             }
             return;
         }
-        if (!mirror.flag("whole")) {
-            throw failure(
-                    "a mirror of subtrees cannot list its branch. Nothing has changed. Export the subtrees, and add --discard-branch");
-        }
         String after = mirror.shown("branchedAt");
-        Path file =
-                Path.of("branch-" + mirror.shown("name") + "-" + after.substring(after.indexOf(':') + 1) + ".jsonl");
-        List<String> lines = new ArrayList<>();
+        String stem = "branch-" + mirror.shown("name") + "-" + after.substring(after.indexOf(':') + 1);
         try {
-            read(null, after, Map.of(), event -> lines.add(Json.compact(event.value())));
-            // The file has data and access lists, whatever these allow.
-            if (Files.exists(file)) {
-                throw new FileAlreadyExistsException(file.toString());
+            if (mirror.number("entriesToApply") > 0) {
+                saveChanges(mirror.shown("name"), null, newFile(stem + "-unapplied.jsonl"));
             }
-            DurableFile.secret(file)
-                    .replace(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
-        } catch (IOException | AdminException e) {
+            if (MirrorText.canListBranch(status(), mirror)) {
+                saveChanges(null, after, newFile(stem + ".jsonl"));
+            } else {
+                Path file = client.download(newFile(stem + ".backup"));
+                out.println("No change log lists the branch, so all data of this ensemble is saved in " + file
+                        + ". To copy znodes back, use synod restore --from.");
+            }
+        } catch (IOException | AdminException | TransferException e) {
             throw failure("cannot save the branch (" + (e instanceof IOException ? e : e.getMessage())
-                    + "). Nothing has changed. Take a backup, and add --discard-branch");
+                    + "). Nothing has changed. Try again, or run synod backup save and add --discard-branch");
         }
+    }
+
+    private static Path newFile(String name) throws IOException {
+        Path file = Path.of(name);
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(name);
+        }
+        return file;
+    }
+
+    private void saveChanges(@Nullable String name, @Nullable String after, Path file)
+            throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        read(name, after, Map.of(), event -> lines.add(Json.compact(event.value())));
+        // The file has data and access lists, whatever these allow.
+        DurableFile.secret(file).replace(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
         out.println("Saved " + HumanText.count(lines.size(), "change", "changes") + " of the branch in " + file + ".");
     }
 }

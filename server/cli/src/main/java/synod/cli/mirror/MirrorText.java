@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import synod.cli.output.HumanText;
 import synod.kernel.JsonPart;
+import synod.service.mirror.state.Position;
 
 /** The output of {@code synod mirror}, for people. */
 final class MirrorText {
@@ -41,7 +42,7 @@ final class MirrorText {
     /** Returns the state of some mirrors of a server, and of the server as a source. */
     static List<String> status(JsonPart server, List<JsonPart> mirrors) {
         MirrorText text = new MirrorText();
-        mirrors.forEach(text::mirror);
+        mirrors.forEach(mirror -> text.mirror(server, mirror));
         if (!server.at("subscribers").list().isEmpty()
                 || !server.at("fences").list().isEmpty()) {
             text.source(server);
@@ -71,7 +72,7 @@ final class MirrorText {
                 + (mirror.is("under", "/") ? "" : ", under " + mirror.shown("under"));
     }
 
-    private void mirror(JsonPart mirror) {
+    private void mirror(JsonPart server, JsonPart mirror) {
         lines.add("mirror " + mirror.shown("name") + ": " + phase(mirror));
         row(
                 "source",
@@ -124,22 +125,32 @@ final class MirrorText {
         }
         row("relay log", HumanText.size(mirror.number("relayBytes")));
         row("comparison", mirror.has("equalAt") ? "equal at " + mirror.shown("equalAt") : "none is complete");
-        problems(mirror);
+        problems(server, mirror);
     }
 
-    private void problems(JsonPart mirror) {
+    /** Only an ensemble with subscribers has a change log, and that of a mirror of subtrees has other positions. */
+    static boolean canListBranch(JsonPart server, JsonPart mirror) {
+        return mirror.flag("whole")
+                && server.has("oldest")
+                && !Position.parse(mirror.shown("branchedAt")).isBefore(Position.parse(server.shown("oldest")));
+    }
+
+    private void problems(JsonPart server, JsonPart mirror) {
         if (mirror.has("lastIoError")) {
             row("last error", time(mirror.number("lastIoErrorMillis")) + " " + mirror.shown("lastIoError"));
         }
         if (mirror.has("lastApplyError")) {
             row("FAILED", time(mirror.number("lastApplyErrorMillis")) + " " + mirror.shown("lastApplyError"));
-            row("", "Run synod mirror diff, then synod mirror repair.");
+            row(
+                    "",
+                    "Run synod mirror diff " + mirror.shown("name") + ", then synod mirror repair "
+                            + mirror.shown("name") + ".");
         }
         if (mirror.has("branchedAt")) {
             row(
                     "BRANCHED",
                     "after " + mirror.shown("branchedAt")
-                            + (mirror.flag("whole")
+                            + (canListBranch(server, mirror)
                                     ? ". To list the branch: synod mirror log --after " + mirror.shown("branchedAt")
                                     : ""));
         }
@@ -192,6 +203,18 @@ final class MirrorText {
                                     : ""));
         }
         for (JsonPart fence : server.at("fences").list()) {
+            if (fence.has("awaitedMirror")) {
+                row(
+                        "WAITING",
+                        "for the mirror " + fence.shown("awaitedMirror")
+                                + ", which may have been promoted before the recovery");
+                row(
+                        "",
+                        "If it is gone and was not promoted, run synod mirror forget " + fence.shown("awaitedMirror")
+                                + ".");
+                row("", "If it was promoted and cannot connect, run synod mirror fence, and then synod mirror add.");
+                continue;
+            }
             row(
                     fence.shown("state").toUpperCase(Locale.ROOT),
                     "no writes to " + String.join(" ", fence.at("paths").texts()) + " after " + fence.shown("lastZxid")

@@ -262,7 +262,8 @@ public final class MirrorVerb {
                 "Clients read the old state until the copy is complete.",
                 "",
                 "If the histories have diverged, --start-over first saves the changes that only",
-                "this ensemble has to branch-NAME-ZXID.jsonl."
+                "this ensemble has to branch-NAME-ZXID.jsonl. If no change log lists them, it",
+                "saves a backup as branch-NAME-ZXID.backup."
             })
     int repair(
             @Parameters(index = "0", paramLabel = "NAME", description = "Name of the mirror.") String name,
@@ -285,7 +286,9 @@ public final class MirrorVerb {
             throws InterruptedException {
         return run(server, client -> {
             JsonPart mirror = MirrorClient.find(client.status(), name);
-            if (startsOver && !discardsBranch) {
+            // The server refuses to end a delay by mistake, and a saved file would block the next attempt.
+            boolean isRefused = mirror.number("delayMillis") > 0 && mirror.has("applied") && !skipsDelay;
+            if (startsOver && !discardsBranch && !isRefused) {
                 client.saveBranch(mirror);
             }
             client.run(
@@ -430,7 +433,7 @@ public final class MirrorVerb {
             footer = {
                 "",
                 "The change log is dropped with the last subscriber. A mirror that is still",
-                "running subscribes again."
+                "running subscribes again. A recovered source stops waiting for this mirror."
             })
     int forget(
             @Parameters(paramLabel = "ID", description = "A subscriber, as synod mirror status prints it.") String id,

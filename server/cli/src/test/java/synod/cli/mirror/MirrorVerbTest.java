@@ -112,7 +112,7 @@ class MirrorVerbTest {
         assertThat(out.toString()).contains("were not compared");
     }
 
-    /** The change log of a part has its own zxids, so the branch is not in it. */
+    /** The change log of a part has its own zxids, so the branch needs a backup. This server sends none. */
     @Test
     void startOverDoesNotPretendToSaveTheBranchOfPart() {
         mirror.putAll(Map.of("whole", false, "branchedAt", "00000001:0x3"));

@@ -206,6 +206,13 @@ final class ServerPicture {
         if (refusal != null) {
             all.add(item(null, true, "Client " + refusal.text() + ".", "Free disk space, and run synod doctor."));
         }
+        if (overview.isTrue(Overview.Fact.AWAITS_MIRRORS)) {
+            all.add(item(
+                    null,
+                    true,
+                    "This ensemble serves no clients until its mirrors have connected.",
+                    "Run synod doctor."));
+        }
         if (overview.isTrue(Overview.Fact.IS_FENCED)) {
             all.add(item(
                     null,

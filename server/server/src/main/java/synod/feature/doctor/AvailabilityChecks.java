@@ -16,6 +16,8 @@ import synod.server.state.PublishedState;
 /** Checks whether a running server takes writes, and whether all voters take part. */
 public final class AvailabilityChecks {
     static final Problem FENCED = new Problem("fenced", "this ensemble is fenced, so it refuses writes");
+    static final Problem AWAITS_MIRRORS = new Problem(
+            "awaits-mirrors", "after its recovery, this ensemble serves no clients until its mirrors have connected");
 
     private AvailabilityChecks() {}
 
@@ -84,6 +86,10 @@ public final class AvailabilityChecks {
                 FindingKind.WRITES_STOPPED.of(
                         "Clients cannot write: " + outage.text() + ".",
                         "Free or repair the disks, and start any missing voters.");
+            case "awaits-mirrors" ->
+                FindingKind.NOT_SERVING.of(
+                        "After its recovery, this ensemble serves no clients until its mirrors have connected.",
+                        "Run synod mirror status, which names the mirrors and the next steps.");
             case "fenced" ->
                 FindingKind.FENCED.of(
                         "This ensemble is fenced, and mirrors no other.",

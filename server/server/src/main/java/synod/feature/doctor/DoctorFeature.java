@@ -25,9 +25,13 @@ public final class DoctorFeature implements Feature {
                 new Outage(new HealthPages(context.state()::latest, context.node()::waitsForDisk), context.node());
         Function<PublishedState, HealthPages.@Nullable Problem> problems = state -> {
             HealthPages.Problem problem = outage.of(state);
-            return problem == null && context.overview().isTrue(Overview.Fact.IS_FENCED)
-                    ? AvailabilityChecks.FENCED
-                    : problem;
+            if (problem != null) {
+                return problem;
+            }
+            if (context.overview().isTrue(Overview.Fact.IS_FENCED)) {
+                return AvailabilityChecks.FENCED;
+            }
+            return context.overview().isTrue(Overview.Fact.AWAITS_MIRRORS) ? AvailabilityChecks.AWAITS_MIRRORS : null;
         };
         context.overview().offer(Overview.Fact.OUTAGE, () -> {
             HealthPages.Problem problem = problems.apply(context.state().refresh());

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.feature.DataChecks;
 import synod.feature.FeatureContext;
+import synod.replica.Node;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.RecoveryPreview;
 import synod.replica.identity.ServerIdentity;
@@ -20,6 +21,7 @@ import synod.server.http.AdminRequest;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
+import synod.service.mirror.state.ShippingState;
 
 /** The routes that show the identity of this server, and force a recovery from its copy. {@code synod recover quorum} uses them. */
 final class RecoveryRoutes {
@@ -101,6 +103,14 @@ final class RecoveryRoutes {
             fields.put("highestSlot", preview.highestSlot());
             fields.put("waitMillis", preview.waitMillis());
             fields.put("consent", preview.code());
+            fields.put("mirrors", preview.mirrors());
+            fields.put("consentWithoutMirrors", preview.codeWithoutMirrors());
+        }
+        Node replica = node.replica();
+        if (replica != null) {
+            ShippingState shipping = replica.front().state().shipping();
+            fields.put("awaitedMirrors", shipping.awaitedMirrors());
+            fields.put("isFenced", shipping.isFrozen() && shipping.whole() == null);
         }
         then.accept(AdminAnswer.of(fields));
     }
@@ -124,7 +134,7 @@ final class RecoveryRoutes {
         }
         boolean isEarly = preview != null
                 && preview.obstacle() == null
-                && preview.code().equals(code)
+                && preview.isConfirmedBy(code)
                 && preview.waitMillis() > 0;
         Map<String, Object> fields = preview != null && isEarly
                 ? Map.of("code", "refused", "waitMillis", preview.waitMillis())

@@ -93,7 +93,7 @@ final class MirrorCommands {
                         "mirror_forget id=a@f3a9c1d0",
                         RouteRole.ADMIN,
                         "Stops keeping the change log for a mirror",
-                        handler(arguments -> submit(new ShippingCommand.Forget(arguments.text("id"))))),
+                        handler(MirrorCommands::forget)),
                 Route.of(
                         "mirror_fence end=true",
                         RouteRole.ADMIN,
@@ -259,6 +259,11 @@ final class MirrorCommands {
         return replica.mirrors().status().mirrors().stream()
                 .filter(mirror -> mirror.config().name().equals(name))
                 .findFirst();
+    }
+
+    private static Action forget(AdminArguments arguments) {
+        String id = arguments.text("id");
+        return (replica, then) -> replica.mirrors().forget(id, result(then));
     }
 
     private static Action fence(AdminArguments arguments) {

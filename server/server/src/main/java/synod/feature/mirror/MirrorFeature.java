@@ -58,7 +58,15 @@ public final class MirrorFeature implements Feature {
         context.overview().offer(Overview.Fact.MIRROR_LAG_MILLIS, host::lagMillis);
         context.overview()
                 .offer(Overview.Fact.IS_FENCED, () -> isFenced(context.node().replica()));
+        context.overview()
+                .offer(
+                        Overview.Fact.AWAITS_MIRRORS,
+                        () -> awaitsMirrors(context.node().replica()));
         return new Open(context, host);
+    }
+
+    private static boolean awaitsMirrors(@Nullable Node node) {
+        return node != null && !node.front().state().shipping().awaitedMirrors().isEmpty();
     }
 
     private static boolean isFenced(@Nullable Node node) {

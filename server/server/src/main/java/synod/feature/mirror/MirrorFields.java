@@ -78,6 +78,7 @@ final class MirrorFields {
     private static Map<String, @Nullable Object> fence(SourceFence fence) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("successor", fence.successor());
+        fields.put("awaitedMirror", fence.awaitedMirror());
         fields.put("state", word(fence.state()));
         fields.put("paths", paths(fence.filter().includes()));
         fields.put("lastZxid", ChangeEvents.hex(fence.zxid()));

@@ -55,6 +55,15 @@ public final class StartFiles implements StartHistory.Store {
     }
 
     @Override
+    public void clearMark() {
+        try {
+            Files.deleteIfExists(oldCopyFile(ownFile));
+        } catch (IOException e) {
+            log.warn("cannot delete {}: the server recovers its vote again at each start", oldCopyFile(ownFile), e);
+        }
+    }
+
+    @Override
     public String directory() {
         return String.valueOf(ownFile.getParent());
     }

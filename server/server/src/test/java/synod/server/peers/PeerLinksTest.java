@@ -702,7 +702,7 @@ final class PeerLinksTest {
     /** The old copy dials as server 2, and accepts as server 1. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void oldCopyOfFolderGetsNoLink(int number) throws Exception {
+    void oldCopyOfFolderIsRevealedBeforeItGetsALink(int number) throws Exception {
         NodeId copied = NodeId.of(number);
         NodeId other = NodeId.of(3 - number);
         int port = Ports.free();
@@ -723,7 +723,7 @@ final class PeerLinksTest {
         Side old = side(copied, port, ENSEMBLE, other, otherPort);
 
         assertThat(old.next()).isEqualTo(ExitCode.DATA_FOLDER);
-        assertThat(old.next()).as("the witness keeps the later start").isEqualTo(ExitCode.DATA_FOLDER);
+        assertThat(old.next()).isEqualTo("up " + other);
     }
 
     @Test

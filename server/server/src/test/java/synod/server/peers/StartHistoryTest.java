@@ -1,7 +1,6 @@
 package synod.server.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.kernel.NodeId;
 import synod.replica.identity.links.StartHistory;
-import synod.replica.log.UnusableStateException;
+import synod.replica.identity.links.StartHistory.Verdict;
 import synod.replica.wire.peer.PeerHello.Start;
 
 final class StartHistoryTest {
@@ -26,6 +25,7 @@ final class StartHistoryTest {
     private final List<String> stops = new ArrayList<>();
     private long wallMillis = 1_800_000_000_000L;
     private boolean isMatched;
+    private boolean isExcluded;
 
     private Path file() {
         return folder.resolve("starts");
@@ -33,11 +33,11 @@ final class StartHistoryTest {
 
     private StartHistory start() {
         wallMillis += 10_000;
-        return TestStarts.in(file(), wallMillis, () -> isMatched, stops::add);
+        return TestStarts.in(file(), wallMillis, () -> isMatched, () -> isExcluded, stops::add);
     }
 
     @Test
-    void oldCopyIsFoundAfterSeveralStartsAndStaysRefused() throws IOException {
+    void oldCopyIsFoundAfterSeveralStartsAndStaysMarkedUntilItHasRecovered() throws IOException {
         start();
         byte[] copy = Files.readAllBytes(file());
         Start later = start().own();
@@ -45,10 +45,12 @@ final class StartHistoryTest {
         start();
         start();
 
-        assertThat(start().check(SELF, PEER, later)).isFalse();
+        assertThat(start().check(SELF, PEER, later)).isEqualTo(Verdict.OLD_COPY);
 
-        assertThat(stops).singleElement().asString().contains("old copy: server 2", "empty directory");
-        assertThatThrownBy(this::start).isInstanceOf(UnusableStateException.class);
+        assertThat(stops).singleElement().asString().contains("old copy: server 2");
+        assertThat(start().isOldCopy()).isTrue();
+        start().onRecovered();
+        assertThat(start().isOldCopy()).isFalse();
     }
 
     private StartHistory startAndServe() {
@@ -74,8 +76,8 @@ final class StartHistoryTest {
     @Test
     void restoredServerThatHasServedIsNotStoppedEvenAfterARestart() throws IOException {
         Start forgotten = rollBack();
-        assertThat(startAndServe().check(SELF, PEER, forgotten)).isTrue();
-        assertThat(start().check(SELF, PEER, forgotten)).isTrue();
+        assertThat(startAndServe().check(SELF, PEER, forgotten)).isEqualTo(Verdict.AGREES);
+        assertThat(start().check(SELF, PEER, forgotten)).isEqualTo(Verdict.AGREES);
     }
 
     @Test
@@ -83,14 +85,14 @@ final class StartHistoryTest {
         Start forgotten = rollBack();
         StartHistory restored = start();
         isMatched = true;
-        assertThat(restored.check(SELF, PEER, forgotten)).isTrue();
+        assertThat(restored.check(SELF, PEER, forgotten)).isEqualTo(Verdict.AGREES);
     }
 
     @Test
     void restoredServerThatHasNotServedIsAnOldCopy() throws IOException {
         Start forgotten = rollBack();
         start().review();
-        assertThat(start().check(SELF, PEER, forgotten)).isFalse();
+        assertThat(start().check(SELF, PEER, forgotten)).isEqualTo(Verdict.OLD_COPY);
     }
 
     @Test
@@ -100,7 +102,7 @@ final class StartHistoryTest {
             wallMillis = millis;
             StartHistory next = startAndServe();
             assertThat(next.own().number()).isGreaterThan(last.number());
-            assertThat(next.check(SELF, PEER, last)).isTrue();
+            assertThat(next.check(SELF, PEER, last)).isEqualTo(Verdict.AGREES);
             last = next.own();
         }
     }
@@ -112,7 +114,7 @@ final class StartHistoryTest {
         Start first = start().own();
         StartHistory present = start();
         for (Start known : List.of(Start.NONE, ofLostDisk, first, present.own())) {
-            assertThat(present.check(SELF, PEER, known)).isTrue();
+            assertThat(present.check(SELF, PEER, known)).isEqualTo(Verdict.AGREES);
         }
     }
 
@@ -123,7 +125,7 @@ final class StartHistoryTest {
         for (int i = 0; i < StartHistory.MAX_STARTS; i++) {
             start();
         }
-        assertThat(start().check(SELF, PEER, first)).isTrue();
+        assertThat(start().check(SELF, PEER, first)).isEqualTo(Verdict.AGREES);
         assertThat(Files.size(file())).isEqualTo((StartHistory.MAX_STARTS + 2L) * Long.BYTES);
     }
 
@@ -148,10 +150,14 @@ final class StartHistoryTest {
     }
 
     @Test
-    void revealedCopyGetsNoFurtherLink() {
+    void revealedCopyContinuesAboveTheForgottenStart() throws IOException {
+        Start forgotten = rollBack();
         StartHistory history = start();
-        history.check(SELF, PEER, new Start(history.own().folder(), Long.MAX_VALUE));
-        assertThat(history.check(SELF, NodeId.of(3), Start.NONE)).isFalse();
+        history.check(SELF, PEER, forgotten);
+
+        assertThat(history.own().folder()).isEqualTo(forgotten.folder());
+        assertThat(history.own().number()).isGreaterThan(forgotten.number());
+        assertThat(history.check(SELF, PEER, forgotten)).isEqualTo(Verdict.AGREES);
     }
 
     @Test
@@ -160,7 +166,7 @@ final class StartHistoryTest {
         byte[] bytes = Files.readAllBytes(file());
         bytes[bytes.length - Long.BYTES - 1] ^= 1;
         Files.write(file(), bytes);
-        assertThat(start().check(SELF, PEER, first)).isTrue();
+        assertThat(start().check(SELF, PEER, first)).isEqualTo(Verdict.AGREES);
     }
 
     @Test
@@ -175,27 +181,27 @@ final class StartHistoryTest {
         StartHistory history = start();
         isMatched = true;
         assertThat(history.check(SELF, PEER, new Start(history.own().folder(), Long.MAX_VALUE)))
-                .isFalse();
-        assertThat(history.check(SELF, NodeId.of(3), history.own())).isTrue();
+                .isEqualTo(Verdict.MET_COPY);
+        assertThat(history.check(SELF, NodeId.of(3), history.own())).isEqualTo(Verdict.AGREES);
         assertThat(stops).isEmpty();
     }
 
     @Test
-    void restartKeepsTheVerdictOnACopyUntilASecondMemberContradictsIt() {
+    void restartKeepsTheVerdictOnACopyUntilTheServerIsExcluded() {
         StartHistory history = start();
         isMatched = true;
         Start own = history.own();
         Start ofCopy = new Start(own.folder(), own.number() + 1);
-        assertThat(history.check(SELF, PEER, ofCopy)).isFalse();
-
+        assertThat(history.check(SELF, PEER, ofCopy)).isEqualTo(Verdict.MET_COPY);
         isMatched = false;
+
         StartHistory restarted = start();
-        assertThat(restarted.check(SELF, PEER, ofCopy)).isFalse();
-        assertThat(restarted.check(SELF, PEER, ofCopy)).isFalse();
-        assertThat(restarted.check(SELF, NodeId.of(3), own)).isTrue();
+        assertThat(restarted.check(SELF, PEER, ofCopy)).isEqualTo(Verdict.MET_COPY);
+        assertThat(restarted.check(SELF, NodeId.of(3), own)).isEqualTo(Verdict.AGREES);
         assertThat(stops).isEmpty();
 
-        assertThat(restarted.check(SELF, NodeId.of(3), ofCopy)).isFalse();
+        isExcluded = true;
+        assertThat(restarted.check(SELF, PEER, ofCopy)).isEqualTo(Verdict.OLD_COPY);
         assertThat(stops).hasSize(1);
     }
 }

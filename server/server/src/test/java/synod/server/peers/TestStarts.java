@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.links.StartHistory;
 
 /** Starts on real files. */
@@ -12,10 +11,11 @@ final class TestStarts {
     private TestStarts() {}
 
     static StartHistory in(Path file, Consumer<String> onOldCopy) {
-        return in(file, 0, () -> false, onOldCopy);
+        return in(file, 0, () -> false, () -> false, onOldCopy);
     }
 
-    static StartHistory in(Path file, long wallMillis, BooleanSupplier matched, Consumer<String> stops) {
+    static StartHistory in(
+            Path file, long wallMillis, BooleanSupplier matched, BooleanSupplier excluded, Consumer<String> stops) {
         StartHistory.Owner owner = new StartHistory.Owner() {
             @Override
             public boolean isMatched() {
@@ -23,8 +23,13 @@ final class TestStarts {
             }
 
             @Override
-            public void onOldCopy(DataProblem problem, boolean isMarked) {
-                stops.accept(problem.text());
+            public boolean isExcluded() {
+                return excluded.getAsBoolean();
+            }
+
+            @Override
+            public void onOldCopy(String cause, boolean isMarked) {
+                stops.accept(cause);
             }
         };
         return new StartHistory(new StartFiles(file, Runnable::run), owner, wallMillis, new SecureRandom()::nextLong);

@@ -25,6 +25,9 @@ import synod.replica.wire.peer.PeerMessage;
  * <p>A message to a peer without a connection is dropped. The protocol repeats important messages.
  */
 public final class LinkTable {
+    /** A shorter exclusion may be a slow link or a busy leader. No advice discards data before this time. */
+    public static final long EXCLUDED_NANOS = 180_000_000_000L;
+
     private static final int LOWER_DIALS_MILLIS = 1_000;
     private static final int LOWER_STARTS_MILLIS = 50;
     private static final int LOG_SECONDS = 10;
@@ -135,6 +138,12 @@ public final class LinkTable {
     /** Returns true if a peer is connected, and has lately sent something. */
     public boolean isHeard(NodeId peer) {
         return admission.linkedIncarnation(peer) != 0;
+    }
+
+    /** Returns true if a member has named a start that this server lacks, and has not connected since. */
+    public boolean contradicts(NodeId peer) {
+        PeerLink link = links.get(peer);
+        return link != null && link.contradictsSince != Long.MAX_VALUE;
     }
 
     /** Returns the hello of a connected peer, or null. */
@@ -490,6 +499,7 @@ public final class LinkTable {
                 ? new LevelRange(lowest, Math.max(lowest, owner.featureLevel()))
                 : said.supported();
         link.refusal = null;
+        link.contradictsSince = Long.MAX_VALUE;
         link.incarnation = said.incarnation();
         link.isUnplaced = link.address == null;
         link.placedAt = link.address;

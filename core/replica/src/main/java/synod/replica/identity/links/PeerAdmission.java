@@ -271,19 +271,26 @@ final class PeerAdmission {
     }
 
     /**
-     * Returns a reason if a peer has met another copy of this server's data. Only the word of a member stops this server: any other
+     * Returns a reason if a peer has met another copy of this server's data. Only the word of a member takes its vote: any other
      * process may belong to a copy of the whole ensemble. So may one that is only known by a withdrawn name.
      */
     @Nullable
     String objectionToStart(PeerHello said, PeerChannel connection) {
         PeerLink link = links.get(said.from());
-        boolean agrees = starts.contains(said.known());
-        if (link != null && link.address != null && (agrees || !isAheadOfItsName(link, said, connection))) {
-            agrees = starts.check(self, said.from(), said.known());
+        String metCopy =
+                "knows a start that is missing in the data directory of this server, so it may have met a copy of that directory";
+        if (starts.contains(said.known())) {
+            return null;
+        } else if (link == null || link.address == null || isAheadOfItsName(link, said, connection)) {
+            return metCopy;
         }
-        return agrees
-                ? null
-                : "knows a start that is missing in the data directory of this server. If only one of the two keeps serving clients, start the other with an empty directory."
+        link.contradictsSince = Math.min(link.contradictsSince, loop.now());
+        if (starts.check(self, said.from(), said.known()) == StartHistory.Verdict.OLD_COPY) {
+            return "knows a later start of this server, which connects again without its vote";
+        }
+        return loop.now() - link.contradictsSince < LinkTable.EXCLUDED_NANOS
+                ? metCopy + ". Check its address. This server keeps its vote while it has a quorum"
+                : metCopy + ". If only one of the two keeps serving clients, start the other with an empty directory."
                         + " If both follow the same leader, do that with either one, while all other voters are up";
     }
 

@@ -65,6 +65,9 @@ final class PeerLink {
     @Nullable
     HostPort placedAt;
 
+    /** The time since which the peer names a start that this server lacks; {@link Long#MAX_VALUE} if it does not. */
+    long contradictsSince = Long.MAX_VALUE;
+
     long openSince;
     long incarnation;
 

@@ -7,28 +7,20 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
-import synod.replica.identity.data.DataProblem;
-import synod.replica.log.UnusableStateException;
 import synod.replica.wire.peer.PeerHello.Start;
 
 /**
  * Detects an old copy of this server's data folder. The folder lists the starts of its server, and each peer stores the last one
- * that it has seen. If a peer knows a start that the list lacks, the folder has also lost promises, and the server stops.
+ * that it has seen. If a peer knows a start that the list lacks, the folder has also lost promises, and the server loses its vote.
  *
  * <p>Each number is higher than the previous one by a random step. So an old copy cannot catch up by starting several times.
  * {@code docs/internals/decisions/0003-voters-recover-before-they-vote.md} lists the cases that this does not detect.
  *
- * <p>If most disks were rolled back, a late peer knows starts that the working quorum has forgotten, and must not stop it. So a server
- * that serves with a quorum under log matching drops its earlier starts, and no lower number stops it. From then on its numbers follow
+ * <p>If most disks were rolled back, a late peer knows starts that the working quorum has forgotten, and must not take its vote. So a server
+ * that serves with a quorum under log matching drops its earlier starts, and accepts every lower number. From then on its numbers follow
  * the wall clock, so that a start after a restore is higher than the forgotten ones. A wrong clock affects only this detection.
  */
 public final class StartHistory {
-    private static final String ADVICE =
-            "The copy lacks promises and writes, and must not vote. Start the server with the newer"
-                    + " directory. If most voters have only old copies, move nothing: the offline steps of \"synod recover\" use all of them."
-                    + " If the other voters have a quorum, a server with an empty directory copies their data."
-                    + " If a member has run on data of a staging system, see \"Data from a staging copy\" in docs/operate/data.md";
-
     /** The number of starts that a directory remembers. */
     public static final int MAX_STARTS = 1_000;
 
@@ -62,6 +54,9 @@ public final class StartHistory {
 
         boolean isMarked();
 
+        /** Removes the mark. If that fails, the next start only recovers once more. */
+        void clearMark();
+
         /** Returns the place, for messages. */
         String directory();
     }
@@ -71,12 +66,24 @@ public final class StartHistory {
         /** Returns true if the server serves with a quorum that has matched its log. */
         boolean isMatched();
 
+        /** Returns true if the server has had no quorum for longer than a failover takes, and its vote is of no use for getting one. */
+        boolean isExcluded();
+
         /**
-         * The server must stop.
+         * The server must not vote until it has recovered.
          *
-         * @param isMarked false if the next start would not know of the problem
+         * @param isMarked false if the next start would not know that
          */
-        void onOldCopy(DataProblem problem, boolean isMarked);
+        void onOldCopy(String cause, boolean isMarked);
+    }
+
+    /** The result of a comparison with the start that a member knows. */
+    public enum Verdict {
+        AGREES,
+        /** The member has probably met a copy of this directory, for example in a staging system. */
+        MET_COPY,
+        /** This directory is an old copy. It has a new start now, which the next handshake names. */
+        OLD_COPY
     }
 
     private final @Nullable Store store;
@@ -86,13 +93,13 @@ public final class StartHistory {
     private final List<Long> own = new ArrayList<>();
 
     private final Map<NodeId, Start> peers = new LinkedHashMap<>();
-    private boolean isRevealed;
+    private final LongSupplier coins;
+
+    /** As in the store, which the event loop must not ask at each review. */
+    private boolean isOldCopy;
 
     /** True once this start has served with a quorum. A later failover does not put the data in question again. */
     private boolean wasMatched;
-
-    /** The member that has named the stored start of a copy before then. */
-    private @Nullable NodeId refused;
 
     /**
      * Creates a history for connections that never vote. It names no start at all: the files may belong to a copy of the ensemble, whose
@@ -101,20 +108,15 @@ public final class StartHistory {
     public StartHistory() {
         this.store = null;
         this.owner = null;
+        this.coins = () -> 0;
     }
 
-    /**
-     * Records a start, and waits for the disk.
-     *
-     * @throws UnusableStateException if the folder is known to be an old copy
-     */
+    /** Records a start, and waits for the disk. */
     public StartHistory(Store store, Owner owner, long wallMillis, LongSupplier coins) {
         this.store = store;
         this.owner = owner;
-        DataProblem known = problemOf(store);
-        if (known != null) {
-            throw new UnusableStateException(known.text());
-        }
+        this.coins = coins;
+        this.isOldCopy = store.isMarked();
         List<Long> before = store.read(Part.OWN);
         List<Long> after = withStart(before, wallMillis, coins);
         // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the last one.
@@ -125,17 +127,17 @@ public final class StartHistory {
         }
     }
 
-    /** Returns a problem if a peer has revealed the folder as an old copy. */
-    public static @Nullable DataProblem problemOf(Store store) {
-        return store.isMarked() ? oldCopy(store, "another server") : null;
+    /** Returns true if the folder was revealed as an old copy, and its server has not recovered since. */
+    public boolean isOldCopy() {
+        return isOldCopy;
     }
 
-    private static DataProblem oldCopy(Store store, String peer) {
-        return new DataProblem(
-                "the directory " + store.directory() + " is an old copy: " + peer
-                        + " knows a later start of this server",
-                ADVICE,
-                true);
+    /** The server has caught up with what the copy had forgotten. */
+    public void onRecovered() {
+        isOldCopy = false;
+        if (store != null) {
+            store.clearMark();
+        }
     }
 
     private static List<Long> withStart(List<Long> before, long wallMillis, LongSupplier coins) {
@@ -152,7 +154,7 @@ public final class StartHistory {
 
     /** Drops the earlier starts once log matching has confirmed the data. */
     public void review() {
-        wasMatched |= owner != null && !isRevealed && owner.isMatched();
+        wasMatched |= owner != null && !isOldCopy && owner.isMatched();
         if (store != null && wasMatched && own.size() > 2) {
             own.subList(1, own.size() - 1).clear();
             store.writeLater(Part.OWN, List.copyOf(own));
@@ -196,24 +198,38 @@ public final class StartHistory {
     }
 
     /**
-     * Returns true if the folder {@link #contains} the start that a member knows. Otherwise it stops the server, unless a quorum has vouched
-     * for its data. That member has then met a copy of this directory, for example in a staging system. The start of the copy is stored under
-     * the own number, so that one such member cannot stop the next start either. Two can: a reverted virtual machine also believes that a
-     * quorum has vouched for it.
+     * Compares the folder with the start that a member knows. A server whose data a quorum has confirmed blames a copy, and stores that
+     * start under its own number, so that a restart does not change its mind. But a reverted virtual machine also remembers a quorum. So the
+     * member is right in the end if this server stays excluded.
      */
-    public boolean check(NodeId self, NodeId peer, Start known) {
-        boolean isOfCopy = known.equals(peers.get(self));
+    public Verdict check(NodeId self, NodeId peer, Start known) {
         if (store == null || owner == null || contains(known)) {
-            return !isRevealed && !isOfCopy;
+            return Verdict.AGREES;
         }
-        if (wasMatched) {
+        if (!isOldCopy && (wasMatched || known.equals(peers.get(self))) && !owner.isExcluded()) {
             remember(self, known);
-        } else if (isOfCopy && (refused == null || refused.equals(peer))) {
-            refused = peer;
-        } else {
-            isRevealed = true;
-            owner.onOldCopy(oldCopy(store, "server " + peer.value()), store.markOldCopy());
+            return Verdict.MET_COPY;
         }
-        return false;
+        boolean isMarked = store.markOldCopy();
+        isOldCopy = true;
+        wasMatched = false;
+        if (isMarked) {
+            continueAbove(store, known);
+        }
+        owner.onOldCopy(
+                "the directory " + store.directory() + " is an old copy: server " + peer.value()
+                        + " knows a later start of this server",
+                isMarked);
+        return Verdict.OLD_COPY;
+    }
+
+    /** The number of the folder stays, so that a second restore of the same copy is detected too. */
+    private void continueAbove(Store files, Start forgotten) {
+        long next =
+                Math.max(own().number(), forgotten.number()) + 1 + Math.floorMod(coins.getAsLong(), Integer.MAX_VALUE);
+        List<Long> numbers = List.of(forgotten.folder(), next);
+        own.clear();
+        // Peers must learn only of starts that are on the disk.
+        own.addAll(files.write(Part.OWN, numbers) ? numbers : List.of());
     }
 }

@@ -5,20 +5,13 @@ import java.util.function.Consumer;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
 import synod.kernel.WriteMode;
+import synod.service.leaps.Leaps;
 
 /**
  * Passes the right to grant locks from one ensemble to another (decision 0053). The two share no log, so the predecessor ends its
  * sessions, and the successor waits for their leases. Changes need feature level 2, and belong to the command that is being applied.
  */
 public final class LockHandover {
-    /** Each new beginning raises these upper bits of the zxid. They become the upper bits of all instances. */
-    private static final int TERM_SHIFT = 47;
-
-    /** The time follows the term in an instance. It orders two successors that do not know of each other. */
-    private static final int SECONDS_SHIFT = 14;
-
-    private static final long SECONDS_MASK = (1L << (TERM_SHIFT - SECONDS_SHIFT)) - 1;
-
     private final LockState state;
     private final LockFences fences;
     private final Consumer<LockSession> ended;
@@ -81,13 +74,18 @@ public final class LockHandover {
      */
     public void start(long zxid, long timeMillis, int delayMillis) {
         int ownMillis = endSessions();
-        long floor = (zxid >>> TERM_SHIFT << TERM_SHIFT) | ((timeMillis / 1_000 & SECONDS_MASK) << SECONDS_SHIFT);
+        long floor = Leaps.firstInstance(zxid, timeMillis);
         for (LockNode node : List.copyOf(state.nodes())) {
             state.remove(node);
             state.put(node.withInstance(state.nextInstance(floor)));
         }
         // Sessions that began after a stop have neither locks nor caches.
         delay(hasHappened() ? delayMillis : Math.max(ownMillis, delayMillis));
+    }
+
+    /** Does the same in a cell that has granted locks itself, and waits for those holders too. */
+    public void restart(long zxid, long timeMillis, int delayMillis) {
+        start(zxid, timeMillis, Math.max(endSessions(), delayMillis));
     }
 
     /** Restored data lack the later sessions and grants of their origin, so the delay is the longest one. */
@@ -133,6 +131,6 @@ public final class LockHandover {
     /** Returns an even version that no fence of a predecessor has reached, also none that this ensemble has never seen; else 0. */
     public int firstFenceVersion() {
         LockNode oldest = state.nodes().iterator().next();
-        return (int) (oldest.instance() >>> TERM_SHIFT << (TERM_SHIFT - Integer.SIZE));
+        return Leaps.firstFenceVersion(oldest.instance());
     }
 }

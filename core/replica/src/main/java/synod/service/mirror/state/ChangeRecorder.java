@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.service.leaps.Leaps;
 import synod.service.zookeeper.session.SessionRows;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.FencePaths;
@@ -13,9 +14,6 @@ import synod.tree.Paths;
 
 /** Turns the transactions of this ensemble into entries, and keeps its position and lineage. */
 final class ChangeRecorder implements TransactionListener {
-    /** The distance of a leap, in epochs and in versions of fence znodes. */
-    private static final int LEAP = 1 << 16;
-
     private static final long SKIPPED_SESSIONS = 1L << 28;
     private static final int KEPT_BUFFER_BYTES = 1 << 20;
 
@@ -154,23 +152,28 @@ final class ChangeRecorder implements TransactionListener {
         observer.onLogRestarted();
     }
 
-    private static int formationOf(long coin) {
+    static int formationOf(long coin) {
         return (int) (coin >>> 32) | 1;
     }
 
-    /** Returns a zxid above all that this ensemble or a lost source can have used. The source would need 65,536 elections. */
+    /** Returns a zxid above all that this ensemble or a lost source can have used. */
     long leap(long sourceZxid) {
-        state.leapZxid = ((Math.max(host.zxid(), sourceZxid) >>> 32) + LEAP) << 32;
+        state.leapZxid = Leaps.afterPromotion(Math.max(host.zxid(), sourceZxid));
         return state.leapZxid;
     }
 
-    /**
-     * Raises the zxid and the fences of restored data. The zxid takes half a leap, so that a mirror which was promoted meanwhile still
-     * has the newer history, and can fence this ensemble.
-     */
+    /** Raises the zxid and the fences of restored data. */
     void leapAfterRestore(long timeMillis) {
-        long zxid = ((host.zxid() >>> 32) + LEAP / 2) << 32;
-        write(zxid, timeMillis, 0, events -> FencePaths.leap(host.tree(), LEAP, events));
+        leapTo(Leaps.afterRestore(host.zxid()), timeMillis);
+    }
+
+    /** Raises the zxid and the fences above those of a source. */
+    void leapAbove(long sourceZxid, long timeMillis) {
+        leapTo(leap(sourceZxid), timeMillis);
+    }
+
+    private void leapTo(long zxid, long timeMillis) {
+        write(zxid, timeMillis, 0, events -> FencePaths.leap(host.tree(), Leaps.FENCE_VERSIONS, events));
     }
 
     /** Begins a new formation, in which this ensemble takes writes again. */
@@ -178,7 +181,7 @@ final class ChangeRecorder implements TransactionListener {
         state.earlier = state.earlier.with(state.position(host.zxid()));
         state.formation = formationOf(coin);
         host.sessions().skipIds(SKIPPED_SESSIONS);
-        write(leap(0), timeMillis, 0, events -> FencePaths.leap(host.tree(), LEAP, events));
+        leapAbove(0, timeMillis);
         for (long owner : host.tree().ephemeralOwners()) {
             if (!host.sessions().contains(owner)
                     && !host.tree().ephemerals(owner, Bytes.EMPTY).isEmpty()) {

@@ -224,8 +224,19 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
             }
             open(mirror);
             mirror.promotionZxid = state.leapZxid;
+        } else if (isBelowSource(mirror, step)) {
+            recorder.leapAbove(step.zxid(), turn.timeMillis());
         }
         return null;
+    }
+
+    /** Returns true if the fenced source has leapt above the promotion, in a recovery. Its clients and its tokens must not be ahead. */
+    private boolean isBelowSource(MirrorState mirror, ShippingCommand.Advance step) {
+        return turn.featureLevel() >= FeatureLevel.SIXTH
+                && step.from() == MirrorPhase.PROMOTED
+                && mirror.config.filter().isWhole()
+                && !state.isFrozen()
+                && step.zxid() >= state.leapZxid;
     }
 
     private @Nullable String checkStep(MirrorState mirror, ShippingCommand.Advance step) {

@@ -214,7 +214,7 @@ public sealed interface ShippingCommand {
     /**
      * Moves a mirror to another phase, if it is still in the given attempt and phase.
      *
-     * @param zxid the zxid that the mirror must reach; 0 if the step has no such condition
+     * @param zxid the zxid that the mirror must reach, or exceed if it is promoted already; 0 if the step has no such condition
      * @param reason the reason for a return to {@code FOLLOWING}
      */
     record Advance(String name, long attempt, MirrorPhase from, MirrorPhase to, long zxid, String reason)

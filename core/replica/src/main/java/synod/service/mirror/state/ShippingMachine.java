@@ -83,6 +83,7 @@ public final class ShippingMachine {
         WriteMode before = state.writeMode();
         boolean wasReadOnly = state.isReadOnly();
         boolean wasFrozen = state.isFrozen();
+        long leapZxid = state.leapZxid;
         MirrorState followed = state.whole();
         boolean hadSuccessor = wasFrozen && hasSuccessor();
         MirrorConfig.Serve served = state.serve();
@@ -97,6 +98,8 @@ public final class ShippingMachine {
             int reported = command instanceof ShippingCommand.Finish finish ? finish.lockDelayMillis() : -1;
             if (wasFrozen && !state.isFrozen()) {
                 locks.start(host.zxid(), turn.timeMillis(), reported >= 0 ? reported : longestDelay(followed));
+            } else if (reportsFence(command) && state.leapZxid != leapZxid) {
+                locks.restart(host.zxid(), turn.timeMillis(), reported >= 0 ? reported : CellDelay.MAX_MILLIS);
             } else if (reported > 0) {
                 // The source has granted locks after the promotion, until this fence.
                 locks.delay(reported);
@@ -114,6 +117,12 @@ public final class ShippingMachine {
             host.onAccessChanged();
         }
         recorder.observer.onResult(refusal);
+    }
+
+    /** Returns true for the step with which a promoted mirror records that its old source is fenced. */
+    private static boolean reportsFence(ShippingCommand command) {
+        ShippingCommand step = command instanceof ShippingCommand.Finish finish ? finish.step() : command;
+        return step instanceof ShippingCommand.Advance advance && advance.from() == MirrorPhase.PROMOTED;
     }
 
     /** Returns true if a whole mirror has fenced this ensemble. */
@@ -217,7 +226,10 @@ public final class ShippingMachine {
             if (isRival
                     && other.state() != SourceFence.State.OPEN
                     && other.filter().includes().stream().anyMatch(request.filter()::selects)) {
-                return "the source has the successor " + other.successor() + " already: follow that one";
+                return other.awaitedMirror() != null
+                        ? "the source waits for the mirror " + other.awaitedMirror()
+                                + " after its recovery: see synod mirror status there"
+                        : "the source has the successor " + other.successor() + " already: follow that one";
             }
         }
         return null;

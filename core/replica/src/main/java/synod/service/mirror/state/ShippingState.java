@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -116,7 +117,56 @@ public final class ShippingState {
             boolean isSteady = whole.phase == MirrorPhase.FOLLOWING || whole.phase == MirrorPhase.COMPARING;
             return isSteady && !whole.applied.isNone() ? whole.config.serve() : MirrorConfig.Serve.NONE;
         }
-        return isReadOnly() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
+        if (!isReadOnly()) {
+            return MirrorConfig.Serve.ALL;
+        }
+        // A client would see the zxid of the recovery, which a promoted mirror has not reached yet.
+        return awaitedMirrors().isEmpty() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.NONE;
+    }
+
+    /** Returns the ids of the mirrors that have not connected since a forced recovery. A whole mirror waits for none. */
+    public List<String> awaitedMirrors() {
+        return whole != null
+                ? List.of()
+                : closed.stream()
+                        .flatMap(fence -> Stream.ofNullable(fence.awaitedMirror()))
+                        .toList();
+    }
+
+    /** Returns the ids of the mirrors for which this state would wait after a forced recovery. */
+    public List<String> mirrorsToAwait() {
+        Stream<String> known = subscribers.values().stream()
+                .filter(Subscriber::isMirror)
+                .map(Subscriber::id)
+                .filter(id -> !hasFenced(id));
+        return isFrozen()
+                ? List.of()
+                : Stream.concat(known, awaitedMirrors().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
+    /** The promotion of this mirror is known, and it will not connect again. */
+    private boolean hasFenced(String mirror) {
+        SourceFence fence = fences.get(mirror);
+        return fence != null && fence.state() == SourceFence.State.FENCED;
+    }
+
+    /** Returns the command that ends the wait for a mirror; null if this ensemble does not wait for it. */
+    public @Nullable ShippingCommand endOfWaitFor(String mirror) {
+        return closed.stream()
+                .filter(fence -> mirror.equals(fence.awaitedMirror()))
+                .map(SourceFence::resumption)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns true if this history has a promotion or a switch that is not earlier than the one whose first zxid is given. */
+    public boolean hasLaterPromotion(long otherLeapZxid, long zxid) {
+        // A recovery raises the zxid too, but it says nothing about the site that clients use. A whole mirror has only
+        // zxids of its source.
+        return (whole == null ? leapZxid : zxid) >= otherLeapZxid;
     }
 
     /** Returns the mirrors that follow their sources and write to a subtree that the test accepts. */
@@ -241,6 +291,25 @@ public final class ShippingState {
             formation = 0;
             logGeneration = 0;
             subscribers.clear();
+            refresh();
+        }
+    }
+
+    /**
+     * Begins the formation of a new timeline, after {@link #onRestored}. With it, the successor of this ensemble can name its branch.
+     *
+     * @param awaited the mirrors that must connect before clients may
+     */
+    public void onRecovered(long zxid, long coin, List<String> awaited) {
+        if (isUsed && whole == null) {
+            formation = earlier.ends().isEmpty() ? 0 : ChangeRecorder.formationOf(coin);
+            if (!isFrozen()) {
+                fences.values().removeIf(SourceFence::isOfRecovery);
+            }
+            for (String mirror : awaited) {
+                SourceFence pause = SourceFence.awaiting(mirror, zxid);
+                fences.put(pause.successor(), pause);
+            }
             refresh();
         }
     }

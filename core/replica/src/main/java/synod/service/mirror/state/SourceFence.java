@@ -1,6 +1,7 @@
 package synod.service.mirror.state;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.MalformedBytesException;
@@ -15,6 +16,9 @@ import synod.kernel.MalformedBytesException;
 public record SourceFence(String successor, long attempt, PathFilter filter, State state, long zxid) {
     /** The successor in a fence that an operator has set. */
     public static final String OPERATOR = "operator";
+
+    /** No id of a mirror has a colon. */
+    private static final String AFTER_RECOVERY = "recovery:";
 
     /** The state of a fence. The order is part of the format. */
     public enum State {
@@ -36,6 +40,28 @@ public record SourceFence(String successor, long attempt, PathFilter filter, Sta
         FORCE,
         /** Ends the pause, unless it has become a fence. */
         RESUME
+    }
+
+    /**
+     * Returns the pause with which a recovered source waits for a mirror, which may have been promoted meanwhile. It is an ordinary fence in
+     * the log, so it changes no format.
+     */
+    static SourceFence awaiting(String mirror, long zxid) {
+        return new SourceFence(AFTER_RECOVERY + mirror, 0, PathFilter.whole(false), State.PAUSED, zxid);
+    }
+
+    /** Returns the id of the mirror if this is a pause of {@link #awaiting}; otherwise null. */
+    public @Nullable String awaitedMirror() {
+        return state == State.PAUSED && isOfRecovery() ? successor.substring(AFTER_RECOVERY.length()) : null;
+    }
+
+    boolean isOfRecovery() {
+        return successor.startsWith(AFTER_RECOVERY);
+    }
+
+    /** Returns the command that ends this fence, if it is a pause. */
+    public ShippingCommand resumption() {
+        return new ShippingCommand.Fence(successor, attempt, filter, Step.RESUME);
     }
 
     SourceFence opened() {

@@ -12,6 +12,11 @@ import synod.kernel.MalformedBytesException;
  * @param isSemiSync true if it has applied everything up to {@code neededZxid}, and answers to later writes wait for it
  */
 public record Subscriber(String id, long neededZxid, boolean isSemiSync) {
+    /** Returns false for a reader that cannot be promoted. */
+    boolean isMirror() {
+        return id.contains("@");
+    }
+
     void write(ByteWriter out) {
         out.writeText(id);
         out.writeLong(neededZxid);

@@ -130,8 +130,9 @@ final class DumpTask implements MirrorLink {
         switch (message.kind()) {
             case FOLLOW -> {
                 if (follow == null) {
-                    follow = (MirrorMessage.Follow) message;
-                    context.whenCurrent(() -> subscribe((MirrorMessage.Follow) message));
+                    MirrorMessage.Follow request = (MirrorMessage.Follow) message;
+                    follow = request;
+                    context.whenCurrent(() -> greet(request));
                 }
             }
             case ACK -> ack = (MirrorMessage.Ack) message;
@@ -192,7 +193,7 @@ final class DumpTask implements MirrorLink {
                 && (own.applied().isNone() || (common.equals(context.position()) && common.isBefore(wanted)))) {
             refuse(Reason.UNAVAILABLE, "the source is a mirror that has not caught up yet");
         } else if (!wanted.isNone() && common.isNone()) {
-            refuseUnrelated(wanted);
+            refuseUnrelated(request);
         } else if (common.equals(context.position())
                 && common.isBefore(wanted)
                 && common.formation() == wanted.formation()) {
@@ -202,23 +203,54 @@ final class DumpTask implements MirrorLink {
                     Reason.BRANCHED,
                     common,
                     Position.NONE,
-                    "the source does not have the changes after " + common
-                            + ". If the source is right, run synod mirror repair --start-over"));
+                    "the source does not have the changes after " + common + ". If the source is right, run "
+                            + startOver(request.name())));
         }
     }
 
-    private void refuseUnrelated(Position wanted) {
+    private static String startOver(String name) {
+        return "synod mirror repair " + name + " --start-over";
+    }
+
+    private static String eraseAfterBackup(String name) {
+        return "save the data of the mirror with synod backup save, and run " + startOver(name) + " --discard-branch";
+    }
+
+    private void refuseUnrelated(MirrorMessage.Follow request) {
         refuse(
                 Reason.UNRELATED,
-                "the source is another ensemble: it does not know " + wanted
-                        + ". Check the address. To erase the data of the mirror, run synod mirror repair --start-over --discard-branch");
+                "the source is another ensemble: it does not know "
+                        + request.lineage().last() + ". Check the address. If it is right, "
+                        + eraseAfterBackup(request.name()));
     }
 
     private void refuseAsSetBack(Position wanted) {
         refuse(
                 Reason.SET_BACK,
                 "the source was set back to older data, and does not have " + wanted
-                        + ". The I/O task stops. If the source is right, run synod mirror repair --start-over --discard-branch");
+                        + ". The I/O task stops. If the source is right, "
+                        + eraseAfterBackup(Objects.requireNonNull(follow).name()));
+    }
+
+    private void greet(MirrorMessage.Follow request) {
+        if (context.state.endOfWaitFor(idOf(request)) == null) {
+            subscribe(request);
+        } else {
+            // The mirror may be refused for its branch, and the next recovery must still know it.
+            context.submit(
+                    new ShippingCommand.Subscribe(new Subscriber(idOf(request), Long.MAX_VALUE, false)),
+                    refusal -> endWaitFor(request, () -> subscribe(request)));
+        }
+    }
+
+    /** A recovered source knows now whether this mirror was promoted. A mirror that has its answer may never connect again. */
+    private void endWaitFor(MirrorMessage.Follow request, Runnable answer) {
+        ShippingCommand end = context.state.endOfWaitFor(idOf(request));
+        if (end == null) {
+            answer.run();
+        } else {
+            context.submit(end, refusal -> answer.run());
+        }
     }
 
     private void subscribe(MirrorMessage.Follow request) {
@@ -378,11 +410,21 @@ final class DumpTask implements MirrorLink {
     private void fence(MirrorMessage.Fence request) {
         MirrorMessage.Follow from = request.mirror();
         if (commonWith(from).isNone() || from.ensemble() == context.log.ensembleId()) {
-            refuseUnrelated(from.lineage().last());
+            refuseUnrelated(from);
         } else if (request.step() == SourceFence.Step.FORCE
                 && from.filter().isWhole()
-                && context.zookeeper.zxid() >= request.leapZxid()) {
-            answerFence(request, "the source has a newer history than this promotion");
+                && context.state.hasLaterPromotion(request.leapZxid(), context.zookeeper.zxid())) {
+            endWaitFor(from, () -> answerFence(request, "the source has a newer history than this promotion"));
+        } else if (request.step() == SourceFence.Step.FORCE) {
+            context.submit(
+                    new ShippingCommand.Fence(idOf(from), request.attempt(), from.filter(), request.step()),
+                    refusal -> {
+                        if (refusal == null) {
+                            endWaitFor(from, () -> answerFence(request, null));
+                        } else {
+                            answerFence(request, refusal);
+                        }
+                    });
         } else {
             String obstacle = registryObstacle(request);
             SourceFence.Step step = obstacle == null ? request.step() : SourceFence.Step.RESUME;

@@ -280,7 +280,8 @@ final class IoTask {
                 copyAt = refused.position();
                 text += mirror.delayMillis() == 0
                         ? ""
-                        : ". A new copy would end the delay. If the source is right, run synod mirror repair --skip-delay";
+                        : ". A new copy would end the delay. If the source is right, run synod mirror repair "
+                                + config.name() + " --skip-delay";
             }
             fail(text);
             if (refused.reason() == Reason.SET_BACK) {

@@ -161,6 +161,11 @@ public final class MirrorTasks implements ServerTask {
                 then);
     }
 
+    /** Stops keeping the change log for a subscriber, or stops waiting for a mirror after a recovery. Other fences stay. */
+    public void forget(String id, Consumer<@Nullable String> then) {
+        submit(Objects.requireNonNullElse(context.state.endOfWaitFor(id), new ShippingCommand.Forget(id)), then);
+    }
+
     /** Makes this whole ensemble read-only. {@link ShippingCommand.Unfence} ends that. */
     public void fence(Consumer<@Nullable String> then) {
         SourceFence last = context.state.fences().get(SourceFence.OPERATOR);
@@ -327,25 +332,29 @@ public final class MirrorTasks implements ServerTask {
         }
     }
 
+    private static String describe(SourceFence fence) {
+        if (fence.awaitedMirror() != null) {
+            return "after its recovery, this ensemble serves no clients until the mirror " + fence.awaitedMirror()
+                    + " connects, because that one may have been promoted";
+        }
+        return "writes to "
+                + fence.filter().includes().stream().map(Paths::text).toList() + " are "
+                + fence.state().name().toLowerCase(Locale.ROOT) + " by " + fence.successor();
+    }
+
     private void watchFences() {
         List<SourceFence> active = context.state.activeFences();
         if (!active.equals(fences)) {
             fences = active;
             resumeAt = context.now + PAUSE_NANOS;
-            active.forEach(fence -> context.warn("writes to "
-                    + fence.filter().includes().stream().map(Paths::text).toList() + " are "
-                    + fence.state().name().toLowerCase(Locale.ROOT) + " by " + fence.successor()
-                    + ". See synod mirror status"));
+            active.forEach(fence -> context.warn(describe(fence) + ". See synod mirror status"));
         }
         if (context.isLeading && context.now >= resumeAt) {
             resumeAt = context.now + PAUSE_NANOS;
             for (SourceFence fence : active) {
-                if (fence.state() == SourceFence.State.PAUSED) {
+                if (fence.state() == SourceFence.State.PAUSED && fence.awaitedMirror() == null) {
                     context.warn("ending the pause: " + fence.successor() + " has not confirmed it in time");
-                    context.submit(
-                            new ShippingCommand.Fence(
-                                    fence.successor(), fence.attempt(), fence.filter(), SourceFence.Step.RESUME),
-                            refusal -> {});
+                    context.submit(fence.resumption(), refusal -> {});
                 }
             }
         }

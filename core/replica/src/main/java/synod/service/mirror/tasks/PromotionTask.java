@@ -98,7 +98,7 @@ final class PromotionTask {
             case PROMOTED -> {
                 MirrorMessage.Fenced answer = ask(SourceFence.Step.FORCE);
                 if (answer != null && answer.state() == SourceFence.State.FENCED) {
-                    advance(MirrorPhase.FINISHED, 0, answer.lockDelayMillis(), Bytes.EMPTY);
+                    advance(MirrorPhase.FINISHED, answer.zxid(), answer.lockDelayMillis(), Bytes.EMPTY);
                 }
             }
         }

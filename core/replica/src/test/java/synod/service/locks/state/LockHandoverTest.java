@@ -76,6 +76,19 @@ final class LockHandoverTest {
     }
 
     @Test
+    void secondLeapWaitsForTheOwnHolders() {
+        handover.start(LEAP, 0, 0);
+        long holder = cell.open();
+        cell.acquire(holder, cell.create(holder, "/lock", ""), Mode.EXCLUSIVE);
+
+        handover.restart(4 * LEAP, 0, 0);
+
+        assertThat(cell.table.sessions()).isEmpty();
+        assertThat(handover.delay().millis()).isGreaterThanOrEqualTo(LockSession.DEFAULT_LEASE_MILLIS);
+        assertThat(cell.node("/lock").instance()).isGreaterThan(4 * LEAP);
+    }
+
+    @Test
     void laterOfTwoSuccessorsHasHigherTokens() {
         LockCell other = new LockCell();
         handover.start(LEAP, 1_800_000_000_000L, 0);

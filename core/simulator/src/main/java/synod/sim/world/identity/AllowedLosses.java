@@ -113,7 +113,7 @@ final class AllowedLosses {
 
     /** An operator gives a machine other data. Once a disk has a copy, a swap can roll a machine back too. */
     void onReplacing(SimHost host, SimDirectory next) {
-        boolean hasCopy = next.isCopy || host.files.data.isCopy || host.isClone;
+        boolean hasCopy = next.isCopy || next.isOfClone || host.files.data.isCopy || host.isClone;
         boolean isUsable = next.hasJournalRoot() && host.files.myid.equals(next.writer);
         if (hasCopy && isUsable && next.holder != host) {
             long takenAt = next.usedAt.getOrDefault(host.deployment, 0L);
@@ -134,6 +134,12 @@ final class AllowedLosses {
 
     void onDiscarded(SimDirectory data) {
         discarded.or(data.shown);
+    }
+
+    /** Returns true if a machine has a write only because it has got a disk snapshot from another deployment. */
+    boolean isImported(int write, SimHost host) {
+        Commit commit = commits.get(write);
+        return commit != null && host.files.data.isCopy && !commit.deployment.equals(host.deployment);
     }
 
     void onUnsynced(int write) {

@@ -22,7 +22,6 @@ import synod.replica.identity.data.Place;
 import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.Remains;
 import synod.replica.identity.data.Stamp;
-import synod.replica.identity.links.StartHistory;
 import synod.replica.log.UnusableStateException;
 import synod.replica.members.list.ServerList;
 import synod.replica.snapshot.NewState;
@@ -105,11 +104,6 @@ final class HostFiles implements DataDirectory, Renumbering.Transfer {
                 runs,
                 "".equals(data.members),
                 data.writer == null && volumes.exists(Renumbering.STATE));
-    }
-
-    @Override
-    public StartHistory.Store starts() {
-        return data.startStore(Runnable::run);
     }
 
     @Override

@@ -43,12 +43,6 @@ final class IdentityChecker {
     /** For each machine with a copy of a spared server, the numbers that it has been connected with. */
     private final Map<String, Set<NodeId>> withTwin = new HashMap<>();
 
-    /** The numbers of the spared servers whose copy a member has taken for that server. */
-    private final Set<NodeId> twinned = new TreeSet<>();
-
-    /** Those that have restarted since. Their directories lack the start and the promises of the copy. */
-    private final Set<NodeId> outdated = new TreeSet<>();
-
     private final AllowedLosses losses;
 
     IdentityChecker(IdentityWorld world) {
@@ -100,9 +94,6 @@ final class IdentityChecker {
     /** A disk of the same cluster at the address of a member is that member, not an outsider. Nothing tells that it has run in a clone. */
     void onRun(SimHost host, SimDirectory data) {
         forgetUnstored(data);
-        if (world.spared.contains(host) && twinned.contains(host.number)) {
-            outdated.add(host.number);
-        }
         data.isOfClone |= host.isClone;
         if (data.isOfClone && !host.isClone) {
             world.spared.clear();
@@ -120,7 +111,6 @@ final class IdentityChecker {
         if (node != null) {
             Set<NodeId> side = withTwin.computeIfAbsent(from.name, name -> new TreeSet<>(Set.of(from.files.myid)));
             side.add(to.files.myid);
-            twinned.add(from.files.myid);
             if (node.membership().isQuorum(side::contains)) {
                 world.spared.clear();
                 world.count("copy in a quorum");
@@ -143,7 +133,8 @@ final class IdentityChecker {
         losses.onNote(host, note);
         if (note instanceof LineageNote.Superseded) {
             data.shown.stream()
-                    .filter(write -> losses.of(write, data.ensembleId) == AllowedLosses.Reason.DISK_ROLLBACK)
+                    .filter(write -> losses.of(write, data.ensembleId) == AllowedLosses.Reason.DISK_ROLLBACK
+                            || losses.isImported(write, host))
                     .boxed()
                     .toList()
                     .forEach(data.shown::clear);
@@ -164,13 +155,18 @@ final class IdentityChecker {
     }
 
     void onStopping(SimHost host, String reason) {
-        if (world.spared.contains(host) && outdated.contains(host.number) && reason.contains("is an old copy")) {
-            // Without this server, the spared ones are no quorum.
-            world.spared.clear();
-            world.count("original outdated by its copy");
+        if (world.isIntact) {
+            throw new ViolationException(host + " gives up intact data: " + reason);
         }
         if (world.spared.contains(host)) {
             throw new ViolationException("an outsider has stopped " + host + " of a healthy quorum: " + reason);
+        }
+    }
+
+    /** Takes a log line or a status of a run in which all data is intact. */
+    void onAdvice(SimHost host, String text) {
+        if (text.contains("move the directory") || text.contains("empty directory")) {
+            throw new ViolationException(host + " advises moving intact data: " + text);
         }
     }
 
@@ -194,9 +190,10 @@ final class IdentityChecker {
         long replaced = before.read(HostFiles.JOURNAL).ensembleId();
         StoppedServer next = host.files.read();
         ZooKeeperState state = next.zookeeper();
-        if (next.ensembleId() == replaced
-                || state.sessions().size() > 0
-                || state.tree().ephemeralCount() > 0) {
+        // The sessions of a whole mirror belong to its source.
+        boolean hasSessions = state.shipping().whole() == null
+                && (state.sessions().size() > 0 || state.tree().ephemeralCount() > 0);
+        if (next.ensembleId() == replaced || hasSessions) {
             throw new ViolationException(
                     "the new timeline of " + host + " has the ensemble id or sessions of the old one");
         }
@@ -223,8 +220,14 @@ final class IdentityChecker {
         Map<SimHost, BitSet> serving = new LinkedHashMap<>();
         for (SimHost host : world.hosts) {
             PaxosReplica node = host.replica();
+            if (world.isIntact) {
+                onAdvice(host, host.status().text());
+            }
             if (node != null && host.isServing()) {
                 BitSet writes = writesIn(node.tree());
+                if (host.deployment.equals(world.savedSite)) {
+                    host.files.data.shown.clear();
+                }
                 BitSet lost = without(host.files.data.shown, writes);
                 if (!lost.isEmpty()) {
                     throw new ViolationException(host + " has silently dropped the writes " + lost);

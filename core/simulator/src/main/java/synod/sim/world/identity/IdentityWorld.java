@@ -48,6 +48,21 @@ final class IdentityWorld {
     /** This many quarantined copies on one machine show a loop. A script that causes more raises it. */
     int tooManyCopies = 10;
 
+    /** True while no disk, file or address was touched. No server may then advise moving data. */
+    boolean isIntact;
+
+    /** Null in a run without a mirror. */
+    @Nullable
+    TwoSites sites;
+
+    boolean areSitesCut;
+
+    /** True if the operator waives the wait for the mirrors in each recovery. */
+    boolean waivesMirrors;
+
+    /** The site whose writes the operator has saved, so that a new copy may replace them. */
+    String savedSite = "";
+
     private final long seed;
     private final @Nullable Consumer<String> trace;
     private final SortedMap<String, Integer> counts = new TreeMap<>();
@@ -104,6 +119,9 @@ final class IdentityWorld {
             timeline.runUntil(Math.min(end, timeline.now() + LOOK_NANOS));
             timelines.look();
             checker.look();
+            if (sites != null) {
+                sites.look();
+            }
         }
         return true;
     }

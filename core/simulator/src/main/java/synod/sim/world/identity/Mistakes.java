@@ -1,6 +1,7 @@
 package synod.sim.world.identity;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,8 +40,15 @@ final class Mistakes {
         REMOVE_MEMBER,
         REVERT_MEMBER_CHANGE,
         BLOCK_QUARANTINE,
-        REHEARSAL
+        REHEARSAL,
+        SLOW_PEERS,
+        REVERT_WITH_MEMORY,
+        COLD_BACKUP,
+        RECOVER_OBSERVERS
     }
+
+    /** The kinds that touch no data, no file and no address. */
+    static final List<Kind> HARMLESS = List.of(Kind.CRASH, Kind.STOP, Kind.PARTITION, Kind.POWER_LOSS, Kind.SLOW_PEERS);
 
     private final IdentityWorld world;
     private final SplittableRandom random;
@@ -53,15 +61,19 @@ final class Mistakes {
 
     /** Takes a snapshot of the disks of a machine, unless its ensemble has no log matching yet. The guarantees exclude such snapshots. */
     void backUp(SimHost host) {
-        boolean isMatched = world.hosts.stream()
-                .map(SimHost::replica)
-                .anyMatch(node -> node != null
-                        && node.ensembleId() == host.ensembleId()
-                        && node.featureLevel() >= FeatureLevel.FIFTH);
-        if (host.ensembleId() != 0 && !isMatched) {
+        if (!mayBeRestored(host)) {
             return;
         }
         backups.computeIfAbsent(host.name, none -> new ArrayList<>()).add(host.files.data.copy());
+    }
+
+    private boolean mayBeRestored(SimHost host) {
+        return host.ensembleId() == 0
+                || world.hosts.stream()
+                        .map(SimHost::replica)
+                        .anyMatch(node -> node != null
+                                && node.ensembleId() == host.ensembleId()
+                                && node.featureLevel() >= FeatureLevel.FIFTH);
     }
 
     private SimDirectory backupOf(SimHost host) {
@@ -90,6 +102,7 @@ final class Mistakes {
                 .filter(each -> !world.spared.contains(each) && (each == host || random.nextInt(3) > 0))
                 .toList();
         HostFiles files = host.files;
+        world.isIntact &= HARMLESS.contains(kind);
         switch (kind) {
             case CRASH -> host.crash(world.pick(List.of(CrashStyle.values())));
             case STOP -> host.stop(CrashStyle.KEPT);
@@ -116,6 +129,10 @@ final class Mistakes {
             case REVERT_MEMBER_CHANGE -> revertMemberChange(cluster, several);
             case BLOCK_QUARANTINE -> several.forEach(this::blockQuarantine);
             case REHEARSAL -> rehearse(host);
+            case SLOW_PEERS -> restartBesideSlowPeers(host);
+            case REVERT_WITH_MEMORY -> revertWithMemory(host, random.nextLong(8 * IdentityWorld.SECOND));
+            case COLD_BACKUP -> restoreColdBackup(several);
+            case RECOVER_OBSERVERS -> recoverObservers(cluster);
         }
         if (kind == Kind.STALE_DNS) {
             host.restart();
@@ -283,5 +300,75 @@ final class Mistakes {
         world.passUntil(25 * IdentityWorld.SECOND, () -> host.files.data != before || Remedies.recover(host));
         world.pass(IdentityWorld.SECOND);
         world.hosts.forEach(each -> each.isIsolated = isolated.contains(each));
+    }
+
+    private void writeAndPass(long nanos) {
+        world.pass(nanos / 2);
+        world.hosts.stream().filter(SimHost::isServing).forEach(world.checker::write);
+        world.pass(nanos - nanos / 2);
+    }
+
+    private void restartBesideSlowPeers(SimHost host) {
+        host.stop(CrashStyle.KEPT);
+        world.pass(IdentityWorld.SECOND);
+        host.inboundDelayNanos = random.nextLong(4 * IdentityWorld.SECOND);
+        host.start();
+        writeAndPass(8 * IdentityWorld.SECOND);
+        host.inboundDelayNanos = 0;
+        // An open connection keeps its delay.
+        host.restart();
+    }
+
+    /** Reverts a virtual machine to a snapshot with memory, from before a reboot. */
+    void revertWithMemory(SimHost host, long nanos) {
+        NodeRun run = host.run;
+        if (run != null
+                && !run.isStopping()
+                && host.identity() != null
+                && host.replica() != null
+                && mayBeRestored(host)) {
+            Runnable revert = host.rebootAfterSnapshot(nanos);
+            writeAndPass(nanos);
+            revert.run();
+        }
+    }
+
+    /** Stops, copies and starts each machine in turn, and then restores all copies. */
+    private void restoreColdBackup(List<SimHost> hosts) {
+        Map<SimHost, SimDirectory> copies = new LinkedHashMap<>();
+        for (SimHost host : hosts) {
+            if (host.replica() != null && mayBeRestored(host)) {
+                host.stop(CrashStyle.KEPT);
+                copies.put(host, host.files.data.copy());
+                host.start();
+                writeAndPass(3 * IdentityWorld.SECOND);
+            }
+        }
+        copies.keySet().forEach(host -> host.stop(CrashStyle.KEPT));
+        copies.forEach(Mistakes::replaceData);
+    }
+
+    /** Makes the last machines observers. The site of the voters goes dark, and returns after the observers were recovered as voters. */
+    private void recoverObservers(Deployment cluster) {
+        int size = cluster.hosts().size();
+        SimHost first = cluster.host(1);
+        if (size < 2 || !world.spared.isEmpty() || !first.isServing()) {
+            return;
+        }
+        List<SimHost> voters = cluster.hosts().subList(0, size - size / 2);
+        List<SimHost> observers = cluster.hosts().subList(voters.size(), size);
+        ServerList secondSite = Deployment.linesOf(observers);
+        first.changeMembers(
+                ServerList.parse(Deployment.linesOf(voters).text() + "\n"
+                        + secondSite.text().replace("participant", "observer")),
+                outcome -> {});
+        writeAndPass(4 * IdentityWorld.SECOND);
+        voters.forEach(host -> host.stop(CrashStyle.LOST));
+        observers.forEach(host -> editLines(host, secondSite));
+        SimHost survivor = observers.get(0);
+        SimDirectory before = survivor.files.data;
+        world.passUntil(25 * IdentityWorld.SECOND, () -> survivor.files.data != before || Remedies.recover(survivor));
+        writeAndPass(6 * IdentityWorld.SECOND);
+        voters.forEach(SimHost::start);
     }
 }

@@ -30,6 +30,7 @@ import synod.replica.paxos.PaxosReplica;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.load.FlowSettings;
+import synod.service.mirror.tasks.MirrorPort;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.disk.CrashStyle;
@@ -63,6 +64,10 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
     /** Null for a standalone server. */
     @Nullable
     ServerIdentity identity;
+
+    /** Null before the first node, and in a run without a mirror. */
+    @Nullable
+    SimMirrorPort mirrors;
 
     private final SimHost host;
     private final SimDirectory data;
@@ -170,6 +175,10 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
         data.disk.probe(null);
     }
 
+    boolean isStopping() {
+        return isStopping;
+    }
+
     private void stopFor(StartStep step) {
         if (!isStopping) {
             isStopping = true;
@@ -209,7 +218,13 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
         ServerSetup setup = ServerSetup.of(
                 settings.withMembers(lines.lines()), HostFiles.JOURNAL.withIdentity(host.world.random.nextLong()));
         services = setup.services();
+        mirrors = host.world.sites == null ? null : new SimMirrorPort(host.world, starting);
         return setup;
+    }
+
+    @Override
+    public @Nullable MirrorPort mirrors(SimServer starting) {
+        return mirrors;
     }
 
     @Override
@@ -267,6 +282,9 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
     @Override
     public void onEnded(SimServer ended, boolean isUnnoticed) {
         isInstalled = false;
+        if (mirrors != null) {
+            mirrors.end();
+        }
         withLinks(LinkTable::closeAll);
     }
 

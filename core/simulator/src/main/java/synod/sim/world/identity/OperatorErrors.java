@@ -9,7 +9,7 @@ import synod.replica.log.Durability;
 import synod.replica.members.MemberPolicy;
 import synod.sim.world.WorldResult;
 
-/** The runs of {@code sim identity}: two clusters, some mistakes, and then the remedies that the servers name. */
+/** The runs of {@code sim identity}: two clusters, some mistakes, and then the remedies that the servers name. {@link SiteErrors} has those with a mirror. */
 public final class OperatorErrors {
     private static final long SECOND = IdentityWorld.SECOND;
 
@@ -36,11 +36,12 @@ public final class OperatorErrors {
                 seed % 5 == 0 ? Durability.Mode.REPLICAS : Durability.Mode.DISK,
                 trace);
         world.hasCertificates = seed % 7 == 5;
-        return world.run(new OperatorErrors(world, nodes)::play);
+        return world.run(seed % 11 == 4 ? () -> SiteErrors.play(world) : new OperatorErrors(world, nodes)::play);
     }
 
     private void play() {
         bootstrap();
+        List<Mistakes.Kind> kinds = random.nextInt(12) == 0 ? Mistakes.HARMLESS : List.of(Mistakes.Kind.values());
         world.crashPercent = world.pick(List.of(0, 5, 20));
         world.hosts.forEach(this::drawFileCrashes);
         for (int left = random.nextInt(1, 6); left > 0; left--) {
@@ -50,7 +51,7 @@ public final class OperatorErrors {
                     .toList();
             SimHost host = world.pick(targets);
             mistakes.make(
-                    world.pick(List.of(Mistakes.Kind.values())),
+                    world.pick(kinds),
                     production.hosts().contains(host) ? production : staging,
                     host,
                     world.pick(targets));
@@ -71,6 +72,9 @@ public final class OperatorErrors {
         Remedies.apply(world, List.of(production, staging));
         world.checker.checkEnd(production);
         world.checker.checkEnd(staging);
+        if (world.isIntact) {
+            world.count("intact run");
+        }
     }
 
     /** These crashes outlast the other faults, so that they also hit the remedies. */
@@ -84,6 +88,7 @@ public final class OperatorErrors {
         SimHost last = production.host(size);
         boolean isLastLate = world.policy == MemberPolicy.ZOOKEEPER && size > 2 && random.nextInt(4) == 0;
         boolean isCloned = staging.hosts().size() == size && random.nextBoolean();
+        world.isIntact = !isCloned && !isLastLate;
         world.hosts.stream()
                 .filter(host -> !(isLastLate && host == last)
                         && !(isCloned && staging.hosts().contains(host)))

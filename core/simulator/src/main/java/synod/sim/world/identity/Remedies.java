@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import synod.replica.identity.IdentityStatus.Remedy;
 import synod.replica.identity.IdentityStatus.State;
@@ -16,6 +19,7 @@ import synod.replica.identity.Renumbering;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.identity.data.DataCheck;
 import synod.replica.identity.data.StopMark;
+import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.ViolationException;
@@ -31,8 +35,13 @@ final class Remedies {
     private final IdentityWorld world;
     private final Deployment cluster;
 
-    /** The advice of each machine in the last round. An operator acts on advice that stays. */
-    private final Map<String, Remedy> advised = new TreeMap<>();
+    /** The last round in which a machine has named a remedy. An operator acts on advice that stays or returns. */
+    private final Map<String, Integer> advised = new TreeMap<>();
+
+    /** The machines whose stop the operator has ended once. */
+    private final Set<String> resumed = new TreeSet<>();
+
+    private boolean haveAllServed;
 
     Remedies(IdentityWorld world, Deployment cluster) {
         this.world = world;
@@ -50,7 +59,10 @@ final class Remedies {
                 round++) {
             idleRounds++;
             for (Remedies operator : operators) {
-                idleRounds = operator.act() ? 0 : idleRounds;
+                idleRounds = operator.act(round) ? 0 : idleRounds;
+            }
+            if (idleRounds >= MAX_IDLE_ROUNDS && operators.stream().anyMatch(Remedies::awaitDrasticAdvice)) {
+                idleRounds = 0;
             }
             if (round > MAX_ROUNDS || idleRounds > MAX_IDLE_ROUNDS) {
                 throw new ViolationException((idleRounds > MAX_IDLE_ROUNDS
@@ -61,24 +73,25 @@ final class Remedies {
         }
     }
 
-    private boolean act() {
+    private boolean act(int round) {
         if (cluster.isHealthy()) {
             return false;
         }
-        if (cluster.hosts().stream()
-                .allMatch(host -> host.isServing() && host.status().remedy() == Remedy.NONE)) {
+        boolean isLasting = haveAllServed;
+        haveAllServed = cluster.hosts().stream()
+                .allMatch(host -> host.isServing() && host.status().remedy() == Remedy.NONE);
+        if (haveAllServed) {
             // Nothing has failed, but edited files are in force, or the log of a server names a peer that it refuses.
             return correctLines()
                     || addMembers()
                     || wipe(cluster.hosts().stream()
-                            .filter(host -> isRefused(host) || refusesStart(host))
+                            .filter(host ->
+                                    isLasting && (isRefused(host) || refusesStart(host, "do that with either one")))
                             .limit(1)
                             .toList());
         }
-        List<SimHost> lasting = new ArrayList<>(cluster.hosts().stream()
-                .filter(host -> advised.put(host.name, host.status().remedy())
-                        == host.status().remedy())
-                .toList());
+        List<SimHost> lasting = new ArrayList<>(
+                cluster.hosts().stream().filter(host -> isRepeated(host, round)).toList());
         Collections.rotate(lasting, world.random.nextInt(cluster.hosts().size()));
         for (SimHost host : lasting) {
             Remedy remedy = host.status().remedy();
@@ -92,6 +105,11 @@ final class Remedies {
             }
         }
         return false;
+    }
+
+    private boolean isRepeated(SimHost host, int round) {
+        Integer last = advised.put(host.name + " " + host.status().remedy(), round);
+        return last != null && round - last <= 2;
     }
 
     private boolean follow(Remedy remedy, SimHost host) {
@@ -110,7 +128,7 @@ final class Remedies {
                 correctLines()
                         || addMembers()
                         || (cluster.hosts().stream().allMatch(Remedies::hasNoData) && wipe(cluster.hosts()));
-            case CHECK_LINKS -> correctLines() || wipe(namesakesOf(host)) || awaitOtherAdvice(host);
+            case CHECK_LINKS -> correctLines() || wipe(namesakesOf(host));
             case REJOIN ->
                 correctLines()
                         || wipe(namesakesOf(host))
@@ -120,7 +138,7 @@ final class Remedies {
             case CHOOSE_CLUSTER, CHOOSE_SIDE, CHOOSE_TIMELINE -> correctLines() || chooseCluster();
             case JOIN_TIMELINE ->
                 correctLines()
-                        || (cluster.hosts().stream().anyMatch(SimHost::isServing)
+                        || ((cluster.hosts().stream().anyMatch(SimHost::isServing) || !resumed.add(host.name))
                                 ? wipe(List.of(host))
                                 : resumeSuperseded(host));
             case RENEW_CONSENT ->
@@ -143,9 +161,11 @@ final class Remedies {
                 || recover(host);
     }
 
-    /** Waits until a server has rejoined, or names a further step. It names a drastic one only after three minutes. */
-    private boolean awaitOtherAdvice(SimHost host) {
-        return world.passUntil(200 * IdentityWorld.SECOND, () -> host.status().remedy() != Remedy.CHECK_LINKS);
+    /** Waits while a server advises only checks. It names a drastic step after three minutes. */
+    private boolean awaitDrasticAdvice() {
+        BooleanSupplier waits = () -> cluster.hosts().stream()
+                .anyMatch(host -> host.status().remedy() == Remedy.CHECK_LINKS || refusesStart(host, "keeps its vote"));
+        return waits.getAsBoolean() && world.passUntil(200 * IdentityWorld.SECOND, () -> !waits.getAsBoolean());
     }
 
     /** Corrects the DNS and the files. Returns false if all were right. */
@@ -220,14 +240,14 @@ final class Remedies {
                         .anyMatch(other -> other != null && other.links().refusalOf(host.number) != null);
     }
 
-    /** Returns true if a peer has met a copy of this server. Either of the two may be emptied then. */
-    private boolean refusesStart(SimHost host) {
+    /** Returns true if a peer has met a copy of this server, and the refusal has an advice. */
+    private boolean refusesStart(SimHost host, String advice) {
         ServerIdentity identity = host.identity();
         return identity != null
                 && !world.spared.contains(host)
                 && cluster.hosts().stream()
                         .map(peer -> identity.links().refusalOf(peer.number))
-                        .anyMatch(refusal -> refusal != null && refusal.contains("do that with either one"));
+                        .anyMatch(refusal -> refusal != null && refusal.contains(advice));
     }
 
     private boolean chooseCluster() {
@@ -306,10 +326,12 @@ final class Remedies {
             host.world.trace(host + " refuses synod recover: " + preview.obstacle() + " " + preview.copies());
             return false;
         }
+        String code = host.world.waivesMirrors
+                ? Objects.requireNonNullElse(preview.codeWithoutMirrors(), preview.code())
+                : preview.code();
         Objects.requireNonNull(host.run)
                 .server
-                .toNode(node ->
-                        host.world.trace(host + " answers synod recover with " + identity.recover(preview.code())));
+                .toNode(node -> host.world.trace(host + " answers synod recover with " + identity.recover(code)));
         return preview.waitMillis() == 0;
     }
 
@@ -325,7 +347,13 @@ final class Remedies {
 
     private boolean recoverOffline(SimHost host) {
         host.stop(CrashStyle.KEPT);
-        SimDirectory seed = host.files.seedOf(host.files.read());
+        SimDirectory seed;
+        try {
+            seed = host.files.seedOf(host.files.read());
+        } catch (UnusableStateException e) {
+            world.trace("the offline recovery refuses the disk of " + host + ": " + e.getMessage());
+            return wipe(List.of(host));
+        }
         correctLines();
         cluster.hosts().forEach(each -> Mistakes.replaceData(each, seed.copy()));
         return true;

@@ -233,6 +233,11 @@ final class SimDirectory {
             }
 
             @Override
+            public void clearMark() {
+                isOldCopy = false;
+            }
+
+            @Override
             public String directory() {
                 return "log";
             }

@@ -147,6 +147,9 @@ final class SimHost {
     }
 
     void log(LogLine line) {
+        if (world.isIntact) {
+            world.checker.onAdvice(this, line.text());
+        }
         if (world.isTracing() && line.level().compareTo(LogLine.Level.INFO) >= 0) {
             world.trace(name + ": " + line.text());
         }
@@ -193,6 +196,41 @@ final class SimHost {
         world.count("crash");
         stop(style);
         after(world.random.nextLong(IdentityWorld.SECOND), this::start);
+    }
+
+    /**
+     * Takes a snapshot of the machine with its memory, and reboots. The first process stands still with the disk of the snapshot, while a
+     * second one runs on a copy.
+     *
+     * @return reverts the machine, which must happen after exactly this time
+     */
+    Runnable rebootAfterSnapshot(long nanos) {
+        NodeRun frozen = Objects.requireNonNull(run);
+        SimLinks frozenLinks = Objects.requireNonNull(links);
+        Startup frozenStartup = startup;
+        ServerList frozenLines = linesInUse;
+        SimDirectory snapshot = files.data;
+        frozen.server.crashAfter(Long.MAX_VALUE);
+        frozen.server.suspend(nanos + 1);
+        frozenLinks.suspend(nanos + 1);
+        run = null;
+        links = null;
+        startup = null;
+        files.data = snapshot.copy();
+        files.data.holder = this;
+        snapshot.isCopy = true;
+        snapshot.holder = null;
+        start();
+        return () -> {
+            stop(CrashStyle.LOST);
+            world.checker.onReplacing(this, snapshot);
+            files.data = snapshot;
+            run = frozen;
+            links = frozenLinks;
+            startup = frozenStartup;
+            linesInUse = frozenLines;
+            refusal = null;
+        };
     }
 
     void refuse(String reason) {

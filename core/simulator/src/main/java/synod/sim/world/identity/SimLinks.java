@@ -36,6 +36,7 @@ final class SimLinks implements LinkHost, Scheduler {
     private final Map<String, IpAddress> lastAddresses = new TreeMap<>();
     private final List<Wire> wires = new ArrayList<>();
     private @Nullable LinkTable table;
+    private long suspendedNanos;
 
     /** @param loop runs a task on the event loop */
     SimLinks(SimHost host, Consumer<Runnable> loop) {
@@ -67,9 +68,20 @@ final class SimLinks implements LinkHost, Scheduler {
         }
     }
 
+    /** Lets the clock miss some time. The peers close their ends meanwhile, which this process learns when it sends. */
+    void suspend(long nanos) {
+        suspendedNanos += nanos;
+        for (Wire wire : wires) {
+            Wire far = wire.other;
+            wire.hasGap = true;
+            far.other = far;
+            far.receive(far::close);
+        }
+    }
+
     @Override
     public long now() {
-        return world.timeline.now() + 1;
+        return world.timeline.now() + 1 - suspendedNanos;
     }
 
     @Override

@@ -85,14 +85,27 @@ final class ForeignServerScripts extends IdentityScript {
         meetCopy(cluster, witness, original);
         cluster.host(2).stop(CrashStyle.KEPT);
         await("the outage", () -> !original.isServing());
-        NodeRun process = original.run;
 
         witness.isIsolated = false;
 
-        forbid("the original has stopped as an old copy", () -> original.run != process);
+        forbid("the original has lost its vote", () -> original.files.data.isOldCopy);
         require(hasLogged(original, "knows a start"), "the witness has not named the copy");
         cluster.host(2).start();
         followAdvice(cluster);
+    }
+
+    /** The same peer meets a voter that has a quorum, before and after a restart of that voter. */
+    void witnessOfACopyMeetsAQuorum() {
+        Deployment cluster = running("a", 3);
+        SimHost original = cluster.host(1);
+        SimHost witness = cluster.host(3);
+        meetCopy(cluster, witness, original);
+        witness.isIsolated = false;
+        forbid("the original has lost its vote", () -> original.files.data.isOldCopy);
+        original.restart();
+        // If the witness wins the election, the original rightly recovers later.
+        require(!world.passUntil(4 * SECOND, () -> original.files.data.isOldCopy), "the original has lost its vote");
+        require(!hasLogged(original, "empty directory"), "the log advises emptying a server at once");
     }
 
     /** Two followers of one leader refuse each other, because one has met a copy of the other. */
@@ -120,11 +133,10 @@ final class ForeignServerScripts extends IdentityScript {
         original.start();
         world.pass(SECOND);
         meetCopy(cluster, witness, original);
-        NodeRun process = original.run;
 
         witness.isIsolated = false;
 
-        forbid("the original has stopped as an old copy", () -> original.run != process);
+        forbid("the original has lost its vote", () -> original.files.data.isOldCopy);
         cluster.host(3).start();
         awaitHealthy(cluster);
     }

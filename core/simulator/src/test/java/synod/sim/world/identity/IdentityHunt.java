@@ -173,4 +173,52 @@ public final class IdentityHunt {
     public static @Nullable String journalLossOnAFullDisk(long seed) {
         return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::journalLossOnAFullDisk);
     }
+
+    public static @Nullable String witnessOfACopyMeetsAQuorum(long seed) {
+        return run(new ForeignServerScripts(seed, STRICT), ForeignServerScripts::witnessOfACopyMeetsAQuorum);
+    }
+
+    public static @Nullable String followerRevertedWithMemory(long seed) {
+        return run(new OldCopyScripts(seed, STRICT), OldCopyScripts::followerRevertedWithMemory);
+    }
+
+    public static @Nullable String copyRestoredTwice(long seed) {
+        return run(new OldCopyScripts(seed, STRICT), OldCopyScripts::copyRestoredTwice);
+    }
+
+    public static @Nullable String coldCopiesRestored(long seed) {
+        return run(new OldCopyScripts(seed, STRICT), OldCopyScripts::coldCopiesRestored);
+    }
+
+    public static @Nullable String newestCopyMissesTheElection(long seed) {
+        return run(new OldCopyScripts(seed, STRICT), OldCopyScripts::newestCopyMissesTheElection);
+    }
+
+    public static @Nullable String oldCopyMeetsALaggingVoter(long seed) {
+        return run(new OldCopyScripts(seed, STRICT), OldCopyScripts::oldCopyMeetsALaggingVoter);
+    }
+
+    public static @Nullable String sourceRecoveredAfterAPromotion(long seed) {
+        return run(new MirrorSiteScripts(seed, STRICT), MirrorSiteScripts::sourceRecoveredAfterAPromotion);
+    }
+
+    public static @Nullable String waivedSourceMeetsItsPromotedMirror(long seed) {
+        return run(new MirrorSiteScripts(seed, STRICT), MirrorSiteScripts::waivedSourceMeetsItsPromotedMirror);
+    }
+
+    public static @Nullable String mirrorIsAheadOfTheRecoveredSource(long seed) {
+        return run(new MirrorSiteScripts(seed, STRICT), MirrorSiteScripts::mirrorIsAheadOfTheRecoveredSource);
+    }
+
+    public static @Nullable String mirrorIsRecovered(long seed) {
+        return run(new MirrorSiteScripts(seed, STRICT), MirrorSiteScripts::mirrorIsRecovered);
+    }
+
+    public static @Nullable String refusedMirrorIsPromoted(long seed) {
+        return run(new MirrorSiteScripts(seed, STRICT), MirrorSiteScripts::refusedMirrorIsPromoted);
+    }
+
+    public static @Nullable String oldCopyRestartsAfterAFutileRecovery(long seed) {
+        return run(new OldCopyScripts(seed, STRICT), OldCopyScripts::oldCopyRestartsAfterAFutileRecovery);
+    }
 }

@@ -26,6 +26,10 @@ final class IdentitySimTest {
                 .contains(
                         "new timeline",
                         "suspended",
+                        "superseded",
+                        "intact run",
+                        "promotion",
+                        "branch at a mirror",
                         "replaced by consent",
                         "two quorums",
                         "lost write: disk rollback",

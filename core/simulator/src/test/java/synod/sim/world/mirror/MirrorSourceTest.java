@@ -260,7 +260,7 @@ final class MirrorSourceTest {
         StoppedServer stopped =
                 StoppedServer.read(survivor.id, survivor.disk(), survivor.disk(), JournalSettings.tiny(), Bytes.EMPTY);
 
-        stopped.recoverWithoutSessions(stopped.lastAccepted());
+        stopped.recoverWithoutSessions(stopped.lastAccepted(), true, 1);
 
         assertThat(stopped.zookeeper().zxid() >>> 32).isGreaterThan(last >>> 32);
         assertThat(stopped.zookeeper().shipping().earlier().last().zxid()).isEqualTo(last);

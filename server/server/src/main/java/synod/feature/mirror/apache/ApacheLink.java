@@ -245,7 +245,7 @@ final class ApacheLink implements MirrorLink {
                 "ZooKeeper has lost data, or is another ensemble: " + loss
                         + ". The mirror keeps its znodes, and the I/O"
                         + " task stops. Repair ZooKeeper and run synod mirror start, or run synod mirror promote. To erase"
-                        + " the data of the mirror, run synod mirror repair --start-over --discard-branch");
+                        + " the data of the mirror, save it with synod backup save, and run synod mirror repair NAME --start-over --discard-branch");
     }
 
     private void buildIndex() throws InterruptedException {
