@@ -100,6 +100,10 @@ final class Machine {
                         : script);
     }
 
+    void signal(String name) throws IOException, InterruptedException {
+        run("kill -" + name + " " + process().pid());
+    }
+
     private ProcessBuilder inside(List<String> program) {
         List<String> words = new ArrayList<>(List.of("nsenter", "--target", Long.toString(holder.pid())));
         words.addAll(List.of("--net", "--mount", "--uts", "env", "-C", home().toString()));

@@ -137,6 +137,8 @@ final class Replay {
         switch (step.verb()) {
             case CONFIG -> template.write(machine, step.word(1));
             case START -> start(machine);
+            case PAUSE -> machine.signal("STOP");
+            case RESUME -> machine.signal("CONT");
             case SUPERVISE -> machine.supervise();
             case WIPE ->
                 machine.run("rm -rf " + (step.words().size() > 1 ? step.word(1) : "data log") + "; mkdir -p data log");

@@ -23,6 +23,8 @@ record Step(String text, @Nullable Product only, Verb verb, List<String> words) 
         START(1),
         STOP(1),
         KILL(1),
+        PAUSE(1),
+        RESUME(1),
         SUPERVISE(1),
         WIPE(1),
         COPY(1),
