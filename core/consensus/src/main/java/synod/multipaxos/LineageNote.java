@@ -56,7 +56,7 @@ public sealed interface LineageNote extends Note {
 
     /** The log of a peer contradicts that of this replica. */
     record Diverged(NodeId peer, long forkSlot, Branch own, Branch other) implements LineageNote {
-        private static final String MANUAL = "\"Restore disk snapshots\" in docs/operate/data.md";
+        private static final String MANUAL = "\"Restore disk snapshots\" in docs/operate/recovery.md";
 
         private String cause() {
             return "the logs of this server and server " + peer.value() + " have diverged at slot " + forkSlot
@@ -69,7 +69,7 @@ public sealed interface LineageNote extends Note {
             LogLine line;
             if (other.isWorking && other.membershipSlot != own.membershipSlot) {
                 line = LogLine.error(
-                        "{}. The other side has a quorum of other members. If this lasts, choose one side: see \"Split brain after a rollback\" in docs/operate/data.md",
+                        "{}. The other side has a quorum of other members. If this lasts, choose one side: see \"Split brain\" in docs/operate/recovery.md",
                         cause());
             } else if (own.isWorking) {
                 line = LogLine.warn("{}. This server has a quorum, and ignores the other one", cause());

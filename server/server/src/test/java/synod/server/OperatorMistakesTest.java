@@ -36,7 +36,7 @@ import synod.testkit.Await;
  * cause. After the operator has taken the mistake back, all servers have every write.
  *
  * <p>The seed draws the mistakes, and {@code -Dsynod.operator.seed=N} repeats them. The operator leaves out those that no server can
- * notice, which {@code docs/reference/data-directory.md} lists.
+ * notice, which {@code docs/reference/states.md} lists.
  */
 @Tag("full")
 @Timeout(600)

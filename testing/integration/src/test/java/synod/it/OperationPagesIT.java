@@ -94,7 +94,7 @@ class OperationPagesIT {
                         "operate/members.md",
                         "operate/data.md",
                         "operate/backup.md",
-                        "reference/recovery.md",
+                        "operate/recovery.md",
                         "operate/upgrade.md",
                         "operate/troubleshooting.md",
                         "move/migrate.md"));

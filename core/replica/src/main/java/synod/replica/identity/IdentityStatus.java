@@ -66,22 +66,22 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
                         + " first move the directory synod out of its dataDir and dataLogDir"),
         FIND_CLUSTER(
                 "Start the servers that have the data, and list them in the server lines. If this server is no member there, add it with"
-                        + " synod member add. If no server has the data, see \"After a quarantine\" in docs/reference/startup.md"),
+                        + " synod member add. If no server has the data, see \"After a quarantine\" in docs/operate/recovery.md"),
         CHOOSE_CLUSTER(
                 "If a server line is wrong, correct it and restart this server. Otherwise choose the ensemble whose data stays. Stop the"
                         + " other servers, move the directory synod out of their dataDir and dataLogDir, and start them"),
         CHOOSE_TIMELINE(
                 "Start the missing voters. If that does not help, choose the timeline that is to stay: see \"Timelines that meet\" in"
-                        + " docs/reference/recovery.md"),
+                        + " docs/operate/recovery.md"),
         JOIN_TIMELINE(
                 "To join that timeline, list only its members and this server in the server lines, and restart this server. If it still"
                         + " waits, stop it, move the directory synod out of its dataDir and dataLogDir, and start it. To keep this data"
-                        + " instead, see \"Timelines that meet\" in docs/reference/recovery.md"),
+                        + " instead, see \"Timelines that meet\" in docs/operate/recovery.md"),
         RENEW_CONSENT(
                 "If the earlier timeline is to stay, stop this server, move the directory synod out of its dataDir and dataLogDir, and"
                         + " start it. Otherwise empty all other servers in that way, and run synod recover quorum against this one again"),
         CHOOSE_SIDE(
-                "Keep one side, usually the one that serves clients, and empty the servers of the discarded side: see \"Split brain after a rollback\" in docs/operate/data.md"),
+                "Keep one side, usually the one that serves clients, and empty the servers of the discarded side: see \"Split brain\" in docs/operate/recovery.md"),
         RECOVER(
                 "Put the lost data directories back, or run synod recover quorum against the server whose data is to stay"),
         AWAIT_COPIES(

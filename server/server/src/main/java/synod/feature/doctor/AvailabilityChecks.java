@@ -81,7 +81,7 @@ public final class AvailabilityChecks {
                         "This server has no quorum: " + outage.text() + outage.stateSuffix() + ".",
                         !remedy.isEmpty()
                                 ? remedy
-                                : "Start the missing voters, and check the network between the servers. If their data is lost, see docs/operate/backup.md.");
+                                : "Start the missing voters, and check the network between the servers. If their data is lost, see docs/operate/recovery.md.");
             case "writes-stopped", "disk", Outage.WRITES_REFUSED ->
                 FindingKind.WRITES_STOPPED.of(
                         "Clients cannot write: " + outage.text() + ".",

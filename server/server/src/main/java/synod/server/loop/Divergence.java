@@ -12,8 +12,7 @@ import synod.kernel.NodeId;
 public record Divergence(List<NodeId> servers, boolean lacksQuorum) {
     /** The next steps, without a last full stop. */
     public static final String ADVICE =
-            "Delete no data. Start the missing voters, so that one side has a quorum. If they are lost, see \"Divergence without a quorum\","
-                    + " and if the sides have different members, \"Split brain after a rollback\", both in docs/operate/data.md";
+            "Delete no data. Start the missing voters, so that one side has a quorum. If they are lost, see \"Split brain\" in docs/operate/recovery.md";
 
     /** Returns a sentence about the cause, without a full stop. */
     public String cause() {

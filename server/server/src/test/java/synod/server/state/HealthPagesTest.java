@@ -15,6 +15,6 @@ final class HealthPagesTest {
 
         assertThat(ready.page().write(null, null).text())
                 .startsWith("{\"status\":\"fail\",\"reason\":\"waiting\",")
-                .contains("waits for a\\\\b\\n:", "see \\\"Split brain after a rollback\\\" in");
+                .contains("waits for a\\\\b\\n:", "see \\\"Split brain\\\" in");
     }
 }
