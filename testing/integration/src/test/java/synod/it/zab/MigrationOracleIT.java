@@ -132,7 +132,7 @@ class MigrationOracleIT {
         // A join soon writes a snapshot of its own. With these options, a takeover rolls back from the fuzzy one.
         server.javaOptions("-Xmx256m");
         steps.toSynod(server);
-        Await.until(() -> server.countInLog("answering over HTTP") > 0);
+        steps.awaitAdminPort(server);
         load.resume();
         cluster.awaitServing();
         assertThat(server.countInLog("closed a connection between servers")).isZero();

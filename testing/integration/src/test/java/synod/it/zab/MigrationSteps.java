@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static synod.testkit.Await.await;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +54,14 @@ final class MigrationSteps {
         List.of(settings).forEach(server::configure);
         server.use(Product.ZAB);
         server.start();
+    }
+
+    /** Waits until Synod listens on its admin port. It does so just before it looks for a leader. */
+    void awaitAdminPort(ServerProcess server) {
+        await("the admin port of server " + server.id())
+                .ignoreException(ConnectException.class)
+                .untilAsserted(
+                        () -> new Socket(InetAddress.getLoopbackAddress(), adminPorts.get(server.id() - 1)).close());
     }
 
     /** Kills a server, exports its data, and starts Apache ZooKeeper on its folder. */
