@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.File;
 import java.io.IOException;
@@ -98,6 +99,14 @@ class OperationPagesIT {
                         "operate/upgrade.md",
                         "operate/troubleshooting.md",
                         "move/migrate.md"));
+    }
+
+    @Test
+    void securedEnsembleWorksWithPrometheus() throws Exception {
+        assumeThat(Stream.of(System.getenv("PATH").split(File.pathSeparator, -1)))
+                .as("prometheus is installed")
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "prometheus")));
+        run("secure-ensemble.sh", writeSteps("install/secure-ensemble.md"));
     }
 
     @Test
