@@ -49,7 +49,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             Every session expires, with its ephemeral znodes. Clients need no restart.
             Zxids and fencing tokens jump ahead, but sequence numbers and versions can repeat.
             The lock service grants nothing for 120 s. Mirrors and transaction managers see a new ensemble.
-            Each server keeps its present files in synod-aside. An unfinished upgrade becomes final.
+            Each server keeps its present files in synod-aside. An unfinished upgrade to 0.3.0 becomes final.
             The change history begins anew. The earlier history and backups stay until you delete them.
             A recently revoked token can become valid again. Check synod token status afterwards.
             """;

@@ -281,7 +281,9 @@ final class PeerAdmission {
                 "knows a start that is missing in the data directory of this server, so it may have met a copy of that directory";
         if (starts.contains(said.known())) {
             return null;
-        } else if (link == null || link.address == null || isAheadOfItsName(link, said, connection)) {
+        } else if (link == null || link.address == null || link.isJoining) {
+            return metCopy + ". It is no member. To add it, start it with an empty directory";
+        } else if (isAheadOfItsName(link, said, connection)) {
             return metCopy;
         }
         link.contradictsSince = Math.min(link.contradictsSince, loop.now());

@@ -121,6 +121,7 @@ final class Remedies {
             case RECOVER -> recoverAnywhere(host);
             case ADD_MEMBER ->
                 correctLines()
+                        || emptyRefusedNewcomers()
                         || addMembers()
                         || ((host.ensembleId() != 0 || host.status().state() == State.BOOTSTRAPPING)
                                 && wipe(List.of(host)));
@@ -205,6 +206,15 @@ final class Remedies {
                 .filter(peer -> !cluster.hosts().contains(peer) && peer.files.myid.equals(refused.number))
                 .distinct()
                 .toList();
+    }
+
+    private boolean emptyRefusedNewcomers() {
+        boolean isAdvised = cluster.hosts().stream().anyMatch(host -> host.refusesNewcomer && host.isServing());
+        cluster.hosts().forEach(host -> host.refusesNewcomer = false);
+        return isAdvised
+                && wipe(cluster.hosts().stream()
+                        .filter(host -> host.status().state() == State.NON_MEMBER && host.ensembleId() != 0)
+                        .toList());
     }
 
     private boolean addMembers() {

@@ -54,6 +54,9 @@ final class SimHost {
 
     boolean isClone;
 
+    /** True if the log has advised emptying a server that is to be added. */
+    boolean refusesNewcomer;
+
     /** The ballot of the last leader that a process on this machine has known. */
     Ballot leaderBallot = Ballot.ZERO;
 
@@ -147,6 +150,7 @@ final class SimHost {
     }
 
     void log(LogLine line) {
+        refusesNewcomer |= line.level() == LogLine.Level.WARN && line.text().contains("To add it, start it with an empty directory");
         if (world.isIntact) {
             world.checker.onAdvice(this, line.text());
         }
