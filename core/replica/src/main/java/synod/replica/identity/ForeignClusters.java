@@ -175,13 +175,12 @@ final class ForeignClusters {
     }
 
     /** Compares the answers with the node. */
-    void review(long now, PaxosReplica node, IdentityState state) {
+    void review(long now, PaxosReplica node) {
         long own = node.ensembleId();
         // A one-server rehearsal has the file of production, whose servers rely on it to stop.
         boolean isStray = isOutnumbered(node) && !NewTimeline.awaitsVoters(node);
         foreign = answers.values().stream()
-                .filter(seen ->
-                        own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(now, seen, node, state)))
+                .filter(seen -> own != 0 && (seen.answer.hello().ensembleId() != own || isOtherCopy(seen, node)))
                 .filter(seen -> !seen.isOutrankedBy(node) || seen.keepsServing() || (isStray && !seen.hasGivenWay()))
                 .map(Seen::from)
                 .filter(peer -> node.membership().contains(peer) || isFileCurrent(node))
@@ -203,12 +202,11 @@ final class ForeignClusters {
      * A copy of a cluster keeps its id, and the start histories keep the two from connecting and matching their logs. Returns true if a
      * voter of the file serves without this server's side, which is no quorum of that file.
      */
-    private boolean isOtherCopy(long now, Seen seen, PaxosReplica node, IdentityState state) {
+    private boolean isOtherCopy(Seen seen, PaxosReplica node) {
         return seen.isLasting()
                 && removed.isThisList(seen.servedList, seen.from(), node)
                 && node.lineOf(seen.from()) == null
                 && node.members().isMember()
-                && (state == IdentityState.FOREIGN || node.hasWorkingLeader(now))
                 && isOutnumbered(node);
     }
 

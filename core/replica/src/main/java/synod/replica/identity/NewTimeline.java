@@ -1,12 +1,10 @@
 package synod.replica.identity;
 
-import java.util.ArrayList;
 import java.util.List;
 import synod.journal.Disk;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
 import synod.kernel.ByteWriter;
-import synod.kernel.FeatureLevel;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
@@ -75,14 +73,13 @@ public final class NewTimeline {
                 state,
                 new SnapshotHeader(first.membership(), logState.toBytes(), identity.ensembleId(), cluster),
                 SnapshotStore.open(snapshots));
-        List<Record> records = new ArrayList<>(
-                List.of(new Record.Identified(identity), new Record.ChosenUpTo(first.slot(), first.slot())));
-        if (state.featureLevel() >= FeatureLevel.FIFTH) {
-            // The survivor elects itself at once. Without a lineage, a restored copy of these files would repeat that
-            // ballot.
-            records.add(new Record.Adopted(Lineage.EMPTY, List.of()));
-        }
-        writeJournal(journalDisk, settings.withIdentity(identity.diskId()), records.toArray(new Record[0]));
+        writeJournal(
+                journalDisk,
+                settings.withIdentity(identity.diskId()),
+                new Record.Identified(identity),
+                new Record.ChosenUpTo(first.slot(), first.slot()),
+                // The survivor elects itself at once. Without a lineage, a restored copy would repeat that ballot.
+                new Record.Adopted(Lineage.EMPTY, List.of()));
     }
 
     /** Returns true if data may continue under another number, because its server has all of it and was the only voter. */
@@ -123,14 +120,12 @@ public final class NewTimeline {
 
     /** Proposes the final roles. The log refuses them until a quorum has caught up. */
     static void promoteVoters(PaxosReplica node) {
-        if (awaitsVoters(node)) {
-            ServerList stored = ServerList.of(node.membership());
-            ServerList file =
-                    node.members().listedBy(node.membership().voters().get(0).id());
-            // After this change, addresses that were edited during the wait would count as outdated.
-            boolean hasMoved =
-                    file != null && node.members().isFileNew() && file.voters().equals(stored.voters());
-            node.changeMembershipWithQuorum((file != null && hasMoved ? file : stored).membership());
-        }
+        ServerList stored = ServerList.of(node.membership());
+        ServerList file =
+                node.members().listedBy(node.membership().voters().get(0).id());
+        // After this change, addresses that were edited during the wait would count as outdated.
+        boolean hasMoved =
+                file != null && node.members().isFileNew() && file.voters().equals(stored.voters());
+        node.changeMembershipWithQuorum((file != null && hasMoved ? file : stored).membership());
     }
 }

@@ -217,7 +217,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         starts.review();
         loss.review(loop.now(), node);
         reviewOldCopy(node);
-        foreign.review(loop.now(), node, state);
+        foreign.review(loop.now(), node);
         decide(node);
         if (state == IdentityState.STOPPING) {
             return;

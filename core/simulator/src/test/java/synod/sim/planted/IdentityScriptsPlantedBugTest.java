@@ -67,8 +67,8 @@ final class IdentityScriptsPlantedBugTest {
                                 "a new timeline begins without a lineage",
                                 "the same ballot",
                                 "NewTimeline",
-                                "records.add(new Record.Adopted(Lineage.EMPTY, List.of()));",
-                                "")
+                                "new Record.Adopted(Lineage.EMPTY, List.of())",
+                                "new Record.Identified(identity)")
                         .inScript("timelineRestoredToItsFirstFiles"),
                 PlantedBug.of(
                                 "a diverged non-member keeps its connection",
@@ -417,9 +417,9 @@ final class IdentityScriptsPlantedBugTest {
                 PlantedBug.of(
                                 "an old copy keeps its vote",
                                 "has forgotten",
-                                "VotingStatus",
-                                "isIntactVoter() && !oldCopy.isOld()",
-                                "isIntactVoter()")
+                                "ServerIdentity",
+                                "node -> node.log().oldCopy().reveal()",
+                                "node -> {}")
                         .inScript("oldCopyMeetsALaggingVoter"));
     }
 

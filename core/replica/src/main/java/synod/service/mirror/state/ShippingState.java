@@ -112,16 +112,17 @@ public final class ShippingState {
 
     /** Returns the clients that this ensemble accepts. */
     public MirrorConfig.Serve serve() {
+        if (!closed.isEmpty() && closed.stream().anyMatch(fence -> fence.awaitsIn(formation))) {
+            // A client would see the zxid of the recovery, from which this ensemble goes back if it follows a promoted
+            // mirror.
+            return MirrorConfig.Serve.NONE;
+        }
         if (whole != null) {
             // During a promotion, writers look for the new ensemble. They must wait for it instead of getting an error.
             boolean isSteady = whole.phase == MirrorPhase.FOLLOWING || whole.phase == MirrorPhase.COMPARING;
             return isSteady && !whole.applied.isNone() ? whole.config.serve() : MirrorConfig.Serve.NONE;
         }
-        if (!isReadOnly()) {
-            return MirrorConfig.Serve.ALL;
-        }
-        // A client would see the zxid of the recovery, which a promoted mirror has not reached yet.
-        return awaitedMirrors().isEmpty() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.NONE;
+        return isReadOnly() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
     }
 
     /** Returns the ids of the mirrors that have not connected since a forced recovery. A whole mirror waits for none. */
@@ -307,7 +308,7 @@ public final class ShippingState {
                 fences.values().removeIf(SourceFence::isOfRecovery);
             }
             for (String mirror : awaited) {
-                SourceFence pause = SourceFence.awaiting(mirror, zxid);
+                SourceFence pause = SourceFence.awaiting(mirror, formation, zxid);
                 fences.put(pause.successor(), pause);
             }
             refresh();

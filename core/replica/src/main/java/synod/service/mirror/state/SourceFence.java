@@ -44,15 +44,25 @@ public record SourceFence(String successor, long attempt, PathFilter filter, Sta
 
     /**
      * Returns the pause with which a recovered source waits for a mirror, which may have been promoted meanwhile. It is an ordinary fence in
-     * the log, so it changes no format.
+     * the log, so it changes no format. Its attempt is the formation that the recovery has begun.
      */
-    static SourceFence awaiting(String mirror, long zxid) {
-        return new SourceFence(AFTER_RECOVERY + mirror, 0, PathFilter.whole(false), State.PAUSED, zxid);
+    static SourceFence awaiting(String mirror, int formation, long zxid) {
+        return new SourceFence(
+                AFTER_RECOVERY + mirror,
+                Integer.toUnsignedLong(formation),
+                PathFilter.whole(false),
+                State.PAUSED,
+                zxid);
     }
 
     /** Returns the id of the mirror if this is a pause of {@link #awaiting}; otherwise null. */
     public @Nullable String awaitedMirror() {
         return state == State.PAUSED && isOfRecovery() ? successor.substring(AFTER_RECOVERY.length()) : null;
+    }
+
+    /** Returns true if this pause still waits, and the data is still that of its recovery. */
+    boolean awaitsIn(int formation) {
+        return awaitedMirror() != null && attempt == Integer.toUnsignedLong(formation);
     }
 
     boolean isOfRecovery() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.paxos.Ballot;
@@ -104,6 +105,11 @@ final class AllowedLosses {
     void dateDisks() {
         for (SimHost host : world.hosts) {
             host.files.data.holder = host;
+            NodeId writer = host.files.data.writer;
+            if (writer != null && !writer.equals(host.files.self())) {
+                // The server refuses this disk, so it stays as old as it is.
+                continue;
+            }
             host.files.data.usedAt.put(host.deployment, world.timeline.now());
             if (host.ensembleId() != 0) {
                 host.files.data.ensembleId = host.ensembleId();

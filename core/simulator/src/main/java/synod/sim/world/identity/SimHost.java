@@ -150,7 +150,8 @@ final class SimHost {
     }
 
     void log(LogLine line) {
-        refusesNewcomer |= line.level() == LogLine.Level.WARN && line.text().contains("To add it, start it with an empty directory");
+        refusesNewcomer |= line.level() == LogLine.Level.WARN
+                && line.text().contains("To add it, start it with an empty directory");
         if (world.isIntact) {
             world.checker.onAdvice(this, line.text());
         }

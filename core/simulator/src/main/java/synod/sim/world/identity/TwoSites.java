@@ -160,6 +160,14 @@ final class TwoSites {
         world.areSitesCut = false;
         Remedies.apply(world, List.of(source, mirror));
         if (isPromoted) {
+            if (!world.passUntil(
+                            30 * SECOND,
+                            () -> all(source, node -> shipping(node).isFrozen()))
+                    && awaitsMirror()) {
+                // The survivor has missed the fence, and the mirror does not connect again.
+                world.count("fence by hand");
+                operate(source, MirrorTasks::fence);
+            }
             await(
                     "the fence",
                     () -> all(source, node -> shipping(node).isFrozen())
@@ -191,8 +199,20 @@ final class TwoSites {
         world.checker.checkEnd(writable);
         awaitEqual(writable, follower);
         for (Deployment site : List.of(source, mirror)) {
-            requireNotBelow(site.name(), anyNode(site).status().zxid());
+            // Any one server may still lack the last writes.
+            requireNotBelow(
+                    site.name(),
+                    site.hosts().stream()
+                            .mapToLong(host -> Objects.requireNonNull(host.replica())
+                                    .status()
+                                    .zxid())
+                            .max()
+                            .orElseThrow());
         }
+    }
+
+    private boolean awaitsMirror() {
+        return all(source, node -> !shipping(node).awaitedMirrors().isEmpty());
     }
 
     private static boolean hasBranched(Deployment site) {
