@@ -37,8 +37,8 @@ final class CorePlantedBugTest {
                         "a promise leaves before it is durable",
                         "DURABLE:",
                         "PrepareHandler",
-                        "        out.send(from, page);",
-                        "        out.sendAhead(from, page);"),
+                        "out.send(from, copy",
+                        "out.sendAhead(from, copy"),
                 PlantedBug.of(
                         "a vote leaves before it is durable",
                         "DURABLE:",

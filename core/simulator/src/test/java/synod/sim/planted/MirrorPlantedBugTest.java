@@ -151,8 +151,8 @@ final class MirrorPlantedBugTest {
                         "a successor grants locks at once",
                         "while another holds it",
                         "ShippingMachine",
-                        "reported >= 0 ? reported :",
-                        "reported >= 0 ? 0 :"),
+                        "reported >= 0 ? reported : longestDelay",
+                        "reported >= 0 ? 0 : longestDelay"),
                 PlantedBug.of(
                         "a promoted mirror grants locks at once",
                         "while another holds it",

@@ -267,7 +267,7 @@ final class Remedies {
                         .thenComparing(host -> host.ensembleId() != 0 || host.probe != null)
                         .thenComparing(host -> host.files.data.shown.cardinality()));
         List<SimHost> keptSide = cluster.hosts().stream()
-                .filter(host -> host == kept || (host.isServing() && !namesAsDiverged(kept, host)))
+                .filter(host -> host == kept || leads(host, kept) || (host.isServing() && !namesAsDiverged(kept, host)))
                 .toList();
         return wipe(cluster.hosts().stream()
                 .filter(host -> host != kept
@@ -277,6 +277,12 @@ final class Remedies {
                                         .anyMatch(
                                                 other -> namesAsDiverged(other, host) || namesAsDiverged(host, other))))
                 .toList());
+    }
+
+    private static boolean leads(SimHost host, SimHost follower) {
+        return follower.isServing()
+                && host.ensembleId() == follower.ensembleId()
+                && host.number.value() == follower.leaderBallot.node();
     }
 
     private static boolean namesAsDiverged(SimHost host, SimHost other) {
