@@ -169,6 +169,11 @@ final class HistoryServers {
         if (hasBy && !preview.isRefused() && !preview.fields.has("totalSkipped")) {
             throw ignores("--by");
         }
+        if (hasBy && !preview.isRefused() && !preview.fields.has("authors")) {
+            context.warn(
+                    "this server runs an earlier release, which neither lists nor checks the authors that --by matches");
+            context.err().flush();
+        }
         return consent.isGiven() && !preview.isRefused() ? apply(preview.member, arguments) : preview;
     }
 

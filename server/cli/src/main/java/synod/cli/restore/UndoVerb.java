@@ -207,16 +207,11 @@ public final class UndoVerb implements Callable<Integer> {
     }
 
     private void listAuthors(JsonPart plan) {
-        if (by != null && !plan.has("authors")) {
-            context.warn("this server runs an earlier release, which does not list the authors that --by has matched");
+        for (JsonPart each : plan.at("authors").list()) {
+            context.err().line("synod: selected changes by " + HumanText.inline(HistoryVerb.author(each)));
         }
-        if (!consent.isGiven()) {
-            for (JsonPart each : plan.at("authors").list()) {
-                context.err().line("synod: selected changes by " + HumanText.inline(HistoryVerb.author(each)));
-            }
-            if (plan.flag("hasMoreAuthors")) {
-                context.err().line("synod: selected changes by further authors, which are not listed");
-            }
+        if (plan.flag("hasMoreAuthors")) {
+            context.err().line("synod: selected changes by further authors, which are not listed");
         }
     }
 

@@ -435,6 +435,8 @@ final class UndoVerbsTest {
             assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--by", text, "--apply"))
                     .contains("nothing was changed", "--author digest:app");
         }
+        assertThat(run(1, server, SUPER, UndoVerb::new, "/a/webapp", "--by", "app", "--apply"))
+                .contains("nothing was changed", "also selects digest:webapp");
         for (String part : List.of("127.0.0.", "digest:ap", "ip:")) {
             assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--author", part, "--apply"))
                     .contains("no such write");
@@ -447,7 +449,8 @@ final class UndoVerbsTest {
         String preview = run(server, SUPER, UndoVerb::new, "/a --author digest:app");
         run(server, SUPER, UndoVerb::new, "/a " + found(preview, "use (.*--author digest:app --apply)"));
         assertThat(send(client, Call.count("/a"))).isEqualTo(2);
-        run(server, SUPER, UndoVerb::new, "/a --by billing --apply");
+        assertThat(run(server, SUPER, UndoVerb::new, "/a --by billing --apply"))
+                .contains("selected changes by digest:app-billing");
         assertThat(send(client, Call.count("/a"))).isEqualTo(1);
         assertThat(run(server, SUPER, UndoVerb::new, "/a/webapp --author 127.0.0.1 --apply"))
                 .contains("is undone (1 delete)");

@@ -1,5 +1,6 @@
 package synod.feature.zookeeper;
 
+import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ final class SelectedAuthors implements Consumer<ZnodeChange.Author> {
     private ZnodeChange.@Nullable Author previous;
     private boolean hasMore;
 
-    /** A name that is the search text, and one of another author that only contains it. */
+    /** A name that is the search text, selected or not, and one of a selected author that only contains it. */
     private @Nullable String whole;
 
     private @Nullable String longer;
@@ -30,6 +31,8 @@ final class SelectedAuthors implements Consumer<ZnodeChange.Author> {
     /** @param part the argument {@code by}; empty for none */
     SelectedAuthors(String part) {
         this.part = part;
+        String address = shown(part);
+        whole = NetUtil.isValidIpV4Address(address) || NetUtil.isValidIpV6Address(address) ? address : null;
     }
 
     @Override
@@ -52,14 +55,39 @@ final class SelectedAuthors implements Consumer<ZnodeChange.Author> {
     private void compare(List<String> names) {
         String contains = null;
         for (String name : names) {
-            // People name a user or an address without its scheme.
-            if (name.equals(part) || name.substring(name.indexOf(':') + 1).equals(part)) {
+            if (isWhole(name)) {
                 whole = shown(name);
                 return;
             }
             contains = contains == null && name.contains(part) ? name : contains;
         }
         longer = contains == null ? longer : shown(contains);
+    }
+
+    /** People name a user or an address without its scheme. */
+    private boolean isWhole(String name) {
+        return name.equals(part) || name.substring(name.indexOf(':') + 1).equals(part);
+    }
+
+    /**
+     * Looks for a client whose whole name is the text, because it may have written only at other paths or times.
+     *
+     * @return true while further authors can change the result
+     */
+    boolean lookAt(ZnodeChange.Author author) {
+        if (isUndecided() && author.cause() == ZnodeChange.Cause.REQUEST && !author.equals(previous)) {
+            previous = author;
+            whole = AuthorFilter.names(author).stream()
+                    .filter(this::isWhole)
+                    .map(SelectedAuthors::shown)
+                    .findFirst()
+                    .orElse(null);
+        }
+        return isUndecided();
+    }
+
+    private boolean isUndecided() {
+        return whole == null && longer != null;
     }
 
     private static String shown(String name) {
@@ -71,8 +99,8 @@ final class SelectedAuthors implements Consumer<ZnodeChange.Author> {
     String ambiguity() {
         return whole == null || longer == null
                 ? null
-                : "the text " + part + " selects " + whole + " and also " + longer + ". Name one whole, as in --author "
-                        + whole;
+                : "the text " + part + " names " + whole + ", but also selects " + longer
+                        + ". Name one whole, as in --author " + whole;
     }
 
     void addTo(JsonObject answer) {

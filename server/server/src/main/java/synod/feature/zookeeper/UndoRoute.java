@@ -28,6 +28,7 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
             RestoreRuns.requireReached(Math.max(query.firstZxid(), query.lastZxid()), view);
             SelectedAuthors authors = new SelectedAuthors(filter.whole() == null ? filter.part() : "");
             ChangeSelection selection = new ChangeSelection(query, view, authors);
+            view.scan(change -> authors.lookAt(change.author()));
             String ambiguity = authors.ambiguity();
             if (ambiguity != null && !run.isPreview()) {
                 throw new ApiException(ApiException.CONFLICT, "ambiguous_author", "nothing was changed: " + ambiguity);

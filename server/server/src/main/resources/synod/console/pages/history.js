@@ -218,18 +218,19 @@ function Change({change, onPutBack, onUndo, onUndoSession}) {
 }
 
 export function HistoryPage({query: given}) {
-    const {path = '/', subtree = given.path ? null : 'true', each, op, by, minutes, before} = given;
+    const {path = '/', subtree = given.path ? null : 'true', each, op, by, whole, minutes, before} = given;
     const {isOperator} = useRole();
     const [form, setForm] = useState({});
-    useEffect(() => setForm({path, subtree: Boolean(subtree), each: Boolean(each), op: op ?? '', by: by ?? '', minutes: minutes ?? ''}),
-        [path, subtree, each, op, by, minutes]);
+    useEffect(() => setForm({path, subtree: Boolean(subtree), each: Boolean(each), op: op ?? '', by: by ?? '', whole: Boolean(whole), minutes: minutes ?? ''}),
+        [path, subtree, each, op, by, whole, minutes]);
     const [chosen, setChosen] = useState(null);
     const [restored, setRestored] = useState(null);
     const [undone, setUndone] = useState(null);
     const actions = {onPutBack: setChosen, onUndo: setUndone, onUndoSession: session => setUndone({path, session})};
     const until = useMemo(() => minutes > 0 ? Math.round(Date.now() - minutes * 60_000) : null, [minutes]);
     const isValid = path.startsWith('/');
-    const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, group: each ? null : true, op, by, until, before, limit: PAGE_ROWS});
+    const who = whole && by ? {author: by} : {by};
+    const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, group: each ? null : true, op, ...who, until, before, limit: PAGE_ROWS});
     const submit = event => {
         event.preventDefault();
         const query = Object.fromEntries(Object.entries(form).map(([name, value]) => [name, value || null]));
@@ -243,6 +244,7 @@ export function HistoryPage({query: given}) {
                 [['', 'any'], ...Object.entries(VERBS)].map(([value, text]) => h('option', {value}, text))),
             h(Field, {label: 'User, address or session', value: form.by, onChange: set('by')}),
             h(Field, {label: 'At least minutes ago', value: form.minutes, onChange: set('minutes')}),
+            h(Check, {label: 'Only this exact user or address', checked: form.whole, onChange: set('whole')}),
             h(Check, {label: 'Include descendants', checked: form.subtree, onChange: set('subtree')}),
             h(Check, {label: 'An entry for each znode', checked: form.each, onChange: set('each')}),
             h('button.primary', 'Show the history'),
@@ -255,7 +257,7 @@ export function HistoryPage({query: given}) {
                     ? h('ol.changes', changes.map((change, i) => h(Change, {key: `${change.zxid} ${change.path} ${i}`, change, ...actions})))
                     : h(Empty, limitedBy === 'off' ? `There is no history, because ${reason}.` : 'No matching changes that you may read.'),
                 limitedBy !== 'off' && h('div.tools',
-                    next && h('a.button', {href: href('history', {path, subtree, each, op, by, minutes, before: next})}, 'Older changes'),
+                    next && h('a.button', {href: href('history', {path, subtree, each, op, by, whole, minutes, before: next})}, 'Older changes'),
                     h(isGap ? 'b' : 'span.muted', 'The history reaches back to ', h(Time, {at: sinceMillis}), limitedBy === 'start' ? '.' : `; ${reason}.`)),
             ])),
         restored && h(RestoreDialog, {...restored, onDone: answer.reload, onClose: () => setRestored(null)}),

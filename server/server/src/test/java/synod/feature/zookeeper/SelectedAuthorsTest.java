@@ -31,10 +31,21 @@ final class SelectedAuthorsTest {
         for (List<String> order : List.of(List.of(meant, other), List.of(other, meant))) {
             SelectedAuthors authors = new SelectedAuthors(name);
             authors.accept(author(order.get(0)));
-            assertThat(authors.ambiguity()).isNull();
             authors.accept(author(order.get(1)));
             assertThat(authors.ambiguity()).contains(other.replaceFirst("^ip:", ""));
         }
+
+        SelectedAuthors onlyMeant = new SelectedAuthors(name);
+        onlyMeant.accept(author(meant));
+        assertThat(onlyMeant.lookAt(author(other))).isFalse();
+        assertThat(onlyMeant.ambiguity()).isNull();
+
+        SelectedAuthors onlyOther = new SelectedAuthors(name);
+        onlyOther.accept(author(other));
+        // An address is known to be whole even if it has never written.
+        assertThat(onlyOther.ambiguity() != null).isEqualTo(meant.startsWith("ip:"));
+        onlyOther.lookAt(author(meant));
+        assertThat(onlyOther.ambiguity()).contains(other.replaceFirst("^ip:", ""));
     }
 
     @Test
