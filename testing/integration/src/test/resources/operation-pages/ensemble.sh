@@ -3,6 +3,8 @@ source machines.sh
 confirm='s/--auth-file/--yes &/'
 
 for n in 1 2 3; do install_package $n; done
+# These servers share a host, so server 1 must be told where the others confirm a revocation.
+echo synod.admin.serverPorts=2:${ADMIN}2,3:${ADMIN}3 >> m1/zoo.cfg
 step_on '1 2 3' super-user
 step 1 super-auth
 step 1 token
@@ -12,11 +14,14 @@ step 1 first-write
 step 1 health
 step 1 login
 
+step 1 token-share
 step 1 token-issue
 reads() { curl -fs -H "Authorization: Bearer $(cut -d: -f2 prometheus.auth)" http://127.0.0.1:$ADMIN$1/api/v1/settings > /dev/null; }
 reads 2
 step 1 token-revoke
-if reads 1; then exit 1; fi
+for n in 1 2 3; do if reads $n; then exit 1; fi; done
+# The members change below.
+sed -i /^synod.admin.serverPorts/d m1/zoo.cfg
 
 step 1 backup-save
 step 1 backup-verify
@@ -94,11 +99,14 @@ grep /app diff.txt
 await_service 1 2 3
 expect 2 /app first
 
+# A restore ends the issued tokens.
+step 1 token-share
+expect 3 /app first
+
 # The same disks are lost again, while server 3 runs.
 step_on '1 2' stop
 rm -r m1/synod m2/synod
 step_on '1 2' start
-cp m1/admin-tokens m3
 await grep 'state stuck' m3/log
 step 3 recover-quorum | tee preview.txt
 step 3 recover-quorum-apply "s/5f0c91ab/$(sed -n 's/.*--apply //p' preview.txt)/"

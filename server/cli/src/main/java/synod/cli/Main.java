@@ -51,8 +51,9 @@ import synod.server.state.Release;
             "",
             "Environment: SYNOD_SERVER, SYNOD_ADMIN, SYNOD_AUTH_FILE, SYNOD_TLS_TRUST,",
             "SYNOD_TLS_KEY, SYNOD_REPLY_TIMEOUT and so on are the defaults of the connection",
-            "options with these names. SYNOD_OPTS adds JVM options, and JAVA_HOME selects",
-            "the Java installation."
+            "options with these names. SYNOD_TIMEOUT is that of the session's --timeout, and",
+            "SYNOD_CONNECT_TIMEOUT that of --connect-timeout in the lock commands.",
+            "SYNOD_OPTS adds JVM options, and JAVA_HOME selects the Java installation."
         })
 public final class Main implements Runnable {
     private static final List<String> VERSION = List.of("-V", "--version");

@@ -117,6 +117,12 @@ final class CommandHabitsTest {
         }
     }
 
+    @Test
+    void helpNamesTheVariablesOfTheTimeouts() {
+        assertThat(CommandRun.of(List.of("--help")).text())
+                .contains("SYNOD_TIMEOUT", "SYNOD_CONNECT_TIMEOUT", "SYNOD_REPLY_TIMEOUT");
+    }
+
     private String errors(String servers, Map<String, String> environment, String... words) throws Exception {
         ProcessBuilder builder = command(servers, words).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().putAll(environment);

@@ -30,7 +30,7 @@ public final class AdminLogin {
     @Option(
             names = "--auth-file",
             paramLabel = "FILE",
-            description = "Token file, from synod token create. Default: SYNOD_AUTH_FILE.")
+            description = "Token file, from synod token issue. Default: SYNOD_AUTH_FILE.")
     private @Nullable Path authFile;
 
     @Mixin
@@ -69,7 +69,7 @@ public final class AdminLogin {
                 .orElse(null);
         if (token != null && !token.matches("\\w+:[!-~]+")) {
             throw new AdminException(
-                    AdminException.USAGE, "a token must be one word of ASCII, as synod token create prints it");
+                    AdminException.USAGE, "a token must be one word of ASCII, as synod token issue prints it");
         }
         return client.as(
                 token == null || !options.hasLogin() ? null : token.replaceFirst(":", " "),
@@ -216,7 +216,7 @@ public final class AdminLogin {
         if (lines.isEmpty() || (chosen != null && !chosen.matches("\\w+:[\\t -~]+"))) {
             throw new AdminException(
                     AdminException.USAGE,
-                    file + " must have one line of ASCII, as synod token create prints it, or digest:user:password");
+                    file + " must have one line of ASCII, as synod token issue prints it, or digest:user:password");
         }
         return chosen == null ? null : chosen.replaceFirst(":", " ");
     }

@@ -29,32 +29,51 @@ final class EnsembleTokens {
 
     /** @param secret null for a new one, which is printed */
     void issue(String name, AdminRole role, @Nullable String secret) throws InterruptedException {
+        // The new role may not allow the caller to read the lists afterwards.
+        List<JsonPart> files = secret == null ? List.of() : filesToCompare(role);
         JsonPart answer = accepted(client.post(
                 ROUTE + "/" + name + "/issue", Map.of("role", role.toString()), secret == null ? "" : secret));
         if (secret == null) {
             out.println("bearer:" + answer.at("token").text());
         }
+        // Only the named server has seen the secret, so the files of the others are compared by name.
+        String owner = answer.has("nameInFile") ? answer.shown("nameInFile") : name;
+        for (JsonPart file : files) {
+            for (JsonPart token : file.at("file").list()) {
+                if ((token.is("name", name) || token.is("name", owner))
+                        && !token.is("role", role.toString())
+                        && !token.flag("isRevoked")) {
+                    err.println("synod: warning: " + token.shown("name") + " keeps the role " + token.shown("role")
+                            + " at server " + file.shown("server") + ", because its token file takes precedence."
+                            + " Run synod token delete " + token.shown("name") + " there");
+                }
+            }
+        }
     }
 
-    /** Each member adds the tokens of its own file, and has applied the revocation when it answers. */
+    /** No file gives more than the role admin, and the other servers do not know the first admin token yet. */
+    private List<JsonPart> filesToCompare(AdminRole role) throws InterruptedException {
+        return role == AdminRole.ADMIN ? List.of(client.api(ROUTE, Map.of())) : lists().answers;
+    }
+
+    /**
+     * Each member adds the tokens of its own file, and has applied the revocation when it answers. A stopped member counts as a failure,
+     * because it will accept an unknown token of its file when it starts.
+     */
     void revoke(String name) throws InterruptedException {
         String route = ROUTE + "/" + name + "/revoke";
         JsonPart list = client.api(ROUTE, Map.of());
         boolean isFound = isFound(client.post(route, Map.of(), ""));
         List<String> unconfirmed = new ArrayList<>();
-        boolean isFull = false;
+        List<String> confirmed = new ArrayList<>(List.of(list.shown("server")));
         for (String member : others(list)) {
             try {
-                JsonPart answer = client.post(route, Map.of("member", member), "");
-                isFull |= answer.is("code", "full");
-                isFound |= isFound(answer);
+                isFound |= isFound(client.post(route, Map.of("member", member), ""));
+                confirmed.add(member);
             } catch (AdminException e) {
                 unconfirmed.add(member);
                 err.println("synod: server " + member + " has not confirmed: " + e.getMessage());
             }
-        }
-        if (isFull) {
-            throw new AdminException(AdminException.FAILED, "a token file still has a valid token of " + name);
         }
         if (!isFound) {
             throw new AdminException(
@@ -62,13 +81,17 @@ final class EnsembleTokens {
                     "nothing was revoked: " + name + " has no replicated token, and none in the file of "
                             + (unconfirmed.isEmpty() ? "any server" : "a server that has answered"));
         }
-        if (unconfirmed.isEmpty()) {
-            out.println("Revoked the token of " + name + " on all servers.");
-        } else {
-            out.println("Revoked the token of " + name + ". It ends at " + servers(unconfirmed) + " with the next"
-                    + " contact to the leader. If a file there has another token of " + name
-                    + ", repeat this command there.");
+        if (!unconfirmed.isEmpty()) {
+            throw new AdminException(
+                    AdminException.FAILED,
+                    "the revocation is incomplete. Revoked: the replicated tokens of " + name
+                            + ", and those in the file of "
+                            + servers(confirmed) + ". Each server refuses them once it has caught up with the leader."
+                            + " Not revoked: any other token of " + name + " in the file of " + servers(unconfirmed)
+                            + ". Repeat this command when all servers answer, or run synod token delete " + name
+                            + " there");
         }
+        out.println("Revoked the token of " + name + " on all servers.");
     }
 
     private static boolean isFound(JsonPart answer) {
@@ -79,16 +102,16 @@ final class EnsembleTokens {
     void forget(String name, boolean isForced) throws InterruptedException {
         if (!isForced) {
             Lists lists = lists();
+            // A file can have a revoked secret with another salt, which no comparison of hashes finds.
             List<String> holders = lists.answers.stream()
-                    .filter(answer -> answer.at("file").list().stream()
-                            .anyMatch(token -> token.is("name", name) && token.flag("isRevoked")))
+                    .filter(answer -> answer.at("file").list().stream().anyMatch(token -> token.is("name", name)))
                     .map(answer -> answer.shown("server"))
                     .toList();
             if (!holders.isEmpty()) {
                 throw new AdminException(
                         AdminException.FAILED,
-                        "nothing was changed, because the token would be valid again: first run synod token delete "
-                                + name + " on " + servers(holders));
+                        "nothing was changed, because the token may become valid again: first run synod token delete "
+                                + name + " on " + servers(holders) + ". If that token has a new secret, add --force");
             }
             if (!lists.missing.isEmpty()) {
                 throw new AdminException(
@@ -141,14 +164,20 @@ final class EnsembleTokens {
         Map<List<String>, List<String>> inFiles = new LinkedHashMap<>();
         for (JsonPart answer : lists.answers) {
             for (JsonPart token : answer.at("file").list()) {
-                List<String> row = List.of(
-                        token.shown("name"), token.shown("role"), token.flag("isRevoked") ? "revoked" : "valid");
+                List<String> row = List.of(token.shown("name"), token.shown("role"), stateInFile(token));
                 inFiles.computeIfAbsent(row, key -> new ArrayList<>()).add(answer.shown("server"));
             }
         }
         inFiles.forEach((row, members) ->
                 table.add(List.of(row.get(0), row.get(1), "file of " + servers(members), row.get(2))));
         table.lines().forEach(out::println);
+    }
+
+    private static String stateInFile(JsonPart token) {
+        if (token.flag("isRevoked")) {
+            return "revoked";
+        }
+        return token.flag("mayBeRevoked") ? "unknown: revoked, unless its secret is new" : "valid";
     }
 
     private static String state(JsonPart token) {

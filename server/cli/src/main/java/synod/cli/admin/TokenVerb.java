@@ -153,7 +153,8 @@ public final class TokenVerb {
     @Command(
             name = "revoke",
             mixinStandardHelpOptions = true,
-            description = "Revokes a token on all servers, even if their files have it.")
+            description = "Revokes a token on all servers, even if their files have it.",
+            footer = {"", "It exits with 1 unless every server, with its file, has confirmed."})
     int revoke(
             @Parameters(paramLabel = "NAME", description = "Owner of the token.") String name,
             @Mixin AdminOptions server)
@@ -179,7 +180,7 @@ public final class TokenVerb {
             name = "forget",
             mixinStandardHelpOptions = true,
             description = "Removes the revocations of an owner, to make room for new tokens.",
-            footer = {"", "It refuses while the file of a server may still have a revoked token."})
+            footer = {"", "It refuses while the file of a server has a token of NAME, or cannot be read."})
     int forget(
             @Parameters(paramLabel = "NAME", description = "Owner of the revoked tokens.") String name,
             @Option(names = "--force", description = "Skips the check of the files. A token in one is valid again.")

@@ -41,7 +41,7 @@ import synod.service.zookeeper.commands.ZooKeeperState;
             "            line, 3 no answer from the server.",
             "",
             "Examples:",
-            "  synod token create backup --data-dir /var/lib/synod > auth",
+            "  synod token issue backup --auth-file admin.auth > auth",
             "  synod backup save /backups --auth-file auth",
             "  synod backup save today.backup --server db1 --auth-file auth",
             "  synod backup verify /backups",

@@ -74,7 +74,7 @@ public final class MirrorVerb {
             footer = {
                 "",
                 "Every mirror server needs a token for the source in dataDir/mirror-logins/NAME.",
-                "Create it on the source with synod token create NAME --role mirror.",
+                "Create it on the source with synod token issue NAME --role mirror.",
                 "",
                 "Without --include, this whole ensemble becomes a read-only replica. The copy",
                 "continues if you press Ctrl-C."

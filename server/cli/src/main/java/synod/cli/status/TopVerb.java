@@ -28,9 +28,9 @@ import synod.cli.output.TerminalStream;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "One server queries the other members, so all need the same token file, and",
-            "either the same admin port or synod.admin.serverPorts. It needs a viewer token;",
-            "see synod token --help. Paths that you cannot read are hidden. Under load the",
+            "One server queries the other members, so all need either the same admin port or",
+            "synod.admin.serverPorts. It needs a viewer token that all of them accept; see",
+            "synod token issue --help. Paths that you cannot read are hidden. Under load the",
             "metrics are sampled, and +- shows the margin of error.",
             "",
             "Keys: c clients, p paths, w watches, s sessions, o sort order, t time window, +",

@@ -129,6 +129,15 @@ final class EnsembleTokensTest {
         Await.text(() -> doctor(asSuper), "The token bob (operator) works at server 2, server 3, but not at server 1");
         assertThat(doctor("")).contains("0 at server 1, 1 at server 2").doesNotContain("bob");
 
+        for (String role : List.of("viewer", "mirror", "operator", "admin")) {
+            String caller = fileWith(secret(at(1, "token issue caller --role " + role)));
+            assertThat(doctor(" --auth-file " + caller).contains("bob"))
+                    .as(role)
+                    .isEqualTo(role.equals("admin"));
+        }
+        ok(at(1, "token revoke caller"));
+        ok(at(1, "token forget caller"));
+
         String own = secret(inFile(3, "token create bob"));
         assertThat(ok(at(1, "token revoke bob"))).isEqualToIgnoringNewLines("Revoked the token of bob on all servers.");
         for (int id = 1; id <= 3; id++) {
@@ -141,6 +150,11 @@ final class EnsembleTokensTest {
 
         assertFails(at(1, "token forget bob"), "synod token delete bob on servers 2, 3");
         ok(inFile(2, "token delete bob"));
+        // A restarted pod hashes the revoked secret with a new salt.
+        ok(inFile(3, "token create bob --from " + fileWith(shared)));
+        assertFails(at(1, "token forget bob"), "synod token delete bob on server 3");
+        assertThat(ok(at(1, "token status"))).containsPattern("bob +operator +file of server 3 +unknown");
+        assertThat(status(3, shared, DATA)).isEqualTo(401);
         ok(inFile(3, "token delete bob"));
         ok(at(1, "token forget bob"));
         assertThat(ok(at(3, "token status --json")))
@@ -163,8 +177,8 @@ final class EnsembleTokensTest {
         Await.until(() -> at(2, "token issue warm-up").code() == 0);
         String scraper = secret(at(2, "token issue prometheus --role viewer"));
         ok(at(1, "token issue prometheus --role viewer --from " + fileWith(scraper)));
-        assertThat(ok(at(1, "token revoke old"))).contains("server 3 has not confirmed", "It ends at server 3");
-        ok(at(2, "token revoke boot"));
+        assertFails(at(1, "token revoke old"), "Not revoked: any other token of old in the file of server 3");
+        assertFails(at(2, "token revoke boot"), "those in the file of servers 2, 1");
         assertFails(at(1, "token forget old"), "may still be in the file of server 3");
         start(3);
         local.awaitServing();
@@ -186,6 +200,52 @@ final class EnsembleTokensTest {
         assertStatusAtAll(ofFile, 401);
         assertFails(at(1, "token revoke prometheus"), "nothing was changed, because this server has no quorum");
         assertThat(ok(at(1, "token status"))).contains("may be stale", "prometheus");
+    }
+
+    @Test
+    void commandsSayWhereATokenFileStillDecides() throws IOException {
+        startAll(3);
+        String first = fileWith(secret(inFile(1, "token create ann --role admin")));
+        ok(inFile(2, "token create ann --role admin --from " + first));
+        assertThat(ok(at(3, "token issue ann --role viewer --from " + first)))
+                .contains("ann keeps the role admin at server 1", "ann keeps the role admin at server 2");
+        assertThat(ok(at(1, "token issue ann --role admin --from " + first))).isEmpty();
+
+        String boot = secret(inFile(1, "token create boot --role admin"));
+        String other = secret(inFile(2, "token create bob"));
+        secret(inFile(1, "token create bob"));
+        assertThat(status(1, boot, DATA)).isEqualTo(200);
+        // The other servers run, but refuse the token of the caller.
+        assertFails(
+                run("token revoke bob --admin 127.0.0.1:" + local.adminPort(1) + " --auth-file " + fileWith(boot)),
+                "Not revoked: any other token of bob in the file of servers 2, 3");
+        assertThat(status(2, other, DATA)).isEqualTo(200);
+
+        assertThat(ok(at(1, "token issue cy --role viewer --from " + fileWith(boot))))
+                .contains("boot keeps the role admin at server 1");
+    }
+
+    @Test
+    void detachWarnsThatIssuedTokensEnd() throws IOException {
+        startAll(3);
+        String issued = secret(at(1, "token issue ann"));
+        String revoked = secret(inFile(1, "token create bob"));
+        String kept = secret(inFile(1, "token create cy"));
+        ok(at(1, "token revoke bob"));
+        List.of(3, 2, 1).forEach(this::stop);
+
+        String preview = inFile(1, "detach").text().strip();
+        assertThat(preview).contains("all issued admin tokens end");
+        ok(inFile(1, "detach --apply " + preview.substring(preview.lastIndexOf(' ') + 1)));
+        Server alone = local.start(ZooCfg.of(folder.resolve("1")));
+        Await.until(alone::isServing);
+        for (String token : List.of(kept, issued, revoked)) {
+            assertThat(Http.at(alone.adminPort())
+                            .as("Bearer " + token)
+                            .get(DATA)
+                            .statusCode())
+                    .isEqualTo(token.equals(kept) ? 200 : 401);
+        }
     }
 
     /** Redeems a link of {@code synod login}, and returns a client with the cookie. */
@@ -256,6 +316,8 @@ final class EnsembleTokensTest {
         assertStatusAtAll(kept, 200);
         assertStatusAtAll(issued, 401);
         assertStatusAtAll(revoked, 401);
+        ok(at(1, "token issue ann --role admin --from " + fileWith(issued)));
+        assertStatusAtAll(issued, 200);
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.server.api.ApiCaller;
+import synod.server.http.AdminRole;
 
 /** Compares the names and roles of the tokens that the servers accept. Earlier releases do not report them. */
 final class TokenChecks {
@@ -17,9 +18,10 @@ final class TokenChecks {
 
     private TokenChecks() {}
 
-    /** Returns the facts of one server. A caller without credentials learns no names. */
+    /** Returns the facts of one server. Only those who may list the tokens learn their names. */
     static Map<String, Object> facts(List<String> namesAndRoles, ApiCaller caller) {
-        return caller.role() != null || caller.isSuper()
+        boolean mayList = caller.role() == null ? caller.isSuper() : caller.role() == AdminRole.ADMIN;
+        return mayList
                 ? Map.of(COUNT, namesAndRoles.size(), NAMES, namesAndRoles)
                 : Map.of(COUNT, namesAndRoles.size());
     }
@@ -51,7 +53,7 @@ final class TokenChecks {
                     .toList();
             findings.add(FindingKind.DIFFERENT_TOKENS.of(
                     "The servers accept different numbers of tokens: " + String.join(", ", counts) + ".",
-                    "To see their names, add --auth-file with a token that all servers accept. " + ADVICE));
+                    "To see their names, add --auth-file with an admin token that all servers accept. " + ADVICE));
         }
         return findings;
     }

@@ -97,14 +97,14 @@ final class SourceDialer implements AutoCloseable {
                     "the login file " + file + " is missing. On each server of the mirror, it must have "
                             + (config.isApache()
                                     ? "a line digest:user:password"
-                                    : "the output of synod token create NAME --role mirror at the source"),
+                                    : "the output of synod token issue NAME --role mirror at the source"),
                     e);
         } catch (IOException e) {
             throw new IOException("cannot read the login file: " + e, e);
         }
         if (!LOGIN.matcher(text).matches()) {
             throw new IOException(
-                    file + " must have one line, as synod token create prints it, or digest:user:password");
+                    file + " must have one line, as synod token issue prints it, or digest:user:password");
         }
         return text;
     }

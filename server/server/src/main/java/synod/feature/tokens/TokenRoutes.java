@@ -71,7 +71,8 @@ final class TokenRoutes {
             List<JsonObject> file = tokens.file().tokens().entries().stream()
                     .map(entry -> JsonObject.of("name", entry.name())
                             .with("role", entry.role().toString())
-                            .with("isRevoked", tokens.isRevoked(entry)))
+                            .with("isRevoked", tokens.isRevoked(entry))
+                            .with("mayBeRevoked", tokens.mayBeRevoked(entry)))
                     .toList();
             call.answer(ofServer()
                     .with("isServing", node.isServing())
@@ -119,13 +120,15 @@ final class TokenRoutes {
             String salt = AdminTokens.hash(
                     Long.toHexString(api.work().node().cluster().id()), name);
             TokenHash token = new TokenHash(name, role.toString(), salt, AdminTokens.hash(salt, secret));
+            AdminTokens.Entry inFile = tokens.file().entryOf("Bearer " + secret);
             submit(
                     call,
                     new TokenCommand.Issue(token),
                     name,
                     "issued",
-                    answer -> call.answer(
-                            answer.with("role", token.role()).with("token", given.isEmpty() ? secret : null)));
+                    answer -> call.answer(answer.with("role", token.role())
+                            .with("nameInFile", inFile == null ? null : inFile.name())
+                            .with("token", given.isEmpty() ? secret : null)));
         });
     }
 

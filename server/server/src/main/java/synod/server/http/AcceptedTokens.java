@@ -74,6 +74,14 @@ public final class AcceptedTokens {
                         revoked.salt().equals(token.salt()) && revoked.hash().equals(token.hash()));
     }
 
+    /** Returns true if this token is not known to be revoked, but a revocation of its owner may cover it with another salt. */
+    public boolean mayBeRevoked(AdminTokens.Entry token) {
+        return !isRevoked(token)
+                && replicated.get().stream()
+                        .anyMatch(stored ->
+                                stored.isRevoked() && stored.token().name().equals(token.name()));
+    }
+
     /** Returns {@code name (role)} for each token, in ascending order. Console logins are left out, because each server has its own. */
     public List<String> namesAndRoles() {
         List<String> all = new ArrayList<>();

@@ -27,7 +27,7 @@ export function LoginPage({reason}) {
         reason && h(Notice, {level: 'warning', role: 'alert'}, reason),
         h('p', 'Run this command on the server, and open the link that it prints:'),
         h('pre.command', `bin/synod login --data-dir DIR --admin ${location.protocol === 'https:' ? location.origin : location.host}`),
-        h(Field, {label: 'Or enter a token', type: 'password', hint: 'From bin/synod token create. It gives you a role.', ...bind('token')}),
+        h(Field, {label: 'Or enter a token', type: 'password', hint: 'From synod token issue. It gives you a role.', ...bind('token')}),
         !isSecureContext && h(Notice, {level: 'warning'}, 'This connection is not encrypted. Others on the network can read your token.'),
         // The server refuses a password without TLS, but then the network has already seen it.
         isSecureContext && h('fieldset.stack',
