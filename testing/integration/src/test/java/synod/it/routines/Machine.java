@@ -23,10 +23,8 @@ final class Machine {
     private final Path files;
     private final Process holder;
     private String address = "";
-    private List<String> command = List.of();
     private @Nullable Process server;
     private boolean mustRun;
-    private boolean isSupervised;
     private int logStart;
 
     /** @param root the folder of the routine */
@@ -115,17 +113,12 @@ final class Machine {
         return builder;
     }
 
-    void start(List<String> serverCommand) throws IOException {
+    void start(List<String> command) throws IOException {
         if (mustRun) {
             throw new IllegalStateException(name() + " runs already");
         }
-        command = serverCommand;
         logStart = wholeLog().length();
         mustRun = true;
-        launch();
-    }
-
-    private void launch() throws IOException {
         server = inside(command)
                 .redirectErrorStream(true)
                 .redirectOutput(
@@ -133,19 +126,11 @@ final class Machine {
                 .start();
     }
 
-    /** Starts the server again whenever it ends by itself, as a container engine does. */
-    void supervise() {
-        isSupervised = true;
-    }
-
-    /** Fails if the server has ended by itself and has no supervisor. */
-    void watch() throws IOException {
+    /** Fails if the server has ended by itself. */
+    void watch() {
         if (mustRun && !process().isAlive()) {
-            if (!isSupervised) {
-                throw new AssertionError(
-                        name() + " has ended by itself with code " + process().exitValue());
-            }
-            launch();
+            throw new AssertionError(
+                    name() + " has ended by itself with code " + process().exitValue());
         }
     }
 

@@ -139,7 +139,6 @@ final class Replay {
             case START -> start(machine);
             case PAUSE -> machine.signal("STOP");
             case RESUME -> machine.signal("CONT");
-            case SUPERVISE -> machine.supervise();
             case WIPE ->
                 machine.run("rm -rf " + (step.words().size() > 1 ? step.word(1) : "data log") + "; mkdir -p data log");
             case COPY -> machine.runFrozen("mkdir copy; cp -a data log copy");

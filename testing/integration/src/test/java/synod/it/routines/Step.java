@@ -25,7 +25,6 @@ record Step(String text, @Nullable Product only, Verb verb, List<String> words) 
         KILL(1),
         PAUSE(1),
         RESUME(1),
-        SUPERVISE(1),
         WIPE(1),
         COPY(1),
         RESTORE(1),
