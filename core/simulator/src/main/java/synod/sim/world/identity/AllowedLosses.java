@@ -54,6 +54,7 @@ final class AllowedLosses {
     /**
      * A disk snapshot that has replaced the data of a machine.
      *
+     * @param ensembleId 0 for a snapshot from before the bootstrap. Such disks form the same ensemble again
      * @param takenAt the snapshot is older than all later events of the deployment
      * @param crossesMemberChange true if the members have changed since the snapshot
      */
@@ -168,7 +169,7 @@ final class AllowedLosses {
         }
         List<Restore> older = restores.stream()
                 .filter(each -> each.deployment.equals(commit.deployment)
-                        && each.ensembleId == ensembleId
+                        && (each.ensembleId == ensembleId || each.ensembleId == 0)
                         && each.takenAt < commit.at)
                 .toList();
         if (older.stream().anyMatch(each -> commit.electedAt <= each.at)) {
