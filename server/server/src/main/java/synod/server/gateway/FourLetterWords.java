@@ -36,12 +36,12 @@ final class FourLetterWords {
     private static final String MIGRATION = "migr";
 
     /** These and Keeper's are all four-letter commands. Any other first four bytes are the length of a frame. */
-    private static final List<String> KNOWN = List.of(
+    static final List<String> KNOWN = List.of(
             "ruok", "srvr", "stat", "mntr", "isro", "conf", "cons", "crst", "srst", "dirs", "envi", "dump", "wchs",
             "wchc", "wchp", "hash", "gtmk", "stmk", SESSION, PORTS, MIGRATION);
 
     /** The commands of ClickHouse Keeper. */
-    private static final List<String> OF_KEEPER = List.of("apiv", "ftfl", "lgif", "csnp", "rqld", "ydld");
+    static final List<String> OF_KEEPER = List.of("apiv", "ftfl", "lgif", "csnp", "rqld", "ydld");
 
     /** The bytes that telnet sends when the user interrupts it. */
     private static final int TELNET_CLOSE = 0xfff4fffd;
