@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.feature.FeatureContext;
-import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.replica.Node;
@@ -32,14 +30,12 @@ import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
 import synod.service.zookeeper.commands.DigestHistory;
-import synod.service.zookeeper.watch.Watches;
 
 /** Commands that operators can send over HTTP, with ZooKeeper's names and fields. */
 final class AdminCommands {
-    // The heap of one row of a listing, besides its path.
+    // The heap of one row of a listing.
     private static final int CONNECTION_BYTES = 900;
     private static final int BRIEF_CONNECTION_BYTES = 450;
-    private static final int ENTRY_BYTES = 90;
 
     private final ServerConfiguration configuration;
     private final NodeView node;
@@ -86,6 +82,7 @@ final class AdminCommands {
     }
 
     private List<Route> ofClients(LongListings listings) {
+        TableCopies copies = new TableCopies(node, data, report);
         return List.of(
                 open(
                                 "connections",
@@ -98,21 +95,15 @@ final class AdminCommands {
                                 action(report::resetConnections))
                         .aliases("crst"),
                 ShedCommand.route(report),
-                open("dump", "Lists the sessions and their ephemeral znodes", listings.of(this::dumpBytes, this::dump)),
+                open("dump", "Lists the sessions and their ephemeral znodes", listings.sliced(copies::dump)),
                 open(
                                 "stats",
                                 "Returns the counters of the server and its connections",
                                 listings.of(() -> connections() * BRIEF_CONNECTION_BYTES, this::stats))
                         .aliases("stat"),
-                open(
-                                "watches",
-                                "Lists the watches by session",
-                                listings.of(() -> watchBytes(ENTRY_BYTES), report::watchesBySession))
+                open("watches", "Lists the watches by session", listings.sliced(copies::watchesBySession))
                         .aliases("wchc"),
-                open(
-                                "watches_by_path",
-                                "Lists the watches by path",
-                                listings.of(() -> watchBytes(2 * ENTRY_BYTES), report::watchesByPath))
+                open("watches_by_path", "Lists the watches by path", listings.sliced(copies::watchesByPath))
                         .aliases("wchp"),
                 open("watch_summary", "Counts the watches", fields(report::watchSummary))
                         .aliases("wchs"));
@@ -128,28 +119,6 @@ final class AdminCommands {
         return IntStream.range(0, report.places())
                 .filter(place -> report.sessionAt(place) != null)
                 .count();
-    }
-
-    private long watchBytes(int entryBytes) {
-        long[] sum = {0};
-        Watches watches = data.watches();
-        if (watches != null) {
-            watches.eachByConnection((path, connection) -> sum[0] += entryBytes + path.length());
-        }
-        return sum[0];
-    }
-
-    private long dumpBytes() {
-        Node replica = node.replica();
-        long sum = 0;
-        if (replica != null) {
-            for (long owner : replica.tree().ephemeralOwners()) {
-                for (Bytes path : replica.tree().ephemerals(owner, Bytes.EMPTY)) {
-                    sum += ENTRY_BYTES + path.length();
-                }
-            }
-        }
-        return sum;
     }
 
     private List<Route> ofServer() {
@@ -267,32 +236,6 @@ final class AdminCommands {
         fields.put("max_session_timeout", configuration.timing().maxSessionMillis());
         fields.put("server_id", ensemble == null ? 0 : ensemble.self().value());
         fields.put("client_port_listen_backlog", configuration.gateway().backlog());
-        return fields;
-    }
-
-    private Map<String, Object> dump() {
-        SortedMap<Long, TreeSet<Long>> ends = new TreeMap<>();
-        SortedMap<Long, List<String>> ephemerals = new TreeMap<>();
-        Node replica = node.replica();
-        if (replica != null) {
-            long wall = node.clientEvents().wallMillis();
-            boolean isKeeper = replica.figures()
-                    .eachDeadline((id, left) -> ends.computeIfAbsent(wall + left / 1_000_000, end -> new TreeSet<>())
-                            .add(id));
-            if (!isKeeper) {
-                ends.clear();
-            }
-            for (long owner : replica.tree().ephemeralOwners()) {
-                List<String> paths = new ArrayList<>();
-                for (Bytes path : replica.tree().ephemerals(owner, Bytes.EMPTY)) {
-                    paths.add(new String(path.toArray(), java.nio.charset.StandardCharsets.UTF_8));
-                }
-                ephemerals.put(owner, paths);
-            }
-        }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("expiry_time_to_session_ids", ends);
-        fields.put("session_id_to_ephemeral_paths", ephemerals);
         return fields;
     }
 

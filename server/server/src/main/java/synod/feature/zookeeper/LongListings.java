@@ -3,30 +3,44 @@ package synod.feature.zookeeper;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.net.PortQuota;
+import synod.server.process.Slices;
 
 /**
  * Runs the commands that copy a whole table of the server, such as all watches. They take turns, so the heap holds one copy at a time.
  * For the event loop only.
  */
 final class LongListings {
+    /** A copy that grows in tiny steps. */
+    interface Copy {
+        /** Returns true after the last step. */
+        boolean step();
+
+        /** Estimates the heap that the copy needs so far. */
+        long bytes();
+
+        AdminAnswer answer();
+    }
+
     private static final int TOO_LARGE = 413;
 
     private final long maxBytes;
     private final PortQuota quota;
-    private final Executor loop;
+    private final ScheduledExecutorService loop;
     private final Executor http;
 
     /** The running command and the waiting ones. The HTTP server limits their number. */
     private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
 
     /** @param http runs a task on the thread of the HTTP server */
-    LongListings(long maxBytes, PortQuota quota, Executor loop, Executor http) {
+    LongListings(long maxBytes, PortQuota quota, ScheduledExecutorService loop, Executor http) {
         this.maxBytes = maxBytes;
         this.quota = quota;
         this.loop = loop;
@@ -35,20 +49,53 @@ final class LongListings {
 
     /** @param bytes estimates the heap that the fields need */
     AdminCommand.Handler of(LongSupplier bytes, Supplier<Map<String, ? extends @Nullable Object>> fields) {
-        return (request, then) -> {
-            turns.addLast(() -> {
+        return (request, then) -> takeTurn(() -> {
+            try {
+                long needed = bytes.getAsLong();
+                then.accept(
+                        needed > maxBytes ? refusal(request.name(), "about " + needed) : AdminAnswer.of(fields.get()));
+            } finally {
+                endTurn();
+            }
+        });
+    }
+
+    /** Returns the handler for a table that one client can make large, which it copies in slices. */
+    AdminCommand.Handler sliced(Supplier<Copy> begin) {
+        return (request, then) -> takeTurn(() -> {
+            AdminAnswer[] answer = {AdminAnswer.failed("the command has failed: see the log of the server")};
+            Supplier<BooleanSupplier> first = () -> {
+                Copy copy = begin.get();
+                return () -> {
+                    if (!copy.step() && copy.bytes() <= maxBytes) {
+                        return false;
+                    }
+                    answer[0] = copy.bytes() > maxBytes
+                            ? refusal(request.name(), "at least " + copy.bytes())
+                            : copy.answer();
+                    return true;
+                };
+            };
+            Slices.run(loop, first, isComplete -> {
                 try {
-                    long needed = bytes.getAsLong();
-                    then.accept(needed > maxBytes ? refusal(request.name(), needed) : AdminAnswer.of(fields.get()));
+                    then.accept(answer[0]);
                 } finally {
-                    // The thread of the HTTP server has encoded the answer when it reaches this task.
-                    http.execute(() -> loop.execute(this::next));
+                    endTurn();
                 }
             });
-            if (turns.size() == 1) {
-                turns.getFirst().run();
-            }
-        };
+        });
+    }
+
+    private void takeTurn(Runnable command) {
+        turns.addLast(command);
+        if (turns.size() == 1) {
+            command.run();
+        }
+    }
+
+    private void endTurn() {
+        // The thread of the HTTP server has encoded the answer when it reaches this task.
+        http.execute(() -> loop.execute(this::next));
     }
 
     private void next() {
@@ -58,9 +105,9 @@ final class LongListings {
         }
     }
 
-    private AdminAnswer refusal(String command, long needed) {
-        String error = "the answer to " + command + " needs about " + needed + " bytes of heap, and the limit is "
-                + maxBytes + ": read the pages of /api/v1/sessions instead, or raise -Xmx";
+    private AdminAnswer refusal(String command, String needed) {
+        String error = "the answer to " + command + " needs " + needed + " bytes of heap, and the limit is " + maxBytes
+                + ": read the pages of /api/v1/sessions instead, or raise -Xmx";
         quota.report(PortQuota.Limit.REQUESTS, error);
         return new AdminAnswer(TOO_LARGE, Map.of("code", "too_large"), error);
     }

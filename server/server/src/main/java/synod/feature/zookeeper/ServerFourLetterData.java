@@ -13,6 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.feature.Overview;
@@ -41,8 +44,10 @@ import synod.server.security.ClientPortTls;
 import synod.server.state.Release;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.commands.DigestHistory;
+import synod.service.zookeeper.tree.EphemeralsByOwner;
 import synod.service.zookeeper.tree.QuotaFigures;
 import synod.service.zookeeper.watch.Watches;
+import synod.tree.Paths;
 
 /** Data of this server for the four-letter commands. */
 public final class ServerFourLetterData implements FourLetterData {
@@ -191,12 +196,33 @@ public final class ServerFourLetterData implements FourLetterData {
     }
 
     @Override
-    public List<String> dump() {
+    public BooleanSupplier dump(Consumer<String> lines) {
         synod.replica.Node replica = node.replica();
-        List<String> lines = new ArrayList<>();
         if (replica == null) {
-            return lines;
+            return () -> true;
         }
+        sessionLines(replica).forEach(lines);
+        EphemeralsByOwner ephemerals = new EphemeralsByOwner(replica.tree());
+        lines.accept("ephemeral nodes dump:");
+        lines.accept("Sessions with Ephemerals (" + ephemerals.owners() + "):");
+        long[] room = {configuration.gateway().maxAnswerBytes()};
+        LongConsumer onOwner = owner -> lines.accept(hex(owner) + ":");
+        Consumer<Bytes> onPath = path -> {
+            room[0] -= LINE_BYTES + path.length();
+            lines.accept(room[0] < 0 ? configuration.gateway().cutAnswerLine() : "\t" + Paths.text(path));
+        };
+        return () -> {
+            synod.replica.Node present = node.replica();
+            if (present == null) {
+                lines.accept("The list ends here, because this server loads its data again");
+                return true;
+            }
+            return ephemerals.step(present.tree(), onOwner, onPath) || room[0] < 0;
+        };
+    }
+
+    private List<String> sessionLines(synod.replica.Node replica) {
+        List<String> lines = new ArrayList<>();
         lines.add("SessionTracker dump:");
         long wall = node.clientEvents().wallMillis();
         boolean hasLocal =
@@ -210,21 +236,6 @@ public final class ServerFourLetterData implements FourLetterData {
         boolean isKeeper = replica.figures().eachDeadline((id, left) -> ends.add(wall + left / 1_000_000, hex(id)));
         lines.addAll(
                 isKeeper ? ends.lines(hasLocal ? "Global Session Sets" : "Session Sets") : globalSessions(replica));
-        long[] owners = replica.tree().ephemeralOwners();
-        lines.add("ephemeral nodes dump:");
-        lines.add("Sessions with Ephemerals (" + owners.length + "):");
-        long room = configuration.gateway().maxAnswerBytes();
-        for (long owner : owners) {
-            lines.add("0x" + Long.toHexString(owner) + ":");
-            for (Bytes path : replica.tree().ephemerals(owner, Bytes.EMPTY)) {
-                room -= LINE_BYTES + path.length();
-                if (room < 0) {
-                    lines.add(configuration.gateway().cutAnswerLine());
-                    return lines;
-                }
-                lines.add("\t" + new String(path.toArray(), java.nio.charset.StandardCharsets.UTF_8));
-            }
-        }
         return lines;
     }
 

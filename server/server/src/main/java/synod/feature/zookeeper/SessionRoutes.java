@@ -161,7 +161,7 @@ final class SessionRoutes {
             ConnectedSession session = found.isEmpty() ? null : found.get(found.size() - 1);
             List<Bytes> watches =
                     session == null ? List.of() : node.figures().watches().pathsOf(session.connection(), MAX_ROWS);
-            VisiblePaths owned = new VisiblePaths(node.tree().ephemerals(id, Bytes.EMPTY), call.caller());
+            VisiblePaths owned = new VisiblePaths(node.tree().firstEphemerals(id, MAX_ROWS), call.caller());
             VisiblePaths watched = new VisiblePaths(watches, call.caller());
             JsonObject answer = JsonObject.of("id", JsonObject.hex(id))
                     .with("lines", data.session(id))
@@ -186,7 +186,7 @@ final class SessionRoutes {
         private int bytes;
 
         VisiblePaths(List<Bytes> paths, ApiCaller caller) {
-            this.unchecked = paths.stream().limit(MAX_ROWS).toList().iterator();
+            this.unchecked = paths.iterator();
             this.caller = caller;
         }
 

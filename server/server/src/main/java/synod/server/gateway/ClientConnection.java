@@ -466,10 +466,12 @@ final class ClientConnection extends LimitedConnection implements FrameCutter.Si
     }
 
     /** Sends the reply to a four-letter command, and closes the connection. */
-    void answerAndClose(byte[] text) {
+    void answerAndClose(List<byte[]> pieces) {
         if (socket.isOpen()) {
-            addUnsent(text.length);
-            writeInPieces(text, 0, text.length);
+            for (byte[] text : pieces) {
+                addUnsent(text.length);
+                writeInPieces(text, 0, text.length);
+            }
             socket.closeAfterWriting();
         }
     }

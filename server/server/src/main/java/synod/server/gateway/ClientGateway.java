@@ -92,7 +92,7 @@ public final class ClientGateway implements Clients {
                 settings.throttle(),
                 new Host(),
                 System.nanoTime());
-        this.words = new FourLetterWords(this, data);
+        this.words = new FourLetterWords(this, data, sockets.loop());
         this.logins = sasl == null ? null : new PendingLogins(sasl, sockets.loop(), this::onLoginStep);
     }
 

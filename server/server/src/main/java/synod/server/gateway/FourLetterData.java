@@ -4,6 +4,9 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.service.zookeeper.watch.Watches;
 
@@ -78,8 +81,8 @@ public interface FourLetterData {
     /** Returns true if the data has reached its limit. */
     boolean isDataFull();
 
-    /** Returns the lines of {@code dump} about sessions and ephemeral znodes. */
-    List<String> dump();
+    /** Begins the lines of {@code dump} about sessions and ephemeral znodes. Returns the step that adds more, until it returns true. */
+    BooleanSupplier dump(Consumer<String> lines);
 
     /** Returns additional metrics for {@code mntr}, by name without the prefix. */
     Map<String, Number> metrics();
@@ -92,6 +95,16 @@ public interface FourLetterData {
     /** Returns the watches on znodes; null while there is no node. */
     @Nullable
     Watches watches();
+
+    /** Begins a list of watches. It ends early if the server loads its data again, because that ends all watches. */
+    default Watches.Listing listWatches(Function<Watches, Watches.Listing> order) {
+        Watches watches = watches();
+        if (watches == null) {
+            return visitor -> true;
+        }
+        Watches.Listing listing = order.apply(watches);
+        return visitor -> !watches.equals(watches()) || listing.step(visitor);
+    }
 
     /** Returns the lines of {@code hash}: each has a zxid and the digest of the state at that zxid. */
     List<String> digests();

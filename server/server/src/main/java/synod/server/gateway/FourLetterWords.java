@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -51,12 +53,14 @@ final class FourLetterWords {
 
     private final ClientGateway gateway;
     private final FourLetterData data;
+    private final WordLists lists;
     private final SortedMap<String, Long> refusedNanos = new TreeMap<>();
     private long traceMask = FIRST_TRACE_MASK;
 
-    FourLetterWords(ClientGateway gateway, FourLetterData data) {
+    FourLetterWords(ClientGateway gateway, FourLetterData data, ScheduledExecutorService loop) {
         this.gateway = gateway;
         this.data = data;
+        this.lists = new WordLists(loop, (connection, text) -> send(connection, text.length(), text.pieces()));
     }
 
     Executor background() {
@@ -172,11 +176,11 @@ final class FourLetterWords {
                 data.resetStats();
                 send(connection, "Server stats reset.\n");
             }
-            case "dump" -> send(connection, dump());
+            case "dump" -> lists.answer(connection, this::dump);
             case "conf" -> sendLater(connection, data::configuration);
             case "wchs" -> send(connection, watchSummary());
-            case "wchc" -> send(connection, watchesBySession());
-            case "wchp" -> send(connection, watchesByPath());
+            case "wchc" -> lists.answer(connection, this::watchesBySession);
+            case "wchp" -> lists.answer(connection, this::watchesByPath);
             case "hash" -> send(connection, lines(data.digests()));
             case "dirs" -> sendLater(connection, this::directories);
             default -> throw new IllegalArgumentException("no answer to " + word);
@@ -184,10 +188,14 @@ final class FourLetterWords {
     }
 
     private void send(ClientConnection connection, String text) {
+        send(connection, text.length(), List.of(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void send(ClientConnection connection, long length, List<byte[]> pieces) {
         gateway.counters().onSent();
-        boolean fits = text.length() <= SHORT_ANSWER_BYTES
+        boolean fits = length <= SHORT_ANSWER_BYTES
                 || gateway.unsent().bytes() < gateway.settings().maxOutstandingBytes();
-        connection.answerAndClose((fits ? text : BUSY).getBytes(StandardCharsets.UTF_8));
+        connection.answerAndClose(fits ? pieces : List.of(BUSY.getBytes(StandardCharsets.UTF_8)));
     }
 
     private void sendLater(ClientConnection connection, Supplier<String> text) {
@@ -257,14 +265,26 @@ final class FourLetterWords {
         return out.append('\n').toString();
     }
 
-    private String dump() {
+    private BooleanSupplier dump(WordLists.Text out) {
+        BooleanSupplier step = data.dump(out::line);
+        return () -> {
+            boolean isDone = step.getAsBoolean();
+            if (isDone) {
+                dumpConnections(out);
+            }
+            return isDone;
+        };
+    }
+
+    private void dumpConnections(WordLists.Text out) {
         ExpiryDump ends = new ExpiryDump();
         gateway.connections()
                 .forEach(connection -> ends.add(
                         endMillis(connection),
                         "ip: /" + connection.remote() + " sessionId: 0x"
                                 + Long.toHexString(connection.stats().session())));
-        return lines(data.dump()) + "Connections dump:\n" + lines(ends.lines("Connections Sets"));
+        out.line("Connections dump:");
+        ends.lines("Connections Sets").forEach(out::line);
     }
 
     /**
@@ -289,52 +309,46 @@ final class FourLetterWords {
                 + summary.watches() + "\n";
     }
 
-    private String watchesBySession() {
-        StringBuilder out = new StringBuilder();
-        Watches watches = data.watches();
-        if (watches != null) {
-            long[] last = {-1};
-            watches.eachByConnection(
-                    (path, connection) -> {
-                        if (connection != last[0]) {
-                            last[0] = connection;
-                            out.append(session(connection)).append('\n');
-                        }
-                        out.append('\t').append(text(path)).append('\n');
-                    },
-                    () -> isFull(out));
-        }
-        return endList(out);
+    private BooleanSupplier watchesBySession(WordLists.Text out) {
+        long[] last = {-1};
+        return list(out, data.listWatches(Watches::byConnection), (path, connection) -> {
+            if (connection != last[0]) {
+                last[0] = connection;
+                out.line(session(connection));
+            }
+            out.line("\t" + text(path));
+        });
     }
 
-    private String watchesByPath() {
-        StringBuilder out = new StringBuilder();
-        Watches watches = data.watches();
-        if (watches != null) {
-            Bytes[] last = {Bytes.EMPTY};
-            watches.eachByPath(
-                    (path, connection) -> {
-                        if (isFull(out)) {
-                            return;
-                        }
-                        if (!path.equals(last[0])) {
-                            last[0] = path;
-                            out.append(text(path)).append('\n');
-                        }
-                        out.append('\t').append(session(connection)).append('\n');
-                    },
-                    () -> isFull(out));
-        }
-        return endList(out);
+    private BooleanSupplier watchesByPath(WordLists.Text out) {
+        Bytes[] last = {Bytes.EMPTY};
+        return list(out, data.listWatches(Watches::byPath), (path, connection) -> {
+            if (isFull(out)) {
+                return;
+            }
+            if (!path.equals(last[0])) {
+                last[0] = path;
+                out.line(text(path));
+            }
+            out.line("\t" + session(connection));
+        });
     }
 
-    private boolean isFull(StringBuilder list) {
+    private BooleanSupplier list(WordLists.Text out, Watches.Listing watches, Watches.Visitor writer) {
+        return () -> {
+            if (!watches.step(writer) && !isFull(out)) {
+                return false;
+            }
+            if (isFull(out)) {
+                out.line(gateway.settings().cutAnswerLine());
+            }
+            out.line("");
+            return true;
+        };
+    }
+
+    private boolean isFull(WordLists.Text list) {
         return list.length() > gateway.settings().maxAnswerBytes();
-    }
-
-    private String endList(StringBuilder list) {
-        return list.append(isFull(list) ? gateway.settings().cutAnswerLine() + "\n\n" : "\n")
-                .toString();
     }
 
     private String session(long number) {

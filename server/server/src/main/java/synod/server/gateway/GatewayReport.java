@@ -1,13 +1,9 @@
 package synod.server.gateway;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -152,29 +148,6 @@ public final class GatewayReport {
         return gateway.words().refusedWords();
     }
 
-    /** Returns the watched paths of each session. */
-    public Map<String, @Nullable Object> watchesBySession() {
-        Map<Long, Set<String>> sessions = new TreeMap<>();
-        Watches watches = data.watches();
-        if (watches != null) {
-            watches.eachByConnection(
-                    (path, connection) -> sessions.computeIfAbsent(session(connection), session -> new TreeSet<>())
-                            .add(text(path)));
-        }
-        return Map.of("session_id_to_watched_paths", sessions);
-    }
-
-    /** Returns the sessions that watch each path. */
-    public Map<String, @Nullable Object> watchesByPath() {
-        Map<String, Set<Long>> paths = new TreeMap<>();
-        Watches watches = data.watches();
-        if (watches != null) {
-            watches.eachByPath((path, connection) ->
-                    paths.computeIfAbsent(text(path), name -> new TreeSet<>()).add(session(connection)));
-        }
-        return Map.of("path_to_session_ids", paths);
-    }
-
     /** Returns the number of watches. */
     public Map<String, @Nullable Object> watchSummary() {
         Watches watches = data.watches();
@@ -186,13 +159,10 @@ public final class GatewayReport {
         return fields;
     }
 
-    private long session(long number) {
+    /** Returns the session of a connection; 0 if it has none, or is closed. */
+    public long session(long number) {
         ClientConnection connection = gateway.connections().find(number);
         return connection == null ? 0 : connection.stats().session();
-    }
-
-    private static String text(Bytes path) {
-        return new String(path.toArray(), StandardCharsets.UTF_8);
     }
 
     /** Closes each connection of a session with this probability, and returns their number. The sessions stay. */

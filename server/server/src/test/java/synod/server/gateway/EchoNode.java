@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -203,8 +204,9 @@ final class EchoNode implements ClientEvents, FourLetterData {
     }
 
     @Override
-    public List<String> dump() {
-        return List.of("SessionTracker dump:", "Global Sessions(0):");
+    public BooleanSupplier dump(Consumer<String> lines) {
+        List.of("SessionTracker dump:", "Global Sessions(0):").forEach(lines);
+        return () -> true;
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -166,6 +167,36 @@ final class FourLetterWordsTest {
                     .containsExactlyInAnyOrder("0x1234\n\t/a\n\t/b/c\n", "0x0\n\t/a\n", "\n");
             assertThat(FourLetters.ask(port, "wchp").split("(?<=\n)(?=/|\n)"))
                     .containsExactlyInAnyOrder("/a\n\t0x0\n\t0x1234\n", "/b/c\n\t0x1234\n", "\n");
+        }
+    }
+
+    @Test
+    void longListsTakeTurnsAndEndAtTheLimit() throws IOException {
+        int port = start("*");
+        List<String> paths =
+                IntStream.range(0, 3_000).mapToObj(i -> "/\u00e4" + i).toList();
+        sockets.loop()
+                .submit(() -> paths.forEach(each -> node.watches.add(WatchKind.DATA, path(each), 7)))
+                .syncUninterruptibly();
+        try (Wire first = new Wire(port);
+                Wire second = new Wire(port)) {
+            first.sendRaw("wchc".getBytes(StandardCharsets.US_ASCII));
+            second.sendRaw("wchp".getBytes(StandardCharsets.US_ASCII));
+            assertThat(first.rest()).isEqualTo("0x0\n\t" + String.join("\n\t", paths) + "\n\n");
+            assertThat(second.rest()
+                            .lines()
+                            .filter(line -> line.startsWith("/"))
+                            .sorted())
+                    .containsExactlyElementsOf(paths.stream().sorted().toList());
+        }
+        sockets.loop()
+                .submit(() -> paths.forEach(each -> node.watches.add(WatchKind.DATA, path(each + "x".repeat(200)), 7)))
+                .syncUninterruptibly();
+        for (String word : List.of("wchc", "wchp")) {
+            String answer = FourLetters.ask(port, word);
+            assertThat(answer.length()).isBetween(512 << 10, 513 << 10);
+            assertThat(answer.substring(512 << 10))
+                    .endsWith("\n" + gateway.settings().cutAnswerLine() + "\n\n");
         }
     }
 

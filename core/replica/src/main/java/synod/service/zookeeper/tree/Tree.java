@@ -613,6 +613,11 @@ public final class Tree {
         return ephemerals.paths(session, prefix, work);
     }
 
+    /** Returns the first paths of a session's ephemerals, ascending. */
+    public List<Bytes> firstEphemerals(long session, int max) {
+        return ephemerals.first(session, max);
+    }
+
     /** Returns the next path of a container or TTL znode after this path, by bytes; null if there is none. */
     public @Nullable Bytes nextLapsing(Bytes behind) {
         return lapsing.after(behind);

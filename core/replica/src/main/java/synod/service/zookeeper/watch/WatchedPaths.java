@@ -1,7 +1,8 @@
 package synod.service.zookeeper.watch;
 
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.access.BytesComparator;
@@ -114,21 +115,43 @@ final class WatchedPaths {
         return (long) OVERFLOW_BYTES * overflow.size();
     }
 
-    /** Visits the paths until the visitor returns false. */
-    void visitWhile(Predicate<WatchedPath> visitor) {
-        for (@Nullable WatchedPath[] chains : tables) {
-            for (WatchedPath first : chains) {
-                for (WatchedPath path = first; path != null; path = path.next) {
-                    if (!visitor.test(path)) {
-                        return;
+    /**
+     * Visits the paths chain by chain. The set may change between two steps. A path that is in it throughout is visited once, or twice if it
+     * moves to the sorted map meanwhile.
+     */
+    final class Cursor {
+        private int table;
+        private int chain;
+
+        /** The number of chains that the table had at its first step. They divide its paths, whatever its size is now. */
+        private int width;
+
+        private Bytes lastOverflow = Bytes.EMPTY;
+
+        /** Returns true if no path is left. */
+        boolean step(Consumer<WatchedPath> visitor) {
+            if (table == tables.length) {
+                Map.Entry<Bytes, WatchedPath> next = overflow.higherEntry(lastOverflow);
+                if (next != null) {
+                    lastOverflow = next.getKey();
+                    visitor.accept(next.getValue());
+                }
+                return next == null;
+            }
+            @Nullable WatchedPath[] chains = tables[table];
+            width = chain == 0 ? chains.length : width;
+            for (int at = chain & (chains.length - 1); at < chains.length; at += width) {
+                for (WatchedPath path = chains[at]; path != null; path = path.next) {
+                    if ((path.hash & (width - 1)) == chain) {
+                        visitor.accept(path);
                     }
                 }
             }
-        }
-        for (WatchedPath path : overflow.values()) {
-            if (!visitor.test(path)) {
-                return;
+            if (++chain == width || sizes[table] == 0) {
+                chain = 0;
+                table++;
             }
+            return false;
         }
     }
 

@@ -4,11 +4,13 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MemoryBudget;
@@ -483,46 +485,69 @@ public final class Watches {
         return new Summary(connections, dataPaths, dataWatches);
     }
 
-    /** Visits every data watch, grouped by path. The paths are in no special order. */
-    public void eachByPath(Visitor visitor) {
-        eachByPath(visitor, () -> false);
+    /** Begins a list of the data watches, grouped by path. The paths are in no special order. */
+    public Listing byPath() {
+        WatchedPaths.Cursor cursor = paths.new Cursor();
+        return visitor -> dataPaths == 0 || cursor.step(watched -> visit(watched, visitor));
     }
 
-    /** Like {@link #eachByPath(Visitor)}, but ends early when the answer to {@code wchp} is full. */
-    public void eachByPath(Visitor visitor, BooleanSupplier isFull) {
-        int[] left = {dataPaths};
-        paths.visitWhile(watched -> {
-            left[0] -= Integer.signum(watched.sizeOf(WatchedPath.DATA));
-            for (int i = 0; i < watched.size(); i++) {
-                long connection = watched.connection(i);
-                if ((watched.modes(i) & WatchedPath.DATA) != 0
-                        && (leftovers.isEmpty() || watchers.containsKey(connection))) {
-                    visitor.onWatch(watched.path(), connection);
-                }
+    private void visit(WatchedPath watched, Visitor visitor) {
+        int size = watched.sizeOf(WatchedPath.DATA) == 0 ? 0 : watched.size();
+        for (int i = 0; i < size; i++) {
+            long connection = watched.connection(i);
+            if ((watched.modes(i) & WatchedPath.DATA) != 0
+                    && (leftovers.isEmpty() || watchers.containsKey(connection))) {
+                visitor.onWatch(watched.path(), connection);
             }
-            return left[0] > 0 && !isFull.getAsBoolean();
-        });
+        }
     }
 
-    /** Visits every data watch, grouped by connection. */
-    public void eachByConnection(Visitor visitor) {
-        eachByConnection(visitor, () -> false);
+    /** Begins a list of the data watches, grouped by connection. */
+    public Listing byConnection() {
+        return new ByConnection();
     }
 
-    /** Like {@link #eachByConnection(Visitor)}, but ends early when the answer to {@code wchc} is full. */
-    public void eachByConnection(Visitor visitor, BooleanSupplier isFull) {
-        for (Map.Entry<Long, Watcher> entry : watchers.entrySet()) {
-            Watcher watcher = entry.getValue();
-            long connection = entry.getKey();
-            if (watcher.dataPaths > 0 && watcher.size > watcher.live && !isFull.getAsBoolean()) {
-                watcher.cleanUp(connection);
+    private final class ByConnection implements Listing {
+        private final Iterator<Long> connections =
+                List.copyOf(watchers.keySet()).iterator();
+        private long connection;
+        private @Nullable Watcher watcher;
+
+        /** The list of the connection at its first step. The watcher moves no entry within an array. */
+        private List<WatchedPath> list = List.of();
+
+        private int next;
+
+        /** The visited paths of a list that can have a path twice. */
+        private @Nullable Set<WatchedPath> visited;
+
+        @Override
+        public boolean step(Visitor visitor) {
+            if (watcher == null
+                    || next == list.size()
+                    || watcher.dataPaths == 0
+                    || !watcher.equals(watchers.get(connection))) {
+                return !nextConnection();
             }
-            for (int i = 0, left = watcher.dataPaths; left > 0 && !isFull.getAsBoolean(); i++) {
-                if ((watcher.paths[i].modesOf(connection) & WatchedPath.DATA) != 0) {
-                    left--;
-                    visitor.onWatch(watcher.paths[i].path(), connection);
-                }
+            WatchedPath watched = list.get(next++);
+            if ((watched.modesOf(connection) & WatchedPath.DATA) != 0 && (visited == null || visited.add(watched))) {
+                visitor.onWatch(watched.path(), connection);
             }
+            return false;
+        }
+
+        private boolean nextConnection() {
+            if (!connections.hasNext()) {
+                return false;
+            }
+            connection = connections.next();
+            watcher = watchers.get(connection);
+            if (watcher != null) {
+                list = Arrays.asList(watcher.paths).subList(0, watcher.size);
+                next = 0;
+                visited = watcher.size > watcher.live ? new LinkedHashSet<>() : null;
+            }
+            return true;
         }
     }
 
@@ -532,6 +557,13 @@ public final class Watches {
 
     /** Sizes of the table of data watches. */
     public record Summary(int connections, int paths, int watches) {}
+
+    /** A list of watches, which may change between two steps. It has each watch that exists from its first step to its last one. */
+    @FunctionalInterface
+    public interface Listing {
+        /** Visits the watches of a few paths at most. Returns true after the last step. */
+        boolean step(Visitor visitor);
+    }
 
     /** Receives watches one by one. */
     @FunctionalInterface
@@ -574,19 +606,21 @@ public final class Watches {
         }
 
         void cleanUp(long connection) {
+            // A listing may still read the old array.
+            WatchedPath[] clean = new WatchedPath[size];
             int kept = 0;
             for (int i = 0; i < size; i++) {
                 WatchedPath path = paths[i];
                 if (!path.isMarked && path.isWatchedBy(connection)) {
                     path.isMarked = true;
-                    paths[kept++] = path;
+                    clean[kept++] = path;
                 }
             }
             for (int i = 0; i < kept; i++) {
-                paths[i].isMarked = false;
+                clean[i].isMarked = false;
             }
             size = kept;
-            paths = Arrays.copyOf(paths, Math.max(FIRST_CAPACITY, size));
+            paths = Arrays.copyOf(clean, Math.max(FIRST_CAPACITY, size));
         }
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
-import org.junit.jupiter.api.Tag;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import synod.service.work.ExecutedSteps;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.tree.Paths;
 import synod.tree.WatchKind;
 
@@ -23,13 +23,19 @@ final class ManyWatchesTest {
         return watches;
     }
 
+    static void visitAll(Watches.Listing listing, Watches.Visitor visitor) {
+        for (boolean isDone = false; !isDone; ) {
+            isDone = listing.step(visitor);
+        }
+    }
+
     @Test
     void closedConnectionLosesItsWatchesInSlices() {
         Watches watches = watching(WatchKind.DATA);
         watches.add(WatchKind.DATA, Paths.of("/n7"), 2);
         assertThat(watches.removeConnection(1)).isZero();
         List<Long> listed = new ArrayList<>();
-        watches.eachByPath((path, connection) -> listed.add(connection));
+        visitAll(watches.byPath(), (path, connection) -> listed.add(connection));
         assertThat(listed).containsExactly(2L);
         while (watches.hasLeftovers()) {
             int before = watches.size();
@@ -41,42 +47,61 @@ final class ManyWatchesTest {
         assertThat(watches.memoryBytes()).isZero();
     }
 
-    /** The commands list only data watches, so child watches give empty answers. */
-    public static final class EmptyAnswers implements ExecutedSteps.Scenario {
-        @Override
-        public LongSupplier get() {
-            Watches watches = watching(WatchKind.CHILDREN);
-            return () -> {
-                long[] listed = {watches.summary().connections()};
-                watches.eachByPath((path, connection) -> listed[0]++);
-                watches.eachByConnection((path, connection) -> listed[0]++);
-                return listed[0];
-            };
+    /** The tables grow and shrink between the steps, and the list of the connection drops its stale entries. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void watchThatExistsThroughoutIsListedOnce(boolean isByPath) {
+        Watches watches = new Watches();
+        List<String> lasting =
+                IntStream.range(0, 1_000).mapToObj(i -> "/lasting" + i).toList();
+        toggle(watches, true);
+        lasting.forEach(path -> watches.add(WatchKind.DATA, Paths.of(path), 1));
+        // Another connection keeps the path, so the list of the first one has it twice.
+        watches.add(WatchKind.DATA, Paths.of("/lasting7"), 2);
+        watches.remove(WatchKind.DATA, Paths.of("/lasting7"), 1);
+        watches.add(WatchKind.DATA, Paths.of("/lasting7"), 1);
+
+        List<String> listed = new ArrayList<>();
+        Watches.Visitor collect = (path, connection) -> {
+            if (connection == 1 && Paths.text(path).startsWith("/lasting")) {
+                listed.add(Paths.text(path));
+            }
+        };
+        Watches.Listing listing = isByPath ? watches.byPath() : watches.byConnection();
+        int steps = 0;
+        while (!listing.step(collect)) {
+            if (++steps % 101 == 0) {
+                toggle(watches, steps % 202 == 0);
+            }
         }
+        assertThat(steps).isGreaterThan(1_000);
+        assertThat(listed.stream().sorted().toList())
+                .isEqualTo(lasting.stream().sorted().toList());
     }
 
-    /** Both lists end after ten watches. */
-    public static final class FullAnswers implements ExecutedSteps.Scenario {
-        @Override
-        public LongSupplier get() {
-            Watches watches = watching(WatchKind.DATA);
-            return () -> {
-                long[] listed = {0};
-                watches.eachByPath((path, connection) -> listed[0]++, () -> listed[0] == 10);
-                watches.eachByConnection((path, connection) -> listed[0]++, () -> listed[0] == 20);
-                return listed[0];
-            };
+    private static void toggle(Watches watches, boolean adds) {
+        for (int i = 0; i < 4_000; i++) {
+            if (adds) {
+                watches.add(WatchKind.DATA, Paths.of("/n" + i), 1);
+            } else {
+                watches.remove(WatchKind.DATA, Paths.of("/n" + i), 1);
+            }
         }
     }
 
     @Test
-    @Tag("full")
-    void fourLetterWordsCostAsMuchAsTheirAnswers() throws ReflectiveOperationException {
-        ExecutedSteps.Count empty = ExecutedSteps.of(EmptyAnswers.class);
-        assertThat(empty.result()).isZero();
-        assertThat(empty.executed()).isLessThan(COUNT / 10);
-        ExecutedSteps.Count full = ExecutedSteps.of(FullAnswers.class);
-        assertThat(full.result()).isEqualTo(20);
-        assertThat(full.executed()).isLessThan(COUNT / 10);
+    void listLeavesOutAConnectionThatClosesMeanwhile() {
+        Watches watches = watching(WatchKind.DATA);
+        watches.add(WatchKind.DATA, Paths.of("/n7"), 2);
+        Watches.Listing listing = watches.byConnection();
+        List<Long> listed = new ArrayList<>();
+        while (listed.isEmpty()) {
+            assertThat(listing.step((path, connection) -> listed.add(connection)))
+                    .isFalse();
+        }
+        watches.removeConnection(1);
+        watches.removeLeftovers();
+        visitAll(listing, (path, connection) -> listed.add(connection));
+        assertThat(listed).containsExactly(1L, 2L);
     }
 }

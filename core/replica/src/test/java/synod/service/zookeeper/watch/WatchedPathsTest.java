@@ -36,7 +36,10 @@ final class WatchedPathsTest {
             }
         }
         List<WatchedPath> left = new ArrayList<>();
-        paths.visitWhile(left::add);
+        WatchedPaths.Cursor cursor = paths.new Cursor();
+        for (boolean isDone = false; !isDone; ) {
+            isDone = cursor.step(left::add);
+        }
         assertThat(left).containsExactlyInAnyOrderElementsOf(model.values());
         left.forEach(paths::remove);
         assertThat(paths.isEmpty()).isTrue();

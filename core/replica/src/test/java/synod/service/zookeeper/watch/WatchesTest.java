@@ -223,10 +223,11 @@ final class WatchesTest {
         assertThat(watches.summary()).isEqualTo(new Watches.Summary(3, 2, 4));
         assertThat(watches.size()).isEqualTo(7);
         List<String> byPath = new ArrayList<>();
-        watches.eachByPath((path, connection) -> byPath.add(Twin.text(path) + connection));
+        ManyWatchesTest.visitAll(watches.byPath(), (path, connection) -> byPath.add(Twin.text(path) + connection));
         assertThat(byPath).containsExactlyInAnyOrder("/a1", "/a2", "/a3", "/b3").containsSequence("/a1", "/a2", "/a3");
         List<String> byConnection = new ArrayList<>();
-        watches.eachByConnection((path, connection) -> byConnection.add(connection + Twin.text(path)));
+        ManyWatchesTest.visitAll(
+                watches.byConnection(), (path, connection) -> byConnection.add(connection + Twin.text(path)));
         assertThat(byConnection).containsExactly("1/a", "2/a", "3/a", "3/b");
         watches.removeConnection(3);
         assertThat(watches.summary()).isEqualTo(new Watches.Summary(2, 1, 2));

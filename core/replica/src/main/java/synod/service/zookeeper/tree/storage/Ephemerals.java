@@ -83,6 +83,18 @@ public final class Ephemerals {
         return found;
     }
 
+    /** Returns the first paths of a session, in ascending order of their bytes. */
+    public List<Bytes> first(long session, int max) {
+        TreeSet<byte[]> paths = bySession.get(session);
+        return paths == null
+                ? List.of()
+                : paths.stream()
+                        .limit(max)
+                        .map(Bytes::wrap)
+                        .filter(isForeign.negate())
+                        .toList();
+    }
+
     /** Returns the lowest session with ephemerals above this one, or the lowest of all for null. Returns null if there is none. */
     public @Nullable Long ownerAfter(@Nullable Long session) {
         return session == null ? bySession.ceilingKey(Long.MIN_VALUE) : bySession.higherKey(session);
