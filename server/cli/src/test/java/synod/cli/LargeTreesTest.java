@@ -89,6 +89,12 @@ final class LargeTreesTest {
         return run.text().lines().toList();
     }
 
+    private List<String> incomplete(String line) {
+        CommandRun run = run(line);
+        assertThat(run.code()).as(line).isOne();
+        return run.text().lines().toList();
+    }
+
     @Test
     void directoryAboveTheReplyLimitCanBeListedMeasuredAndDeleted() throws Exception {
         try (Client client = start("synod.memory.budgetMiB=256")) {
@@ -129,13 +135,13 @@ final class LargeTreesTest {
             hidePagedListing(client);
             assertThat(lines("tree --depth 1 /a")).contains("├── wide  (12,000 children)", "└── z");
             assertThat(lines("tree --depth 0 /a/wide")).contains("/a/wide  (12,000 children)");
-            assertThat(lines("tree /a")).contains("├── wide  (MarshallingError)", "└── z");
-            assertThat(lines("tree --json /a").get(0))
+            assertThat(incomplete("tree /a")).contains("├── wide  (MarshallingError)", "└── z");
+            assertThat(incomplete("tree --json /a").get(0))
                     .contains("\"path\":\"/a/wide\",\"error\":\"MarshallingError\"", "/a/z");
-            assertThat(lines("find /a")).startsWith("/a", "/a/wide", "/a/z");
-            assertThat(lines("du /a --json").get(0)).contains("\"znodes\":2");
+            assertThat(incomplete("find /a")).startsWith("/a", "/a/wide", "/a/z");
+            assertThat(incomplete("du /a --json").get(0)).contains("\"znodes\":2");
             for (String line : List.of("tree /a", "find /a", "du /a")) {
-                assertThat(String.join("\n", lines(line)))
+                assertThat(String.join("\n", incomplete(line)))
                         .contains("the result is incomplete", "/a/wide", "reply limit")
                         .doesNotContain("may not read", "cannot read");
             }
@@ -273,6 +279,7 @@ final class LargeTreesTest {
                     .get(0);
             assertThat(CommandRun.of(List.of("backup", "verify", backup)).text().strip())
                     .isEqualTo(saved.replace(" contains ", ": good, "));
+            verifyNamesTheHeapThatItNeeds(backup);
             assertThat(inSmallHeap("delete", "--recursive", "/big")).containsExactly("deleted /big, 200,102 znodes");
             create(client, Stream.of("/big"));
             inSmallHeap("restore", "/big/d7", "--from", backup, "--apply");
@@ -280,10 +287,27 @@ final class LargeTreesTest {
         }
     }
 
+    private void verifyNamesTheHeapThatItNeeds(String backup) throws Exception {
+        Process refused = launch("backup", "verify", backup, "--json");
+        assertThat(refused.getInputStream().readAllBytes()).isEmpty();
+        assertThat(refused.waitFor()).isEqualTo(2);
+        String advice = Files.readString(folder.resolve("err")).strip();
+        assertThat(advice)
+                .contains(backup + " is not verified", "checksums are correct")
+                .hasLineCount(1);
+        Process repeated = launchWithHeap(advice.substring(advice.indexOf("-Xmx")), "backup", "verify", backup);
+        assertThat(repeated.inputReader(StandardCharsets.UTF_8).readLine()).contains(": good, ");
+        assertThat(repeated.waitFor()).isZero();
+    }
+
     private Process launch(String... words) throws Exception {
+        return launchWithHeap("-Xmx24m", words);
+    }
+
+    private Process launchWithHeap(String heap, String... words) throws Exception {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx24m",
+                heap,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",

@@ -20,11 +20,15 @@ import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
+import synod.kernel.Bytes;
 import synod.kernel.Json;
 import synod.server.api.JsonObject;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZnodeScan;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.storage.TreeMemory;
+import synod.tree.Lifetime;
+import synod.tree.Paths;
 
 /** Implements {@code synod backup}, which saves and checks backups. */
 @Command(
@@ -38,7 +42,7 @@ import synod.service.zookeeper.commands.ZooKeeperState;
             "backups, see synod.backup.dir in docs/operate/backup.md.",
             "",
             "Exit codes: 0 success, 1 the backup failed or is damaged, 2 invalid command",
-            "            line, 3 no answer from the server.",
+            "            line or too small a heap, 3 no answer from the server.",
             "",
             "Examples:",
             "  synod token issue backup --auth-file admin.auth > auth",
@@ -48,6 +52,9 @@ import synod.service.zookeeper.commands.ZooKeeperState;
             "  synod backup list /backups"
         })
 public final class BackupVerb {
+    /** The heap of the command itself. */
+    private static final int SPARE_MIB = 64;
+
     // Picocli sets it before a subcommand is called.
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -92,6 +99,36 @@ public final class BackupVerb {
 
     /** Builds the tree, which also checks its shape and its digest. */
     private static ZnodeScan.Totals load(Path file) throws TransferException {
+        try {
+            return build(file);
+        } catch (OutOfMemoryError e) {
+            if (!Files.isRegularFile(file)) {
+                throw e;
+            }
+            // Nothing refers to the unfinished tree any more.
+            throw new AdminException(
+                    AdminException.USAGE,
+                    file
+                            + " is not verified: its checksums are correct, but the check of its tree needs more than the heap of "
+                            + (Runtime.getRuntime().maxMemory() >> 20) + " MiB. Repeat with SYNOD_OPTS=-Xmx"
+                            + heapMiB(file) + "m");
+        }
+    }
+
+    /** Estimates the heap for the tree of a file, with room for the garbage collector. Fails if a checksum is wrong. */
+    private static long heapMiB(Path file) throws TransferException {
+        long[] bytes = {0};
+        SavedZnodes.visit(file, znode -> {
+            Bytes data = znode.data();
+            Bytes path = znode.path().length() == 0 ? Paths.ROOT : znode.path();
+            bytes[0] += TreeMemory.ofZnode(
+                    path, data == null ? 0 : data.length(), znode.lifetime() != Lifetime.STAYS, znode.creates() > 0);
+        });
+        // The estimate omits sessions, ACLs and locks, so it alone could repeat the heap that has just failed.
+        return ((Math.max(bytes[0], Runtime.getRuntime().maxMemory()) * 3 / 2) >> 20) + SPARE_MIB;
+    }
+
+    private static ZnodeScan.Totals build(Path file) throws TransferException {
         ZooKeeperState state = SavedState.read(file, null).state();
         return new ZnodeScan.Totals(state.tree().nodeCount(), state.sessions().size(), state.zxid());
     }
@@ -138,6 +175,10 @@ public final class BackupVerb {
             totals = load(file);
         } catch (TransferException e) {
             error = e.getMessage();
+        } catch (AdminException e) {
+            // The file may be good, so it has no result.
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return e.exitCode();
         }
         BackupName name = BackupName.parse(String.valueOf(file.getFileName()));
         JsonObject json = JsonObject.of("file", file.toString())

@@ -79,8 +79,7 @@ public final class DuVerb implements Callable<Integer> {
                     .line("synod: the sizes leave out " + HumanText.count(unread, "subtree", "subtrees")
                             + " that this session cannot read. Use an admin token or the super user");
         }
-        walk.warnOfUnlisted(context);
-        return 0;
+        return walk.reportUnlisted(context);
     }
 
     /** Offers the size of each subtree. */

@@ -69,8 +69,7 @@ public final class FindVerb implements Callable<Integer> {
             end.cancel();
         }
         AclAdvice.warnOfUnreadable(context, "the data and the children", walk.unreadable() + unreadableData);
-        walk.warnOfUnlisted(context);
-        return 0;
+        return walk.reportUnlisted(context);
     }
 
     /** Prints the matches. Returns the number of znodes that became unreadable between the listing and the read of their data. */

@@ -86,8 +86,7 @@ public final class TreeVerb implements Callable<Integer> {
             context.out().line(HumanText.count(walk.visited(), "znode", "znodes"));
         }
         AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
-        walk.warnOfUnlisted(context);
-        return 0;
+        return walk.reportUnlisted(context);
     }
 
     /** A znode that the result shows. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import synod.cli.client.FailureHandler;
 import synod.cli.client.ShellPaths;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
@@ -98,7 +99,7 @@ public final class TreeWalk {
 
     /**
      * Also continues after a znode that the server cannot list, such as a wide directory without paged listing. The caller must then call
-     * {@link #warnOfUnlisted}.
+     * {@link #reportUnlisted}.
      */
     TreeWalk skippingUnlistable() {
         skipsUnlistable = true;
@@ -162,8 +163,8 @@ public final class TreeWalk {
         return !unlisted.isEmpty();
     }
 
-    /** Prints one warning for each such reason. */
-    void warnOfUnlisted(VerbContext context) {
+    /** Prints one warning for each such reason, and returns the exit code, because a script must not take a part for the whole. */
+    int reportUnlisted(VerbContext context) {
         context.out().flush();
         unlisted.forEach((refusal, znodes) -> context.warn("the result is incomplete: the server cannot list "
                 + HumanText.inline(znodes.firstPath)
@@ -173,6 +174,7 @@ public final class TreeWalk {
                         ? ", because the names of the children exceed its reply limit: upgrade it to a release with paged"
                                 + " listing, or raise its heap"
                         : ": see its log")));
+        return hasUnlisted() ? FailureHandler.REFUSED : 0;
     }
 
     /** Returns the number of visited znodes. */
