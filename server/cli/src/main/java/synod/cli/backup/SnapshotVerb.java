@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -200,13 +201,14 @@ public final class SnapshotVerb {
         Bytes below = subtree(spec, path);
         return run(out -> {
             boolean[] isFound = {false};
-            SavedZnodes.visit(chosen(file), node -> {
+            Consumer<StoredZnode> printer = node -> {
                 Bytes visited = node.path();
                 if (TreeDifference.isBelow(visited, below)) {
                     isFound[0] = true;
                     out.println(isJson ? json(visited, node) : name(visited) + "\t" + data(node));
                 }
-            });
+            };
+            SavedZnodes.visit(chosen(file), printer, this::warn);
             if (!isFound[0]) {
                 warn(file + " has no znode " + path);
             }

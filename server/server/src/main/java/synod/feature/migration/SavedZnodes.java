@@ -39,8 +39,16 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
      * loaded completely, because its log changes them.
      */
     public static void visit(Path file, Consumer<StoredZnode> visitor) throws TransferException {
+        visit(file, visitor, warning -> {});
+    }
+
+    /** Like {@link #visit(Path, Consumer)}, and reports the signs in a folder that data is missing. */
+    public static void visit(Path file, Consumer<StoredZnode> visitor, Consumer<String> warnings)
+            throws TransferException {
         if (!Files.isRegularFile(file)) {
-            TreeExport.write(SavedState.read(file, null).state().tree(), new SavedZnodes(visitor));
+            SavedState saved = SavedState.read(file, null);
+            saved.warnings().forEach(warnings);
+            TreeExport.write(saved.state().tree(), new SavedZnodes(visitor));
             return;
         }
         if (!SavedState.isOfZooKeeper(file)) {

@@ -151,7 +151,7 @@ public final class ServerReplacement {
             RunningZooKeeper.refuse(DataPaths.of(configuration));
             // Read first, so that a refusal leaves no folder of Synod behind.
             MissingLog.check(apache.dataDirectory(), apache.logDirectory(), log::warn);
-            ZabData data = apache.read();
+            ZabData data = apache.read(log::warn);
             return open(configuration, ensemble, folder -> {
                 write(data, folder, configuration);
                 MigrationMark.write(configuration.dataDirectory());

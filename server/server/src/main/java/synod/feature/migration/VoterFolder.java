@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
@@ -51,12 +52,18 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
         return !ZooKeeperFolder.snapshots(dataDirectory).isEmpty();
     }
 
+    /** Like {@link #read(Consumer)}, for a server that may still run. Its log can end inside the record that it is writing. */
+    public ZabData read() throws TransferException {
+        return read(cutLog -> {});
+    }
+
     /**
      * Reads the newest good snapshot, the whole log after it, and both epochs.
      *
+     * @param warnings told of each log file that ends inside a record
      * @throws TransferException also for the files of ZooKeeper 3.4, whose other servers Synod could not join
      */
-    public ZabData read() throws TransferException {
+    public ZabData read(Consumer<String> warnings) throws TransferException {
         long accepted = epoch(ACCEPTED);
         long current = epoch(CURRENT);
         // Later releases write a snapshot at their first start.
@@ -70,7 +77,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                 throw ofOldRelease("ZooKeeper 3.4 or older has written " + name);
             }
             List<Transaction> log = new ArrayList<>();
-            ZooKeeperFolder.readLogs(logs, snapshot.zxid(), data -> {
+            List<String> cutLogs = ZooKeeperFolder.readLogs(logs, snapshot.zxid(), data -> {
                 long last = log.isEmpty()
                         ? snapshot.zxid()
                         : log.get(log.size() - 1).zxid();
@@ -86,11 +93,12 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                 // A damaged snapshot may have come from a leader. Then no log has its transactions.
                 if (skipped > snapshot.zxid() && log.stream().noneMatch(logged -> logged.zxid() == skipped)) {
                     throw new TransferException(
-                            String.join("; ", damaged)
+                            ZooKeeperFolder.summary(damaged)
                                     + ". Move the directory version-2 away while all other servers run: this one then copies their data");
                 }
             }
             List<Transaction> rest = FuzzySnapshot.complete(snapshot.state(), log);
+            cutLogs.forEach(warnings);
             return new ZabData(snapshot.state(), rest, Math.max(accepted, current), current);
         });
     }

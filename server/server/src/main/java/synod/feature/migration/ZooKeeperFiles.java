@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import synod.kernel.Bytes;
@@ -81,7 +83,7 @@ final class ZooKeeperFiles {
                 int used = reader.accept(Bytes.wrap(piece, 0, count));
                 checksum.update(piece, 0, used);
                 position += used;
-                rest = java.util.Arrays.copyOfRange(piece, used, count);
+                rest = Arrays.copyOfRange(piece, used, count);
             }
             ByteBuffer end = ByteBuffer.allocate(rest.length + 4 * SEAL_BYTES);
             end.put(rest, 0, rest.length).put(in.readNBytes(4 * SEAL_BYTES)).flip();
@@ -115,12 +117,13 @@ final class ZooKeeperFiles {
     /**
      * Reads a log up to its end, which can be an unfinished record or the zeros of its reserved space.
      *
+     * @return the length of the file if the file itself ends inside a record; empty if zeros follow that record, as after a crash
      * @throws IOException if the file cannot be read, or a complete record is damaged; the message says where
      */
-    static void readLog(Path file, Transactions to) throws IOException {
+    static OptionalLong readLog(Path file, Transactions to) throws IOException {
         long size = Files.size(file);
         if (size == 0) {
-            return;
+            return OptionalLong.empty();
         }
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(Files.newInputStream(file), PIECE_BYTES))) {
@@ -134,11 +137,11 @@ final class ZooKeeperFiles {
                 int length = in.readInt();
                 long next = position + Long.BYTES + Integer.BYTES + length + 1L;
                 if (length <= 0 || next > size) {
-                    return;
+                    return length > 0 ? cutAt(file, size) : OptionalLong.empty();
                 }
                 byte[] transaction = in.readNBytes(length);
                 if (in.readByte() != END_OF_RECORD) {
-                    return;
+                    return OptionalLong.empty();
                 }
                 Adler32 checksum = new Adler32();
                 checksum.update(transaction);
@@ -152,7 +155,14 @@ final class ZooKeeperFiles {
                 }
                 position = next;
             }
+            byte[] rest = in.readNBytes((int) Math.max(0, size - position));
+            return Arrays.equals(rest, new byte[rest.length]) ? OptionalLong.empty() : cutAt(file, size);
         }
+    }
+
+    /** A file that has grown while it was read belongs to a running server, and is not cut. */
+    private static OptionalLong cutAt(Path file, long size) throws IOException {
+        return Files.size(file) == size ? OptionalLong.of(size) : OptionalLong.empty();
     }
 
     /** Writes a snapshot to a folder, and makes its content durable. */

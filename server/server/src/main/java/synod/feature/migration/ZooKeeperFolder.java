@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
@@ -26,6 +28,9 @@ final class ZooKeeperFolder {
 
     /** ZooKeeper tries this many snapshots too. */
     private static final int MAX_SNAPSHOTS = 100;
+
+    /** A message names this many snapshots that cannot be used, and counts the rest. */
+    private static final int MAX_NAMED = 3;
 
     /** A file whose name has a zxid. */
     private record Numbered(Path path, long zxid) {}
@@ -46,7 +51,7 @@ final class ZooKeeperFolder {
     static SavedState read(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {
         List<Long> snapshots = snapshots(dataDirectory);
         if (snapshots.isEmpty()) {
-            Path logs = files(logDirectory == null ? dataDirectory : logDirectory);
+            Path logs = logFiles(dataDirectory, logDirectory);
             if (beginsWithFirstTransaction(logs)) {
                 return replayAll(logs);
             }
@@ -123,7 +128,7 @@ final class ZooKeeperFolder {
                 bytes[0] = Math.max(bytes[0], snapshot.path.toFile().length());
             }
         }
-        readLogs(files(logDirectory), after, data -> bytes[0] += data.length());
+        readLogs(logFiles(dataDirectory, logDirectory), after, data -> bytes[0] += data.length());
         return bytes[0];
     }
 
@@ -140,7 +145,7 @@ final class ZooKeeperFolder {
     /** Reads the newest good snapshot, and leaves the log to the caller. */
     static <T> T read(Path dataDirectory, @Nullable Path logDirectory, Continuation<T> next) throws TransferException {
         Path snapshots = files(dataDirectory);
-        Path logs = files(logDirectory == null ? dataDirectory : logDirectory);
+        Path logs = logFiles(dataDirectory, logDirectory);
         List<Numbered> candidates = numbered(snapshots, SNAPSHOT);
         List<String> damaged = new ArrayList<>();
         for (Numbered snapshot : candidates.subList(0, Math.min(MAX_SNAPSHOTS, candidates.size()))) {
@@ -153,7 +158,7 @@ final class ZooKeeperFolder {
             }
         }
         if (!candidates.isEmpty()) {
-            throw new TransferException("no snapshot in " + snapshots + " can be used. " + String.join("; ", damaged)
+            throw new TransferException("no snapshot in " + snapshots + " can be used. " + summary(damaged)
                     + ". Use the directory of another server");
         }
         throw new TransferException("there is no snapshot in " + snapshots
@@ -162,6 +167,13 @@ final class ZooKeeperFolder {
                         : ", only a log, so earlier data may be missing. Use the directory of another server. If no file was"
                                 + " deleted, start ZooKeeper 3.9 once on this directory with"
                                 + " -Dzookeeper.snapshot.trust.empty=true, so that it writes a snapshot"));
+    }
+
+    /** Joins the reasons why snapshots cannot be used, which begin with the newest one. */
+    static String summary(List<String> damaged) {
+        int named = Math.min(MAX_NAMED, damaged.size());
+        return String.join("; ", damaged.subList(0, named))
+                + (named < damaged.size() ? "; and " + (damaged.size() - named) + " more" : "");
     }
 
     /** Returns the zxids in the names of all snapshots, the newest first. */
@@ -213,7 +225,7 @@ final class ZooKeeperFolder {
             ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged, long newest)
             throws TransferException, MalformedBytesException {
         new QuotaRecount(log.state().tree()).all();
-        readLogs(logs, log.zxid(), data -> {
+        List<String> warnings = readLogs(logs, log.zxid(), data -> {
             long last = log.zxid();
             long zxid = TransactionCodec.decode(data).zxid();
             // A standalone server has no epochs, and only counts.
@@ -229,21 +241,25 @@ final class ZooKeeperFolder {
                             + ". Use the directory of another server, or move that file away to accept the loss");
         }
         String source = snapshot + " and " + log.applied() + " later transactions";
-        return finish(log, logs, snapshot, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");
+        return finish(log, logs, snapshot, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")", warnings);
     }
 
     /** Ends a replay. A snapshot with a change after the end of the log proves that the log lacks committed writes. */
-    private static SavedState finish(ZooKeeperImport.Log log, Path logs, String snapshot, String source)
+    private static SavedState finish(
+            ZooKeeperImport.Log log, Path logs, String snapshot, String source, List<String> warnings)
             throws TransferException, MalformedBytesException {
         long newest = log.state().tree().newestZxid();
         if (newest <= log.zxid()) {
-            return new SavedState(log.finish(System.currentTimeMillis()), source);
+            return new SavedState(log.finish(System.currentTimeMillis()), source, warnings);
         }
         String gap = snapshot + " has changes up to zxid 0x" + Long.toHexString(newest)
                 + ", but the data with the log in " + logs + " ends at 0x" + Long.toHexString(log.zxid());
         try {
             return new SavedState(
-                    log.finish(System.currentTimeMillis()), source, List.of("WRITES MAY BE MISSING: " + gap));
+                    log.finish(System.currentTimeMillis()),
+                    source,
+                    Stream.concat(warnings.stream(), Stream.of("WRITES MAY BE MISSING: " + gap))
+                            .toList());
         } catch (MalformedBytesException e) {
             // An older snapshot would load, and hide the loss.
             throw new TransferException(
@@ -252,28 +268,66 @@ final class ZooKeeperFolder {
         }
     }
 
-    /** Reads the log files that can have transactions after a zxid. */
-    static void readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
+    /**
+     * Reads the log files that can have transactions after a zxid.
+     *
+     * @return a warning for each file that ends inside a record, unless the next file shows that nothing is missing
+     */
+    static List<String> readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
         List<Numbered> files = numbered(logs, LOG);
         files.sort(Comparator.comparingLong(Numbered::zxid));
+        List<String> warnings = new ArrayList<>();
+        Bytes[] last = {Bytes.EMPTY};
         for (int i = 0; i < files.size(); i++) {
+            boolean isNewest = i + 1 == files.size();
             // The log before the first newer one can contain newer transactions, too.
-            if (i + 1 == files.size() || files.get(i + 1).zxid > after) {
+            if (isNewest || files.get(i + 1).zxid > after) {
                 try {
-                    ZooKeeperFiles.readLog(files.get(i).path, to);
-                } catch (IOException e) {
+                    OptionalLong cut = ZooKeeperFiles.readLog(files.get(i).path, data -> {
+                        to.accept(data);
+                        last[0] = data;
+                    });
+                    if (cut.isPresent()) {
+                        long end = last[0].length() == 0
+                                ? after
+                                : Math.max(
+                                        after, TransactionCodec.decode(last[0]).zxid());
+                        if (isNewest || files.get(i + 1).zxid > end + 1) {
+                            warnings.add(cutWarning(files.get(i).path, cut.getAsLong(), end, isNewest));
+                        }
+                    }
+                } catch (IOException | MalformedBytesException e) {
                     throw new TransferException(files.get(i).path + " cannot be used: " + e.getMessage()
                             + ". Use the directory of another server, which has the same data");
                 }
             }
         }
+        return List.copyOf(warnings);
+    }
+
+    private static String cutWarning(Path file, long length, long zxid, boolean isNewest) {
+        return "WRITES MAY BE MISSING: " + file + " ends at byte " + length + ", inside a record, so the data "
+                + (isNewest ? "" : "before the next log ") + "ends at zxid 0x" + Long.toHexString(zxid)
+                + ". ZooKeeper preallocates its logs, so this suggests an interrupted copy."
+                + " Copy the file again, or use the directories of another server";
+    }
+
+    private static Path logFiles(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {
+        // Advice to name the dataDir instead would drop the log.
+        return logDirectory == null || logDirectory.equals(dataDirectory)
+                ? files(dataDirectory)
+                : files(logDirectory, "dataLogDir");
     }
 
     private static Path files(Path folder) throws TransferException {
+        return files(folder, "dataDir");
+    }
+
+    private static Path files(Path folder, String setting) throws TransferException {
         Path version = folder.endsWith(VERSION) ? folder : folder.resolve(VERSION);
         if (!Files.isDirectory(version)) {
             throw new TransferException(
-                    "there is no directory " + version + ": name the dataDir of a ZooKeeper server");
+                    "there is no directory " + version + ": name the " + setting + " of a ZooKeeper server");
         }
         return version;
     }

@@ -145,6 +145,59 @@ final class SavedStateTest {
                 .hasMessageContaining("log.1 cannot be used: its record at byte 16 is damaged: wrong checksum");
     }
 
+    @Test
+    void onlyALogFileThatEndsInsideARecordCausesAWarning() throws Exception {
+        Path log = folder.resolve("version-2/log.1");
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
+        writeLog(log, transactions().subList(0, 3), 0);
+        int boundary = (int) Files.size(log);
+        writeLog(log, transactions(), 0);
+        byte[] whole = Files.readAllBytes(log);
+        for (int length = boundary; length < whole.length; length++) {
+            byte[] cut = Arrays.copyOf(whole, length);
+            Files.write(log, cut);
+            SavedState read = SavedState.read(folder, null);
+            assertThat(read.state().zxid()).isEqualTo(3);
+            // The first bytes of a checksum are zeros, like reserved space.
+            if (Arrays.equals(cut, boundary, length, new byte[length], boundary, length)) {
+                assertThat(read.warnings()).isEmpty();
+            } else {
+                assertThat(read.warnings())
+                        .singleElement()
+                        .asString()
+                        .contains(log + " ends at byte " + length + ",", "the data ends at zxid 0x3.");
+            }
+        }
+
+        Files.write(log, Arrays.copyOf(Arrays.copyOf(whole, whole.length - 5), whole.length + 100));
+        assertThat(SavedState.read(folder, null).warnings()).as("a crash").isEmpty();
+
+        Files.write(log, Arrays.copyOf(whole, whole.length - 5));
+        writeLog(log.resolveSibling("log.4"), transactions().subList(3, 4), 0);
+        assertThat(SavedState.read(folder, null).warnings())
+                .as("the next file continues")
+                .isEmpty();
+    }
+
+    @Test
+    void wrongLogDirectoryIsCalledByItsSetting() throws Exception {
+        Path data = folder.resolve("data");
+        new SavedState(state(transactions()), "test").writeZooKeeper(data, null);
+        assertThatThrownBy(() -> SavedState.read(data, folder.resolve("nope")))
+                .hasMessageContainingAll("nope/version-2", "name the dataLogDir");
+    }
+
+    @Test
+    void refusalNamesOnlyTheNewestOfManyDamagedSnapshots() throws Exception {
+        Path version = Files.createDirectories(folder.resolve("version-2"));
+        for (int i = 10; i < 90; i++) {
+            Files.writeString(version.resolve("snapshot." + i), "ZKSN");
+        }
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContainingAll("snapshot.89", "snapshot.87", "and 77 more")
+                .hasMessageNotContaining("snapshot.86");
+    }
+
     /** Item 81: a damaged snapshot is ignored if there is an older one. */
     @Test
     void olderSnapshotReplacesDamagedOne() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -74,6 +75,26 @@ class VoterFolderTest {
         Files.writeString(root.resolve("data/version-2/snapshot.100000009"), "ZKSN");
 
         assertThatThrownBy(folder::read).hasMessageContaining("snapshot.100000009 cannot be used");
+    }
+
+    @Test
+    void cutLogWarnsATakeoverButNotTheCheckOfARunningServer(@TempDir Path root) throws Exception {
+        VoterFolder folder = write(root, log(Zxid.of(1, 1), Zxid.of(1, 2)));
+        Path file = root.resolve("log/version-2/log.100000001");
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 5));
+
+        List<String> warnings = new ArrayList<>();
+        assertThat(folder.read(warnings::add).lastZxid()).isEqualTo(Zxid.of(1, 1));
+        assertThat(warnings).singleElement().asString().contains(file + " ends", "data ends at zxid 0x100000001.");
+        assertThat(TrialLoad.of(folder, 1 << 20).lines())
+                .singleElement()
+                .asString()
+                .startsWith("Synod has loaded");
+
+        ZooKeeperFiles.writeLog(root.resolve("log/version-2"), log(Zxid.of(2, 1)));
+        warnings.clear();
+        assertThat(folder.read(warnings::add).lastZxid()).isEqualTo(Zxid.of(2, 1));
+        assertThat(warnings).singleElement().asString().contains("before the next log ends at zxid 0x100000001.");
     }
 
     @Test
