@@ -101,6 +101,9 @@ final class SubtreeUpdate {
         List<RestoreStep> changes = plan.changes();
         stats = tree.stats();
         total = changes.size();
+        if (!changes.isEmpty() && stats.isEmpty()) {
+            requireParent(client, root);
+        }
         requireUnguarded(client, changes);
         requireSeen(changes);
         String newest = JsonText.hex(
@@ -153,6 +156,26 @@ final class SubtreeUpdate {
                                         .get())
                                 .toList())
                 .get();
+    }
+
+    /** The parent is outside the subtree, so no step creates it. */
+    private static void requireParent(Client client, String root) throws InterruptedException {
+        String parent = RestorePlan.parentOf(root);
+        try {
+            if (!parent.equals(root)) {
+                client.call(Call.exists(parent, false));
+            }
+        } catch (ServerErrorException e) {
+            if (e.code() == ServerError.NO_NODE) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        HumanText.inline(parent) + " does not exist either: restore or create it first");
+            }
+            // A session may be allowed to create children of a znode that it may not read.
+            if (e.code() != ServerError.NO_AUTH) {
+                throw e;
+            }
+        }
     }
 
     /** A session with a chroot, or without the permission, cannot list the guards. Its writes then show them. */

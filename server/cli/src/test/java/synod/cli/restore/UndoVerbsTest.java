@@ -607,6 +607,29 @@ final class UndoVerbsTest {
     }
 
     @Test
+    void missingParentIsRefusedBeforeThePlan() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        create(client, "/big", "");
+        create(client, "/big/d", "");
+        String at = "--at=0x"
+                + Long.toHexString(send(client, Call.exists("/big/d", false)).czxid());
+        String from = "--from=" + backup(server);
+        send(client, Call.deleteRecursive("/big", 100));
+
+        for (String options : List.of(at, at + " --apply", from, from + " --apply")) {
+            assertThat(run(1, server, SUPER, RestoreVerb::new, ("/big/d " + options).split(" ", -1)))
+                    .contains("/big does not exist either: restore or create it first")
+                    .doesNotContain("create /big/d", "changes were made");
+        }
+
+        send(client, Call.createWithoutStat("/big", null, List.of(new AccessRule(4, "world", "anyone"))));
+        assertThat(run(server, "digest:ann:secret", RestoreVerb::new, "/big/d --apply " + from))
+                .as("a parent that the session may not read")
+                .contains("1 of 1 changes were made");
+    }
+
+    @Test
     void backupWithinAQuotaComesBack() throws Exception {
         Server server = alone("one", "enforceQuota=true\n");
         Client client = context(server, SUPER).client();
