@@ -40,6 +40,11 @@ public final class AdminException extends RuntimeException {
         return exitCode;
     }
 
+    /** Returns true if a server has answered at its client port that it has no admin port. */
+    public boolean lacksAdminPort() {
+        return getCause() instanceof AdminFinder.NoAdminPortException;
+    }
+
     /** Returns true if the command has given up on a server that may only be slow. */
     public boolean isTimeout() {
         return getCause() instanceof HttpTimeoutException || getCause() instanceof SocketTimeoutException;

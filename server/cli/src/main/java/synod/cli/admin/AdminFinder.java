@@ -21,6 +21,15 @@ import synod.server.config.AdminSettings;
 record AdminFinder(TlsOptions tls, int timeoutMillis) {
     private static final int USUAL_CLIENT_PORT = 2181;
 
+    /** The answer of a running server that it has no admin port. */
+    static final class NoAdminPortException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoAdminPortException() {
+            super("the server has no admin port at this address");
+        }
+    }
+
     AdminFinder(TlsOptions tls) {
         this(tls, new ServerOption().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
     }
@@ -34,12 +43,14 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
     String first(List<Servers.Address> servers, boolean isDefault) {
         List<String> reasons = new ArrayList<>();
         IOException timeout = null;
+        IOException absent = null;
         for (Servers.Address server : servers) {
             try {
                 return of(server);
             } catch (IOException e) {
                 reasons.add(server + ": " + e.getMessage());
                 timeout = e.getCause() instanceof SocketTimeoutException late ? late : timeout;
+                absent = e instanceof NoAdminPortException ? e : absent;
             }
         }
         if (isDefault) {
@@ -52,10 +63,18 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
                             + AdminClient.AFTER_TIMEOUT,
                     timeout);
         }
+        String failure = "cannot find the admin port (" + String.join("; ", reasons) + "). ";
+        if (absent != null) {
+            throw new AdminException(
+                    AdminException.NOT_CONNECTED,
+                    failure
+                            + "Set admin.enableServer=true, or if the port has another address, name it with --admin HOST:PORT",
+                    absent);
+        }
         throw new AdminException(
                 AdminException.NOT_CONNECTED,
-                "cannot find the admin port (" + String.join("; ", reasons)
-                        + "). If the server runs, name its client port with --server, or the admin port with --admin HOST:PORT");
+                failure
+                        + "If the server runs, name its client port with --server, or the admin port with --admin HOST:PORT");
     }
 
     private String of(Servers.Address server) throws IOException {
@@ -72,7 +91,7 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
             if (!server.host().equals(loopback) && isThisMachine(server)) {
                 return of(new Servers.Address(loopback, server.port()));
             }
-            throw new IOException("the server has no admin port at this address");
+            throw new NoAdminPortException();
         }
         String address = new Servers.Address(server.host(), ports.adminPort()).toString();
         if (tls.isUsed() && ports.adminTls().equals("none")) {

@@ -152,11 +152,22 @@ final class SwitchOptions {
         if (local != null) {
             return local.ask(address);
         }
-        AdminClient client = clients.computeIfAbsent(
-                address,
-                name -> Objects.requireNonNull(login.clients(addresses).get(name))
-                        .get());
+        AdminClient client = clients.computeIfAbsent(address, this::connect);
         return new Report(address, client::run, client.run("migration"), false);
+    }
+
+    private AdminClient connect(String address) {
+        try {
+            return Objects.requireNonNull(login.clients(addresses).get(address)).get();
+        } catch (AdminException e) {
+            if (!e.lacksAdminPort()) {
+                throw e;
+            }
+            throw new AdminException(
+                    e.exitCode(),
+                    address + " has no admin port at this address. Run this command on a server's machine, with the"
+                            + " --state-dir of its takeover or with --data-dir. Or name the admin ports with --admin");
+        }
     }
 
     /** Asks all members, and fails if one is missing. */

@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import synod.cli.CommandRun;
 import synod.cli.client.TlsOptions;
 import synod.client.Servers;
 import synod.testkit.Ports;
@@ -67,6 +68,18 @@ final class AdminFinderTest {
         List<Servers.Address> named = List.of(server("clientPort=OWN\nadminPort=1@127.0.0.2:80\n"));
 
         assertThatThrownBy(() -> find(named)).hasMessageContaining("no admin port");
+    }
+
+    @Test
+    void serverWithoutAnAdminPortGetsAdviceThatWorks() throws IOException {
+        Servers.Address server = server("clientPort=OWN\n");
+
+        assertThatThrownBy(() -> find(List.of(server)))
+                .hasMessageContaining("admin.enableServer=true")
+                .hasMessageNotContaining("--server");
+        CommandRun status = CommandRun.of(List.of("migrate", "status", "--server", server.toString()));
+        assertThat(status.code()).isEqualTo(AdminException.NOT_CONNECTED);
+        assertThat(status.text()).contains("--state-dir", "--data-dir").doesNotContain("--server");
     }
 
     @Test
