@@ -184,12 +184,12 @@ final class Takeover {
         RollingReplacement ensemble = new RollingReplacement(access, Features.ALL.parser(), out);
         if (isDryRun) {
             if (isServing) {
-                ensemble.checkMember(record.id());
+                ensemble.checkMember(record.id(), true);
             }
             out.println("Apache ZooKeeper can get server " + record.id() + " back. Nothing was changed.");
         } else if (isServing) {
             try (TakeoverLock lock = TakeoverLock.await(connection, access.servers(), limits.waitSeconds(), out)) {
-                ensemble.checkMember(record.id());
+                ensemble.checkMember(record.id(), true);
                 ReplacementStep step = new ReplacementStep(access, out, limits);
                 giveBack(record, service);
                 step.await(new ReplacementStep.Goal(record.address(), false, false), () -> {});

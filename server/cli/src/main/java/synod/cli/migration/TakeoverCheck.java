@@ -129,7 +129,7 @@ final class TakeoverCheck {
                 new RollingReplacement(new OptionsAccess(connection, servers()), Features.ALL.parser(), out);
         RollingReplacement.Member member;
         try {
-            member = replacement.checkMember(id);
+            member = replacement.checkMember(id, false);
         } catch (NotConnectedException e) {
             throw new NotConnectedException(e.getMessage() + ". All members must serve before one of them stops"
                     + (connection.namesServers() ? "" : ". If they have other client ports, name them with --server"));

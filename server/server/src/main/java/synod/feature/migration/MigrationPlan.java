@@ -22,6 +22,10 @@ final class MigrationPlan {
     private final List<LiveServer> servers;
     private final List<String> problems = new ArrayList<>();
     private final Set<String> warnings = new LinkedHashSet<>();
+
+    /** The warnings that only concern a server that starts to run Synod. */
+    private final List<String> forwardOnly = new ArrayList<>();
+
     private ServerList members = ServerList.EMPTY;
 
     /**
@@ -50,11 +54,20 @@ final class MigrationPlan {
         } else if (!server.isSynod() && release.warning() != null) {
             warnings.add("the ensemble has " + server.product() + ", " + release.warning());
         } else if (!server.isSynod() && ReleaseDefaults.areNewIn(server.version())) {
-            warnings.add(
+            String advice =
                     server.product() + " has other defaults, such as no admin port. synod migrate takeover keeps them."
                             + " If you start Synod yourself, add " + ReleaseDefaults.NAME + "=" + ReleaseDefaults.NEW
-                            + " to zoo.cfg");
+                            + " to zoo.cfg";
+            warnings.add(advice);
+            forwardOnly.add(advice);
         }
+    }
+
+    /** Returns the warnings that also apply to a rollback to Apache ZooKeeper. */
+    List<String> rollbackWarnings() {
+        return warnings().stream()
+                .filter(warning -> !forwardOnly.contains(warning))
+                .toList();
     }
 
     private void checkMembers(String text) {

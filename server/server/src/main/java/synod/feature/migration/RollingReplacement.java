@@ -62,7 +62,7 @@ public final class RollingReplacement {
      */
     public void check(List<Path> files, boolean isBack, OptionalLong heapMiB) throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
-            MigrationPlan plan = show(ensemble, files);
+            MigrationPlan plan = show(ensemble, files, isBack);
             if (!isBack) {
                 out.println(POLICY);
                 checkUse(ensemble.servers(), maxFrameBytes);
@@ -107,10 +107,12 @@ public final class RollingReplacement {
     }
 
     /** Prints the servers and the findings, and returns one member. Fails if the ensemble cannot be moved. */
-    public Member checkMember(int number) throws IOException, InterruptedException {
+    public Member checkMember(int number, boolean isBack) throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
-            MigrationPlan plan = show(ensemble, List.of());
-            out.println(POLICY);
+            MigrationPlan plan = show(ensemble, List.of(), isBack);
+            if (!isBack) {
+                out.println(POLICY);
+            }
             LiveServer own = ensemble.servers().stream()
                     .filter(server -> plan.numberOf(server) == number)
                     .findFirst()
@@ -124,7 +126,7 @@ public final class RollingReplacement {
         }
     }
 
-    private MigrationPlan show(LiveEnsemble ensemble, List<Path> files) throws InterruptedException {
+    private MigrationPlan show(LiveEnsemble ensemble, List<Path> files, boolean isBack) throws InterruptedException {
         String row = "%-"
                 + ensemble.clients().keySet().stream()
                         .mapToInt(String::length)
@@ -134,7 +136,7 @@ public final class RollingReplacement {
         ensemble.servers().forEach(server -> out.printf(row, server.address(), server.role(), server.product()));
         out.println();
         MigrationPlan plan = plan(ensemble, files);
-        plan.warnings().forEach(warning -> out.println("Warning: " + warning));
+        (isBack ? plan.rollbackWarnings() : plan.warnings()).forEach(warning -> out.println("Warning: " + warning));
         return plan;
     }
 

@@ -73,7 +73,8 @@ class NewestReleaseIT {
                 assertThat(members(client)).isEqualTo(members);
                 done(machines.migrate(leader(cluster), "switch", "--to=zab"));
                 for (ServerProcess server : cluster.servers()) {
-                    done(machines.migrate(server, "takeover", "--back", "--watch=0"));
+                    assertThat(done(machines.migrate(server, "takeover", "--back", "--watch=0")))
+                            .doesNotContain("synod.members.policy", "has other defaults");
                     assertThat(server.ask("srvr").orElseThrow()).contains("version: 3.10.");
                 }
 
