@@ -64,7 +64,8 @@ final class MirrorText {
 
     private static String content(JsonPart mirror) {
         if (mirror.flag("whole")) {
-            return "everything; serves " + mirror.shown("serve");
+            // The option --serve ends with the promotion.
+            return isPromoted(mirror) ? "everything" : "everything; serves " + mirror.shown("serve");
         }
         List<String> excluded = mirror.at("exclude").texts();
         return String.join(" ", mirror.at("include").texts())

@@ -28,8 +28,10 @@ const Path = ({mirror}) => h('ol.flow',
 function Mirror({mirror}) {
     const isPromoted = mirror.phase === 'promoted' || mirror.phase === 'finished';
     const without = mirror.exclude.length ? ` without ${mirror.exclude.join(' ')}` : '';
+    // The option --serve ends with the promotion.
+    const everything = isPromoted ? 'Everything' : `Everything; serves ${mirror.serve}`;
     const rows = [
-        ['Content', mirror.whole ? `Everything; serves ${mirror.serve}` : `${mirror.include.join(' ')}${without}, under ${mirror.under}`],
+        ['Content', mirror.whole ? everything : `${mirror.include.join(' ')}${without}, under ${mirror.under}`],
         !isPromoted && ['Lag', [mirror.atLeast && 'At least ', millis(mirror.lagMillis),
             mirror.caughtUpInSeconds > 0 && `, caught up in ${mirror.caughtUpInSeconds} s`]],
         mirror.apply === 'copying' && ['Copied', `${count(mirror.copiedZnodes)} of ${plural(mirror.sourceZnodes, 'znode')}`],

@@ -1,0 +1,24 @@
+package synod.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import synod.kernel.JsonPart;
+
+/** Tests the text of {@code mirror status}. */
+final class MirrorTextTest {
+    private static String status(String phase) {
+        JsonPart mirror = new JsonPart(Map.of("name", "old", "phase", phase, "whole", true, "serve", "none"));
+        return String.join("\n", MirrorText.status(new JsonPart(Map.of()), List.of(mirror)));
+    }
+
+    @Test
+    void acceptedClientsAreShownOnlyUntilThePromotion() {
+        assertThat(status("following")).contains("everything; serves none");
+        for (String phase : List.of("promoted", "finished")) {
+            assertThat(status(phase)).contains("takes writes", "everything").doesNotContain("serves");
+        }
+    }
+}
