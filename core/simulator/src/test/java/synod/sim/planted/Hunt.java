@@ -35,6 +35,7 @@ import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
 import synod.sim.world.rollback.Rollbacks;
 import synod.sim.world.upgrade.MixedLevelWorld;
+import synod.sim.world.zookeeper.PaceScripts;
 import synod.sim.world.zookeeper.WorldRun;
 import synod.sim.xa.XaScripts;
 import synod.sim.xa.XaWorld;
@@ -407,6 +408,18 @@ public final class Hunt {
     }
 
     // Scripts that mutants name with inScript.
+
+    public static @Nullable String snapshotUnderMultis(long seed) {
+        return PaceScripts.snapshotUnderMultis(seed);
+    }
+
+    public static @Nullable String expiryBehindNewContainers(long seed) {
+        return PaceScripts.expiryBehindNewContainers(seed);
+    }
+
+    public static @Nullable String expiryOfManyContainers(long seed) {
+        return PaceScripts.expiryOfManyContainers(seed);
+    }
 
     public static @Nullable String deposedLeaderReturns(long seed) {
         return LogScripts.deposedLeaderReturns(seed);

@@ -32,6 +32,8 @@ final class PlantedBugTest extends BugListsTestCase {
                 new BugList("identity", IdentityScriptsPlantedBugTest.bugs().toList()),
                 new BugList("fileCrashes", IdentityPlantedBugTest.fileBugs().toList()),
                 new BugList("loop", LoopPlantedBugTest.bugs().toList()),
+                new BugList(
+                        "expiryBehindNewContainers", PacePlantedBugTest.bugs().toList()),
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),
                 new BugList("policy", List.of(MembershipPlantedBugTest.ofFounding())),
                 new BugList("upgrade", UpgradePlantedBugTest.bugs().toList()),
