@@ -87,11 +87,12 @@ public final class BenchCommand {
               --java-options S    Java options of the servers (-Xms1g -Xmx1g -XX:+UseG1GC)
               --dir DIR           parent of the servers' folders (target/bench); must not be in memory
               --output FILE       write the tables to FILE and the charts next to it
-            figures   Measures the figures of the README and of the page Benchmarks, and writes them there; about 55 minutes.
+            figures   Measures the figures of the README and of the page Benchmarks, and writes them there; about 90 minutes.
                       It saves each round, and measures only the missing ones. Exits with 1 if a round has no result.
-                      Sections (all): speed, faults, capacity, everyday, quota, laggard, durability, idle, history, sizes.
+                      Sections (all): speed, faults, capacity, everyday, quota, laggard, durability, idle, history, sizes,
+                      millions (needs 24 GiB of memory), overwrite.
                       everyday is a light load, and quota the same with half a core for each server, which needs the right
-                      to create cgroups. The tables of these two and of idle can be renewed without the others.
+                      to create cgroups. These two, idle and the last three can be renewed without the others.
                       --baseline DIR     also measure that build of Synod in everyday and quota
                       --results DIR      folder of the saved rounds of one commit and machine (target/figures)
                       --write-only       write the pages from the saved rounds, also on a later commit

@@ -7,6 +7,8 @@ import static synod.bench.figures.Section.FAULTS;
 import static synod.bench.figures.Section.HISTORY;
 import static synod.bench.figures.Section.IDLE;
 import static synod.bench.figures.Section.LAGGARD;
+import static synod.bench.figures.Section.MILLIONS;
+import static synod.bench.figures.Section.OVERWRITE;
 import static synod.bench.figures.Section.QUOTA;
 import static synod.bench.figures.Section.SIZES;
 import static synod.bench.figures.Section.SPEED;
@@ -17,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import synod.bench.BarChart;
 import synod.bench.HistoryCost;
+import synod.bench.abuse.OverwriteBench;
 import synod.bench.conditions.Condition;
 import synod.bench.conditions.Conditions;
 import synod.bench.conditions.Gauge;
+import synod.bench.trial.LargeEnsemble;
 
 /** Makes the tables and the chart from the values of a run. Bold marks each figure in which Synod is behind. */
 record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
@@ -27,7 +31,7 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     static final int README_ROUNDS = 5;
 
     /** Each of these has a block with its name, which states its own origin. All other blocks share one origin. */
-    private static final List<Section> SEPARATE = List.of(EVERYDAY, QUOTA, IDLE);
+    private static final List<Section> SEPARATE = List.of(EVERYDAY, QUOTA, IDLE, SIZES, MILLIONS, OVERWRITE);
 
     /** A figure of both systems, with its name in the saved values. */
     private record Row(String label, Section section, String key, boolean isMoreBetter) {}
@@ -40,7 +44,9 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     private static final Row FROZEN = own("failover if the leader freezes for 13 s, s", FAULTS, "paused-leader");
     private static final Row SMALL = more("znodes of 100 bytes in 256 MiB", CAPACITY, "small");
     private static final Row LARGE = more("znodes of 20,000 bytes in 256 MiB", CAPACITY, "large");
-    private static final List<Row> HEADLINES = List.of(WRITES, READS, ONE_WRITE, ONE_WRITE_P99, KILLED, FROZEN);
+    private static final Row MEMORY = less(
+            "live heap with a million znodes, MiB", SIZES, Measurements.key(Measurements.MILLION, LargeEnsemble.HEAP));
+    private static final List<Row> HEADLINES = List.of(WRITES, READS, ONE_WRITE, ONE_WRITE_P99, KILLED, FROZEN, MEMORY);
     private static final List<Row> CHART_ROWS =
             List.of(WRITES, READS, ONE_WRITE, ONE_WRITE_P99, KILLED, FROZEN, SMALL, LARGE);
 
@@ -111,7 +117,9 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
         blocks.put(QUOTA.id(), signed(everyday("Half a core per server", QUOTA)));
         blocks.put(IDLE.id(), signed(table("One server", IDLE_ROWS)));
         blocks.put("history", history());
-        blocks.put("sizes", sizes());
+        blocks.put(SIZES.id(), signed(table("Znodes", treeRows(SIZES, List.of(Measurements.MILLION)))));
+        blocks.put(MILLIONS.id(), signed(wholeTable("Znodes", treeRows(MILLIONS, Measurements.LARGE_TREES))));
+        blocks.put(OVERWRITE.id(), signed(wholeTable("Heap", overwriteRows())));
         return blocks;
     }
 
@@ -154,8 +162,13 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
     }
 
     private String table(String title, List<Row> rows) {
+        return wholeTable(title, shown(rows));
+    }
+
+    /** Keeps the rows of a single round, for the tables that guide sizing. */
+    private String wholeTable(String title, List<Row> rows) {
         StringBuilder text = head(title, Samples.ZOOKEEPER, Samples.SYNOD);
-        shown(rows).forEach(row -> comparison(text, row.label, pair(row)));
+        rows.forEach(row -> comparison(text, row.label, pair(row)));
         return text.toString();
     }
 
@@ -199,15 +212,26 @@ record FigureTables(RunOrigin origin, Map<Section, Samples> samples) {
         return rates.rows().isEmpty() ? notMeasured() : text.toString();
     }
 
-    private String sizes() {
-        Samples sizes = of(SIZES);
-        StringBuilder text = head(List.of("Znodes of 100 bytes"), sizes.columns());
-        for (String label : sizes.rows()) {
-            List<String> cells = new ArrayList<>(List.of(label));
-            sizes.columns().forEach(size -> cells.add(Pair.cell(sizes.values(label, size))));
-            line(text, cells);
+    private static List<Row> treeRows(Section section, List<Integer> sizes) {
+        List<Row> rows = new ArrayList<>();
+        for (int znodes : sizes) {
+            for (String label : LargeEnsemble.LABELS) {
+                String size = znodes / Measurements.MILLION + " million: ";
+                rows.add(less(size + label, section, Measurements.key(znodes, label)));
+            }
         }
-        return sizes.rows().isEmpty() ? notMeasured() : text.toString();
+        return rows;
+    }
+
+    private static List<Row> overwriteRows() {
+        List<Row> rows = new ArrayList<>();
+        for (int mib : Measurements.LARGE_HEAPS_MIB) {
+            for (String label : OverwriteBench.LABELS) {
+                boolean isRate = label.equals(OverwriteBench.RATE);
+                rows.add(new Row(mib / 1_024 + " GiB: " + label, OVERWRITE, Measurements.key(mib, label), isRate));
+            }
+        }
+        return rows;
     }
 
     private String conditions() {

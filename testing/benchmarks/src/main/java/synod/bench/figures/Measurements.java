@@ -3,6 +3,7 @@ package synod.bench.figures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import synod.bench.HistoryCost;
 import synod.bench.Machine;
 import synod.bench.abuse.AbuseBench;
 import synod.bench.abuse.CapacityBench;
+import synod.bench.abuse.OverwriteBench;
 import synod.bench.conditions.Condition;
 import synod.bench.conditions.Conditions;
 import synod.bench.conditions.ConditionsBench;
@@ -25,7 +27,7 @@ import synod.bench.system.Contender;
 import synod.bench.system.CpuQuota;
 import synod.bench.system.Surroundings;
 import synod.bench.trial.Figure;
-import synod.bench.trial.Sizing;
+import synod.bench.trial.LargeEnsemble;
 import synod.bench.trial.Trial;
 import synod.bench.trial.TrialSettings;
 import synod.bench.trial.Trials;
@@ -45,6 +47,10 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
 
     static final List<String> LAGGARD = List.of("busy-laggard");
 
+    static final int MILLION = 1_000_000;
+    static final List<Integer> LARGE_TREES = List.of(5 * MILLION, 10 * MILLION);
+    static final List<Integer> LARGE_HEAPS_MIB = List.of(1_024, 4_096);
+
     /** One row each with a disk, a relay and a signal. */
     private static final List<String> QUICK_FAULTS = List.of("slow-disks", "cut-off-leader", "kill");
 
@@ -55,6 +61,7 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
     private static final List<String> COLUMNS = List.of(Samples.ZOOKEEPER, Samples.SYNOD);
     private static final String USUAL_OPTIONS = "-Xms1g -Xmx1g -XX:+UseG1GC";
     private static final String GROWING_HEAP_OPTIONS = "-Xms128m -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=50";
+    private static final String LARGE_HEAP_OPTIONS = "-Xms1g -Xmx6g -XX:+UseG1GC -XX:MaxGCPauseMillis=50";
     private static final int WARM_UP_SECONDS = 30;
 
     /** Half as much follows with single writes, so no load is measured before 36 s. */
@@ -81,7 +88,9 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
             case DURABILITY -> durability();
             case IDLE -> idle();
             case HISTORY -> history();
-            case SIZES -> sizes();
+            case SIZES -> size(MILLION, step.round());
+            case MILLIONS -> size(LARGE_TREES.get(step.round() - 1), step.round());
+            case OVERWRITE -> overwrite(LARGE_HEAPS_MIB.get(step.round() - 1));
         };
     }
 
@@ -219,20 +228,46 @@ record Measurements(Path home, @Nullable Contender baseline, Path folder, boolea
         return samples;
     }
 
-    private Samples sizes() throws IOException, InterruptedException {
-        List<String> options = words("-Xms1g -Xmx6g -XX:+UseG1GC -XX:MaxGCPauseMillis=50");
-        Sizing sizing = new Sizing(synod(), folder, options, isQuick ? 1 : 6, isQuick ? 1 : 8, out);
-        if (!sizing.measure(isQuick ? List.of(10_000) : List.of(10_000, 1_000_000))) {
-            throw new IOException("a size has failed; see above");
-        }
+    private Samples size(int znodes, int round) throws IOException, InterruptedException {
         Samples samples = new Samples();
-        sizing.results().forEach((label, values) -> {
-            // In a small tree, the reserves of the server make up most of this figure.
-            if (!label.equals(Sizing.HEAP_PER_ZNODE)) {
-                values.forEach((size, value) -> samples.add(label, Figure.show(size), value));
-            }
-        });
+        for (int system : Contender.order(COLUMNS.size(), round)) {
+            LargeEnsemble.measure(
+                    systems().get(system),
+                    isQuick ? 10_000 : znodes,
+                    folder,
+                    words(LARGE_HEAP_OPTIONS),
+                    (label, value) -> addShown(samples, key(znodes, label), COLUMNS.get(system), value));
+        }
         return samples;
+    }
+
+    /** ZooKeeper has no memory limit, so it gets as many values as Synod has taken. */
+    private Samples overwrite(int heapMib) throws IOException, InterruptedException {
+        int heap = isQuick ? 128 : heapMib;
+        OverwriteBench bench = new OverwriteBench(
+                words("-Xms" + heap + "m -Xmx" + heap + "m -XX:+UseG1GC -XX:MaxGCPauseMillis=50"),
+                folder,
+                Duration.ofSeconds(isQuick ? 2 : 40));
+        Samples samples = new Samples();
+        int values = bench.run(
+                synod(),
+                Integer.MAX_VALUE,
+                (label, value) -> addShown(samples, key(heapMib, label), Samples.SYNOD, value));
+        bench.run(
+                systems().get(0),
+                values,
+                (label, value) -> addShown(samples, key(heapMib, label), Samples.ZOOKEEPER, value));
+        return samples;
+    }
+
+    /** Returns the name under which a figure of a tree or heap of this size is saved. */
+    static String key(int size, String label) {
+        return size + " " + label;
+    }
+
+    private void addShown(Samples samples, String row, String column, double value) {
+        out.println(column + ", " + row + ": " + Figure.show(value));
+        samples.add(row, column, value);
     }
 
     private static void addLoad(Samples samples, String name, String column, LoadResult result) {

@@ -15,7 +15,11 @@ enum Section {
     DURABILITY(1, 225),
     IDLE(1, 125),
     HISTORY(1, 90),
-    SIZES(1, 90);
+    SIZES(FigureTables.README_ROUNDS, 120),
+    /** Each step has another size. */
+    MILLIONS(Measurements.LARGE_TREES.size(), 600),
+    /** Each step has another heap. */
+    OVERWRITE(Measurements.LARGE_HEAPS_MIB.size(), 150);
 
     /** The number of parts that are saved separately. A part is one round, unless the rounds share their servers. */
     final int steps;

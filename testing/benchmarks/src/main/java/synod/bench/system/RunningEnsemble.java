@@ -201,6 +201,11 @@ public final class RunningEnsemble implements AutoCloseable {
         return processes.stream().map(Process::pid).toList();
     }
 
+    /** Returns the parent of all servers' folders. */
+    public Path folder() {
+        return folder;
+    }
+
     /** Returns the data folder of one server. */
     public Path data(int index) {
         return members.get(index).data();

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,9 +25,6 @@ import synod.testkit.FourLetters;
  * snapshot, the start and the rates of writes. Three servers give the catch-up of an empty follower and the election.
  */
 public final class Sizing {
-    /** Label of a result. */
-    public static final String HEAP_PER_ZNODE = "heap per znode, bytes";
-
     private static final int SESSIONS_PER_MILLION = 1_500;
 
     /** This gives a tenth as many watches as znodes. */
@@ -46,7 +42,6 @@ public final class Sizing {
     private static final int KEYS = 1_000;
     private static final long SHORT_MILLIS = 1_000;
     private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final double MIB = 1 << 20;
 
     private final Contender synod;
@@ -92,11 +87,6 @@ public final class Sizing {
             isComplete &= measure(new LargeTree(size), 3, options);
         }
         return isComplete;
-    }
-
-    /** Returns, for each label, the value of each size. */
-    public Map<String, Map<Integer, Double>> results() {
-        return Collections.unmodifiableMap(rows);
     }
 
     /** Returns the results as a table in Markdown, with a column for each size. */
@@ -160,7 +150,7 @@ public final class Sizing {
         server.launchAgain(0, options);
         add(tree, "first write after `kill -9` and a start, ms", firstWriteMillis(server.address(0), tree, begin));
         // After the start, the server no longer keeps the multis in its log.
-        add(tree, HEAP_PER_ZNODE, (double) (LiveHeap.bytes(server.pid(0)) - empty) / tree.znodes());
+        add(tree, "heap per znode, bytes", (double) (LiveHeap.bytes(server.pid(0)) - empty) / tree.znodes());
     }
 
     private void measureWrites(RunningEnsemble server, LargeTree tree) throws IOException, InterruptedException {
@@ -195,24 +185,10 @@ public final class Sizing {
         InetSocketAddress follower = ensemble.servers().get(1);
         try (SessionGroup group = SessionGroup.connect(follower, sessions(tree))) {
             group.watch(WATCHES_PER_SESSION, LargeTree::path);
-            add(tree, "three servers: failover after SIGKILL of the leader, ms", electionMillis(ensemble));
-        }
-    }
-
-    private static double electionMillis(RunningEnsemble ensemble) throws IOException, InterruptedException {
-        try (Writers writers = Writers.open(ensemble.servers())) {
-            writers.runUntil(System.nanoTime() + CALM_NANOS);
-            ensemble.awaitReady();
-            long before = System.nanoTime();
-            // The end of a process with a large heap takes some time, in which the clients must continue.
-            ensemble.signal(ensemble.leader(), "KILL");
-            do {
-                writers.runUntil(System.nanoTime() + CALM_NANOS);
-                if (System.nanoTime() - before > LIMIT.toNanos()) {
-                    throw new IOException("no writes for " + LIMIT.toSeconds() + " s after the loss of the leader");
-                }
-            } while (!writers.areServed(CALM_NANOS / 2, Writers.NONE));
-            return writers.successes().longestGap(before, System.nanoTime()) / 1e6;
+            add(
+                    tree,
+                    "three servers: failover after SIGKILL of the leader, ms",
+                    LargeEnsemble.failoverMillis(ensemble, LIMIT));
         }
     }
 

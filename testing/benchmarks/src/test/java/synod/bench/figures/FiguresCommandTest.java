@@ -79,7 +79,8 @@ final class FiguresCommandTest {
         String readme = Files.readString(home.resolve(FigurePages.README));
         assertThat(readme).startsWith("Before.\n").endsWith(END + "After.\n").contains(expected);
         assertThat(home.resolve(FigurePages.PAGE)).content().contains(expected);
-        assertThat(keptBlocks(FigurePages.PAGE)).containsExactly("everyday", "quota", "idle");
+        assertThat(keptBlocks(FigurePages.PAGE))
+                .containsExactly("everyday", "quota", "idle", "sizes", "millions", "overwrite");
         assertThat(home.resolve(FigurePages.CHART)).content().contains("ZooKeeper 3,000", "Synod 6,000");
 
         assertThat(run("--write-only", "speed")).isZero();
