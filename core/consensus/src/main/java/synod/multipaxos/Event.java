@@ -38,6 +38,8 @@ public sealed interface Event {
 
         void onLinkDown(long now, LinkDown event, Effects<Message, Record, Value> out);
 
+        void onUnreachable(long now, Unreachable event, Effects<Message, Record, Value> out);
+
         void onLinkUp(long now, LinkUp event, Effects<Message, Record, Value> out);
 
         void onReceiving(long now, Receiving event, Effects<Message, Record, Value> out);
@@ -97,8 +99,14 @@ public sealed interface Event {
      *
      * @param token identifies the question in the answer
      * @param isLeaseEnough true if a valid lease is enough; otherwise the leader asks a quorum
+     * @param mayWait true if nobody waits for the answer, so that the next regular round of heartbeats is early enough
      */
-    record ReadIndex(long token, boolean isLeaseEnough) implements Event {
+    record ReadIndex(long token, boolean isLeaseEnough, boolean mayWait) implements Event {
+        /** Creates a question for which a client waits. */
+        public ReadIndex(long token, boolean isLeaseEnough) {
+            this(token, isLeaseEnough, false);
+        }
+
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onReadIndex(now, this, out);
@@ -171,6 +179,14 @@ public sealed interface Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onLinkDown(now, this, out);
+        }
+    }
+
+    /** An attempt to connect to a peer has failed, so a broken connection will not be back at once. */
+    record Unreachable(NodeId peer) implements Event {
+        @Override
+        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
+            handler.onUnreachable(now, this, out);
         }
     }
 

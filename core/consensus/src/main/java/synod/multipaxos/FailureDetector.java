@@ -8,7 +8,7 @@ import synod.paxos.Ballot;
 /**
  * Detects the loss of the leader. A wrong suspicion costs time, but never safety.
  *
- * <p>A broken connection is strong evidence, so the node acts on it at once. Silence is weak evidence: it also comes from a pause, a
+ * <p>A broken connection is strong evidence, so the node acts on it within moments. Silence is weak evidence: it also comes from a pause, a
  * busy link or jitter. So the node tolerates a long silence, and at least twice the longest recent gap between the leader's messages.
  * An election gets the time of two measured rounds on top of its timeout, because both of its phases wait for links and disks.
  *
@@ -44,6 +44,11 @@ final class FailureDetector {
 
     /** Time at which this node asks for another leader. */
     private long deadline;
+
+    /** The deadline after the last broken connection to a leader, without and with the time for a new one. */
+    private long turnAt;
+
+    private long reconnectedBy;
 
     /** True if the deadline was already moved for another candidate since the last message of a leader. */
     private boolean hasDelayed;
@@ -232,15 +237,30 @@ final class FailureDetector {
     }
 
     /**
-     * Handles a broken connection. If it was the leader's, this node asks for another leader soon, after a random time.
+     * Handles a broken connection. If it was the leader's, this node asks for another leader soon. It first leaves time for a new
+     * connection, because a firewall or a proxy may have ended the old one.
+     *
+     * @param place the number of voters that should ask before this one
      */
-    void onLinkDown(long now, NodeId peer) {
+    void onLinkDown(long now, NodeId peer, int place) {
         if (peer.equals(candidate)) {
             candidate = null;
         }
         if (peer.equals(leader)) {
             isLinkDown = true;
-            deadline = Math.min(deadline, now + random.below(settings.electionTimeoutNanos() / 4) + priorityDelayNanos);
+            long timeout = settings.electionTimeoutNanos();
+            // A round includes an fsync, which a new connection does not need.
+            long roundTripNanos = Math.min(rounds.nanos(), timeout / 3);
+            turnAt = now + priorityDelayNanos + place * (timeout / 8 + roundTripNanos);
+            reconnectedBy = turnAt + Math.max(settings.heartbeatNanos() * 3 / 2, timeout / 12) + roundTripNanos;
+            deadline = Math.min(deadline, reconnectedBy);
+        }
+    }
+
+    /** Ends the wait for a new connection to the leader, unless something else has moved the deadline since. */
+    void onUnreachable(NodeId peer) {
+        if (peer.equals(leader) && isLinkDown && deadline == reconnectedBy) {
+            deadline = turnAt;
         }
     }
 

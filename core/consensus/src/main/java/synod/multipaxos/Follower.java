@@ -124,7 +124,7 @@ final class Follower {
             onLeaderReached();
         } else {
             // This node may not have run during a longer gap. Then the leader had nothing to hear.
-            unheardNanos += unlistedAt > now ? 0 : Math.min(now - unlistedAt, 2 * settings.heartbeatNanos());
+            unheardNanos += unlistedAt > now ? 0 : Math.min(now - unlistedAt, 2 * settings.idleHeartbeatNanos());
             unlistedAt = now;
         }
         areAllVotersHeard = acceptor.earlyVotes().isInUse()

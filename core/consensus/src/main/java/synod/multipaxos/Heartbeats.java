@@ -9,10 +9,15 @@ import synod.paxos.Ballot;
 /**
  * Rounds of heartbeats of a leader. An answered round proves that the voters still followed this leader when it sent
  * the round, and that no other node can be elected until the lease ends.
+ *
+ * <p>Each round wakes every member, so the leader uses the longer of two intervals while nothing depends on the answers.
  */
 final class Heartbeats {
     /** Maximum number of waiting reads. The leader refuses more. */
     private static final int MAX_READS = 1 << 16;
+
+    /** The answers also tell how far each member has learnt, which paces the proposals. After this many bytes they must be fresh. */
+    private static final int BUSY_BYTES = 64 << 10;
 
     private record PendingRead(long token, long slot, long round, long askedAt) {}
 
@@ -47,6 +52,12 @@ final class Heartbeats {
     private boolean isReleased;
     private long dueAt;
 
+    /** The last round for which a client waits. */
+    private long awaitedRound;
+
+    /** The size of the proposals since the last round began. */
+    private long proposedBytes;
+
     Heartbeats(
             MembershipIndex members,
             PaxosSettings settings,
@@ -78,12 +89,15 @@ final class Heartbeats {
 
     /** Starts a round. */
     void beat(long now, Effects<Message, Record, Value> out) {
+        // An unanswered round may be lost, and so may the next one.
+        boolean isIdle = confirmedRound == round && awaitedRound <= round && !sent.asksForLease(now);
         round++;
+        proposedBytes = 0;
         long leaseNanos = sent.add(now, confirmedRound == 0 ? settings.leaseNanos() : confirmedAt - confirmedSentAt);
-        dueAt = now + settings.heartbeatNanos();
+        dueAt = now + (isIdle ? settings.idleHeartbeatNanos() : settings.heartbeatNanos());
         if (!isReleased) {
             // This node grants the lease too, from the time of sending.
-            acceptor.holdLease(ballot, now, settings.leaseNanos());
+            acceptor.holdLease(ballot, now, leaseNanos);
         }
         List<NodeId> heard = heard(now);
         long lease = leaseNanos < settings.leaseNanos() ? leaseNanos : Message.Heartbeat.FULL_LEASE;
@@ -92,6 +106,18 @@ final class Heartbeats {
             out.sendAhead(peer, new Message.Heartbeat(ballot, round, learner.watermarkFor(peer), heard, lease));
         }
         count(now, out);
+    }
+
+    void onProposed(long bytes) {
+        proposedBytes += bytes;
+        if (proposedBytes >= BUSY_BYTES) {
+            hurry();
+        }
+    }
+
+    /** Uses the shorter interval for the next round. */
+    void hurry() {
+        dueAt = Math.min(dueAt, sent.sentAt(round) + settings.heartbeatNanos());
     }
 
     /** Returns the members that were heard within an election timeout. At first all count, so that they have that time to answer. */
@@ -149,6 +175,11 @@ final class Heartbeats {
         sent.allowShortLeases();
     }
 
+    /** Lets the next rounds ask for a lease. */
+    void onLeaseWanted(long now) {
+        sent.onLeaseWanted(now);
+    }
+
     /**
      * Returns true if no other ballot can have been prepared by {@code now}. The voters of an accept quorum, which has
      * a common member with every prepare quorum, have each granted a lease at {@link #confirmedSentAt} or later.
@@ -182,22 +213,29 @@ final class Heartbeats {
 
     // ---- reads
 
-    /** Answers a read after the next round, which starts after the read arrived. */
-    void read(long now, long token, long chosenUpTo, Effects<Message, Record, Value> out) {
+    /**
+     * Answers a read after the next round, which starts after the read arrived.
+     *
+     * @param mayWait true if the read is no reason to start that round early
+     */
+    void read(long now, long token, long chosenUpTo, boolean mayWait, Effects<Message, Record, Value> out) {
         if (reads.size() >= MAX_READS) {
             out.note(new ConsensusNote.ReadRefused(token));
             return;
         }
-        boolean isIdle = confirmedRound == round;
         reads.addLast(new PendingRead(token, chosenUpTo, round + 1, now));
-        if (isIdle) {
-            beat(now, out);
+        if (!mayWait || isOnlyMember()) {
+            awaitedRound = round + 1;
+            hurry();
+            if (needsRound()) {
+                beat(now, out);
+            }
         }
     }
 
-    /** Returns true if reads are waiting and no running round can answer them. */
+    /** Returns true if a client waits for a read that no running round can answer. */
     boolean needsRound() {
-        return !reads.isEmpty() && confirmedRound == round;
+        return awaitedRound > round && confirmedRound == round;
     }
 
     private void answerReads(Effects<Message, Record, Value> out) {

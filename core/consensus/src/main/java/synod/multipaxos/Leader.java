@@ -199,6 +199,7 @@ final class Leader {
         long lastBefore = acceptor.log().last();
         long slot = accept(now, value, out);
         pace.onProposed(now, slot, value);
+        heartbeats.onProposed(value.weight());
         // The proposal carries the watermark.
         watermarkAt = Long.MAX_VALUE;
         sender.sendNew(slot, slot, out);
@@ -518,6 +519,10 @@ final class Leader {
             heartbeats.beat(now, out);
             watermarkAt = Long.MAX_VALUE;
         }
+        if (transfer != null || !pace.hasRoom()) {
+            // Proposals wait until an answer shows that a voter has caught up.
+            heartbeats.hurry();
+        }
         if (now >= watermarkAt) {
             watermarkAt = Long.MAX_VALUE;
             for (NodeId peer : members.others()) {
@@ -548,10 +553,13 @@ final class Leader {
         if (!isEstablished) {
             throw LogRule.ESTABLISHED_FIRST.broken("would answer a read before slot " + leadSlot + " is chosen");
         }
+        if (asked.isLeaseEnough()) {
+            heartbeats.onLeaseWanted(now);
+        }
         if (asked.isLeaseEnough() && isLeaseValid(now)) {
             out.note(new ConsensusNote.ReadReady(asked.token(), learner.chosenUpTo()));
         } else {
-            heartbeats.read(now, asked.token(), learner.chosenUpTo(), out);
+            heartbeats.read(now, asked.token(), learner.chosenUpTo(), asked.mayWait(), out);
         }
     }
 

@@ -156,6 +156,18 @@ final class MembershipIndex {
         return quorums().isRecoveryQuorum(quorums().allVoters() & ~bit(self), indexOf(self));
     }
 
+    /** Returns the number of voters with the priority of this node that come between another voter and it, in the cycle of all voters. */
+    int placeAfter(NodeId other) {
+        List<Member> all = membership.voters();
+        int own = indexOf(self);
+        int from = indexOf(other);
+        int place = 0;
+        for (int i = (from + 1) % all.size(); own >= 0 && from != own && i != own; i = (i + 1) % all.size()) {
+            place += all.get(i).priority() == all.get(own).priority() ? 1 : 0;
+        }
+        return place;
+    }
+
     /** Returns the number of different priorities above that of this node. */
     int rank() {
         int index = indexOf(self);

@@ -303,12 +303,15 @@ public sealed interface Message {
      * @param chosenUpTo the leader knows that every slot up to this one is chosen
      * @param heard the members that have sent the leader a message recently. A follower that is missing here receives
      *     messages from the leader, but the leader receives none from it
-     * @param leaseNanos the lease that the leader asks for, or {@link #FULL_LEASE}
+     * @param leaseNanos the lease that the leader asks for, {@link #FULL_LEASE} or {@link #NO_LEASE}
      */
     record Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard, long leaseNanos)
             implements Message {
         /** Stands for {@link PaxosSettings#leaseNanos}. */
         public static final long FULL_LEASE = 0;
+
+        /** The shortest lease that a heartbeat can ask for. The leader does not count on it. */
+        public static final long NO_LEASE = 1;
 
         /** Creates a heartbeat that asks for the full lease. */
         public Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard) {

@@ -84,7 +84,8 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
                 new PrepareHandler(members, settings, disk, acceptor, learner, identityStore, votingStatus, detector);
         this.follower = new Follower(members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler);
         LineageStore lineage = new LineageStore(members, restart.log(), learner, restored);
-        this.matching = new LogMatching(members, settings, identityStore, lineage, this::isInQuorum, restored.coin());
+        this.matching = new LogMatching(
+                members, settings, identityStore, lineage, at -> isVoting() && isInTouch(at), restored.coin());
         this.forgotten = new ForgottenSlots(members, learner, matching);
         this.hint = restart.hint();
         this.highest = restart.highestBallot();
@@ -179,7 +180,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.isLeaseValid(now);
     }
 
-    /** Lets the present leadership of this node ask for leases that follow the round trip. All members must understand such heartbeats. */
+    /** Lets the present leadership of this node ask only for the leases that it needs. All members must understand such heartbeats. */
     public void allowShortLeases() {
         if (leader != null) {
             leader.allowShortLeases();
@@ -194,10 +195,6 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     /** Returns true if this node has just heard its leader or, as the leader, a quorum. */
     public boolean isInTouch(long now) {
         return leader != null ? leader.hearsQuorum(now) : detector.hearsLeader(now);
-    }
-
-    private boolean isInQuorum(long now) {
-        return isVoting() && isInTouch(now);
     }
 
     /** Returns the comparison of this log with those of the peers. */
@@ -658,7 +655,12 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onLinkDown(long now, Event.LinkDown event, Effects<Message, Record, Value> out) {
         onLink(event.peer(), false);
-        detector.onLinkDown(now, event.peer());
+        detector.onLinkDown(now, event.peer(), members.placeAfter(event.peer()));
+    }
+
+    @Override
+    public void onUnreachable(long now, Event.Unreachable event, Effects<Message, Record, Value> out) {
+        detector.onUnreachable(event.peer());
     }
 
     @Override

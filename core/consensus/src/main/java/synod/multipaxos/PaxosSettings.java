@@ -3,7 +3,8 @@ package synod.multipaxos;
 /**
  * Settings of the log. All members must have the same durations. The sizes may differ.
  *
- * @param heartbeatNanos interval of the leader's heartbeats
+ * @param heartbeatNanos interval of the leader's heartbeats while a lease, a read or a high load depends on them
+ * @param idleHeartbeatNanos their interval otherwise; at least {@code heartbeatNanos}
  * @param electionTimeoutNanos the shortest time that a voter gives an election before it tries one of its own; the measured
  *     duration of a round is added
  * @param silenceNanos minimum time without a heartbeat after which a follower asks for another leader, unless the
@@ -23,6 +24,7 @@ package synod.multipaxos;
  */
 public record PaxosSettings(
         long heartbeatNanos,
+        long idleHeartbeatNanos,
         long electionTimeoutNanos,
         long silenceNanos,
         long leaseNanos,
@@ -57,9 +59,13 @@ public record PaxosSettings(
         positive("retainedBytes", retainedBytes);
         positive("hintSlots", hintSlots);
         positive("unsavedBytes", unsavedBytes);
-        if (electionTimeoutNanos < 2 * heartbeatNanos) {
+        if (idleHeartbeatNanos < heartbeatNanos) {
+            throw new IllegalArgumentException("idleHeartbeatNanos (" + idleHeartbeatNanos
+                    + ") must not be shorter than heartbeatNanos (" + heartbeatNanos + ")");
+        }
+        if (electionTimeoutNanos < 2 * idleHeartbeatNanos) {
             throw new IllegalArgumentException("electionTimeoutNanos (" + electionTimeoutNanos
-                    + ") must be at least twice heartbeatNanos (" + heartbeatNanos + ")");
+                    + ") must be at least twice the interval of heartbeats (" + idleHeartbeatNanos + ")");
         }
         if (silenceNanos < electionTimeoutNanos) {
             throw new IllegalArgumentException("silenceNanos (" + silenceNanos
@@ -74,10 +80,20 @@ public record PaxosSettings(
         }
     }
 
+    /**
+     * Returns the usual interval of an idle leader's heartbeats: a third of the election timeout. A follower counts the silence from
+     * the last heartbeat, so a long interval would shorten the pause that it tolerates. A fifteenth of that pause is the limit.
+     * The result has the unit of the arguments.
+     */
+    public static long usualIdleHeartbeat(long heartbeat, long electionTimeout, long silence) {
+        return Math.max(heartbeat, Math.min(electionTimeout / 3, silence / 15));
+    }
+
     /** Returns the default settings of a server. */
     public static PaxosSettings defaults() {
         return new PaxosSettings(
                 50 * MILLISECOND,
+                100 * MILLISECOND,
                 300 * MILLISECOND,
                 1_500 * MILLISECOND,
                 200 * MILLISECOND,
@@ -95,6 +111,7 @@ public record PaxosSettings(
     public static PaxosSettings tiny() {
         return new PaxosSettings(
                 50 * MILLISECOND,
+                100 * MILLISECOND,
                 300 * MILLISECOND,
                 300 * MILLISECOND,
                 300 * MILLISECOND,
@@ -118,6 +135,7 @@ public record PaxosSettings(
     public PaxosSettings withShortestSilence() {
         return new PaxosSettings(
                 heartbeatNanos,
+                idleHeartbeatNanos,
                 electionTimeoutNanos,
                 electionTimeoutNanos,
                 leaseNanos,
@@ -135,6 +153,7 @@ public record PaxosSettings(
     public PaxosSettings withSizes(long window, long retained, long unsaved) {
         return new PaxosSettings(
                 heartbeatNanos,
+                idleHeartbeatNanos,
                 electionTimeoutNanos,
                 silenceNanos,
                 leaseNanos,

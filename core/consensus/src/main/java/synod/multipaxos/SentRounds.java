@@ -4,18 +4,22 @@ package synod.multipaxos;
  * The latest rounds of heartbeats of a leader, with the lease that each has asked for.
  *
  * <p>After a crash of the leader, the election waits for the lease. So a round asks only for the time until the answers to the next round
- * arrive, and some slack. This is safe for any lengths up to the configured one, for which a restarted voter waits: the leader counts on the
+ * arrive, and some slack, and for nothing while no read uses the lease. This is safe for any lengths up to the configured one, for which a restarted voter waits: the leader counts on the
  * length that the answered round has carried, and the lease of a round never ends before that of an earlier one.
  */
 final class SentRounds {
     /** Answers to older rounds than this do not extend the lease. */
     private static final int MAX_ROUNDS = 1024;
 
+    /** The rounds ask for a lease for this many election timeouts after a read has wanted one. */
+    private static final int WANTED_TIMEOUTS = 10;
+
     private final PaxosSettings settings;
     private final long[] sentAt = new long[MAX_ROUNDS];
     private final long[] leaseNanos = new long[MAX_ROUNDS];
 
     private long last;
+    private long wantedUntil = Long.MIN_VALUE;
     private boolean mayShorten;
 
     SentRounds(PaxosSettings settings) {
@@ -25,6 +29,16 @@ final class SentRounds {
     /** Lets further rounds ask for less than the configured lease. */
     void allowShortLeases() {
         mayShorten = true;
+    }
+
+    /** Notes a read for which a lease is enough. */
+    void onLeaseWanted(long now) {
+        wantedUntil = now + WANTED_TIMEOUTS * settings.electionTimeoutNanos();
+    }
+
+    /** Returns true if a round that begins now asks for a lease of its own. */
+    boolean asksForLease(long now) {
+        return !mayShorten || now < wantedUntil;
     }
 
     /**
@@ -37,7 +51,10 @@ final class SentRounds {
         if (mayShorten && last > 0) {
             // A voter that has answered this round may have missed the earlier one, for which it counts too.
             long restOfLast = leaseNanos[index(last)] - (now - sentAt[index(last)]);
-            nanos = Math.min(nanos, Math.max(restOfLast, settings.heartbeatNanos() * 3 / 2 + 2 * roundTripNanos));
+            long wanted = asksForLease(now)
+                    ? settings.heartbeatNanos() * 3 / 2 + 2 * roundTripNanos
+                    : Message.Heartbeat.NO_LEASE;
+            nanos = Math.min(nanos, Math.max(restOfLast, wanted));
         }
         last++;
         sentAt[index(last)] = now;
@@ -54,9 +71,11 @@ final class SentRounds {
         return sentAt[index(round)];
     }
 
-    /** Returns the duration of the lease of a round on the leader's clock; 0 if it is not known any more. */
+    /** Returns the duration of the lease of a round on the leader's clock; 0 if it has none, or is not known any more. */
     long usableLeaseNanos(long round) {
-        return isKnown(round) ? settings.usableNanos(leaseNanos[index(round)]) : 0;
+        return isKnown(round) && leaseNanos[index(round)] != Message.Heartbeat.NO_LEASE
+                ? settings.usableNanos(leaseNanos[index(round)])
+                : 0;
     }
 
     private static int index(long round) {

@@ -84,8 +84,8 @@ final class FailureDetectorTest {
         assertThat(usual.deadline()).isGreaterThanOrEqualTo(5 * TIMEOUT);
         assertThat(usual.isLeaderMissing(4 * TIMEOUT, NodeId.of(2))).isFalse();
 
-        usual.onLinkDown(0, LEADER);
-        assertThat(usual.deadline()).isLessThan(TIMEOUT / 4);
+        usual.onLinkDown(0, LEADER, 0);
+        assertThat(usual.deadline()).isEqualTo(TIMEOUT / 4);
         assertThat(usual.isLeaderMissing(0, NodeId.of(2))).isTrue();
     }
 
@@ -185,8 +185,29 @@ final class FailureDetectorTest {
         suspectWrongly();
         suspectWrongly();
         suspectWrongly();
-        detector.onLinkDown(now, LEADER);
+        detector.onLinkDown(now, LEADER, 0);
         assertThat(detector.isLeaderMissing(now, NodeId.of(2))).isTrue();
         assertThat(detector.deadline() - now).isLessThanOrEqualTo(TIMEOUT / 4);
+    }
+
+    @Test
+    void aFailedAttemptToConnectEndsTheWaitButKeepsTheOrder() {
+        hear(FIRST);
+        detector.onLinkDown(now, LEADER, 2);
+        detector.onUnreachable(NodeId.of(3));
+        assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 2);
+        detector.onUnreachable(LEADER);
+        assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 4);
+    }
+
+    @Test
+    void aFailedAttemptToConnectDisturbsNeitherAnElectionNorAWorkingConnection() {
+        hear(FIRST);
+        detector.onUnreachable(LEADER);
+        assertThat(detector.deadline() - now).isGreaterThanOrEqualTo(TIMEOUT);
+        detector.onLinkDown(now, LEADER, 0);
+        detector.onOtherCandidate(now, 0);
+        detector.onUnreachable(LEADER);
+        assertThat(detector.deadline() - now).isGreaterThanOrEqualTo(TIMEOUT);
     }
 }

@@ -58,6 +58,15 @@ public interface Node {
      */
     void onTick(long coin);
 
+    /**
+     * Lets periodic work that is nearly due share this batch of inputs, which saves a wake-up of its own.
+     *
+     * @return true if {@link #onTick} has become due
+     */
+    default boolean advanceTimers() {
+        return false;
+    }
+
     /** All records that were persisted up to this position of the journal are durable. */
     void onDurable(long position);
 

@@ -378,7 +378,7 @@ final class Ensemble {
                     return;
                 }
             }
-            if (current.deadline() <= now) {
+            if (current.advanceTimers() || current.deadline() <= now) {
                 current.onTick(random.nextLong());
             }
             current.endOfBatch(now);

@@ -6,6 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
@@ -49,9 +51,10 @@ final class SessionLeasesTest {
         ensemble.lost = message -> areLost && message instanceof PeerMessage.QuorumBarrier;
     }
 
-    @Test
-    void readsOfAnIdleClientNeedNoMessage() {
-        ensemble.delayMillis = 40;
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20, 40})
+    void readsOfAnIdleClientNeedNoMessage(int delayMillis) {
+        ensemble.delayMillis = delayMillis;
         for (int afterPing = 0; afterPing < 600; afterPing += 50) {
             ensemble.run(TIMEOUT / 3);
             client.ping();
@@ -61,6 +64,16 @@ final class SessionLeasesTest {
             assertThat(client.answers.pollFirst())
                     .as("%d ms after a ping", afterPing)
                     .isNotNull();
+        }
+    }
+
+    @Test
+    void aClientThatWaitsForItsLeaseWaitsForNoRoutineReport() {
+        for (int phase = 0; phase < 200; phase += 10) {
+            ensemble.run(TIMEOUT / 2 + phase);
+            client.send(OpCode.GET_DATA, TestClient.readBody("/lock", false));
+            ensemble.run(20);
+            assertThat(client.answers.pollFirst()).as("in phase %d", phase).isNotNull();
         }
     }
 

@@ -46,7 +46,7 @@ public final class FeatureLevel {
      */
     public static final int FIFTH = 5;
 
-    /** A service replicates the hashes of admin tokens and their revocations. */
+    /** A service replicates the hashes of admin tokens and their revocations. A session report may wait for a regular heartbeat. */
     public static final int SIXTH = 6;
 
     /** The levels that this release supports. */

@@ -336,6 +336,11 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
+    public void onUnreachable(NodeId peer) {
+        host.onUnreachable(peer);
+    }
+
+    @Override
     public void onLinkUp(NodeId peer, LevelRange supported) {
         foreign.onLinkUp(peer, ensembleId());
         host.onLinkUp(peer, supported);

@@ -19,7 +19,7 @@ public interface OrderedLog {
     void propose(long now, Bytes command);
 
     /** Asks up to which slot a state must be applied to contain everything chosen before now. Only for a leader. */
-    void readIndex(long token, boolean needsQuorum);
+    void readIndex(long token, Confirmation confirmation);
 
     /**
      * Gives leadership to another server, if this server leads.

@@ -21,7 +21,7 @@ import synod.replica.wire.peer.PeerMessage;
  * inputs. So an answer that depends on a lease is valid at a time after all reads of the barrier had arrived.
  */
 public final class ReadBarriers {
-    private record Remote(NodeId peer, long token, boolean needsQuorum) {}
+    private record Remote(NodeId peer, long token, Confirmation confirmation) {}
 
     private static final long[] NO_SESSIONS = {};
 
@@ -85,7 +85,7 @@ public final class ReadBarriers {
             ask(barrier, now);
         }
         for (long token : arrived) {
-            log.readIndex(token, Objects.requireNonNull(remotes.find(token)).needsQuorum);
+            log.readIndex(token, Objects.requireNonNull(remotes.find(token)).confirmation);
         }
         arrived.clear();
     }
@@ -117,22 +117,23 @@ public final class ReadBarriers {
 
     private void ask(ReadBarrier barrier, long now) {
         barrier.askedAtNanos = now;
-        ask(barrier.token, barrier.needsQuorum, NO_SESSIONS);
+        ask(barrier.token, barrier.needsQuorum ? Confirmation.QUORUM : Confirmation.LEASE, NO_SESSIONS);
     }
 
     /**
      * Reports sessions to another leader, and asks the leader for a slot that a quorum confirms afterwards.
      *
+     * @param mayWait true if the next regular round of heartbeats is early enough
      * @param answer receives the slot, or -1, unless a message is lost
      * @return the token for {@link #forget}
      */
-    public long askOnce(long[] sessions, LongConsumer answer) {
+    public long askOnce(long[] sessions, boolean mayWait, LongConsumer answer) {
         long token = ++lastToken;
         asked.put(token, slot -> {
             lowerOpening(token, slot);
             answer.accept(slot);
         });
-        ask(token, true, sessions);
+        ask(token, mayWait ? Confirmation.NEXT_ROUND : Confirmation.QUORUM, sessions);
         return token;
     }
 
@@ -150,14 +151,17 @@ public final class ReadBarriers {
         asked.remove(token);
     }
 
-    private void ask(long token, boolean needsQuorum, long[] sessions) {
+    private void ask(long token, Confirmation confirmation, long[] sessions) {
         NodeId leader = log.leader();
         if (log.isLeading()) {
-            log.readIndex(token, needsQuorum);
+            log.readIndex(token, confirmation);
         } else if (leader != null && !leader.equals(self)) {
             LevelRange levels = linked.get(leader);
-            if (needsQuorum && (levels == null || levels.supports(FeatureLevel.FOURTH))) {
-                ports.send(leader, new PeerMessage.QuorumBarrier(token, new PeerMessage.Touches(sessions)));
+            if (confirmation != Confirmation.LEASE && (levels == null || levels.supports(FeatureLevel.FOURTH))) {
+                boolean mayWait = confirmation == Confirmation.NEXT_ROUND
+                        && levels != null
+                        && levels.supports(FeatureLevel.SIXTH);
+                ports.send(leader, new PeerMessage.QuorumBarrier(token, new PeerMessage.Touches(sessions), mayWait));
                 return;
             }
             // An earlier release has two messages. The second one arrives alone only if a full buffer drops the first.
@@ -169,12 +173,12 @@ public final class ReadBarriers {
     }
 
     /** Another server asks this one. */
-    public void onAsked(NodeId peer, long token, boolean needsQuorum) {
+    public void onAsked(NodeId peer, long token, Confirmation confirmation) {
         if (!log.isLeading() || remotes.size() >= MAX_REMOTES) {
             ports.send(peer, new PeerMessage.BarrierReply(token, REFUSED));
             return;
         }
-        remotes.put(++lastToken, new Remote(peer, token, needsQuorum));
+        remotes.put(++lastToken, new Remote(peer, token, confirmation));
         arrived.add(lastToken);
     }
 

@@ -243,6 +243,11 @@ public final class Turns<N extends Node> {
         }
         advance();
         host.onDelay(now - openedAt);
+        if (!isRetired && protocolEnd == null && running.advanceTimers()) {
+            // The timer was set for that work, and would now fire in vain.
+            timer.onFired();
+            tick();
+        }
         running.endOfBatch(now);
         host.onBatchEnded();
         boolean hasOnlyFewWrites =

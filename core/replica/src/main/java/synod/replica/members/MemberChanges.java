@@ -514,6 +514,13 @@ public final class MemberChanges {
         isHeld = isNowHeld;
     }
 
+    /** This server is awake for a heartbeat. Returns true if the next review has become due, because it would be before the next one. */
+    public boolean onHeartbeat(long now, long intervalNanos) {
+        boolean isNear = intervalNanos < pauseNanos && reviewAt <= now + intervalNanos * 5 / 4;
+        reviewAt = isNear ? now : reviewAt;
+        return isNear;
+    }
+
     /** Does what is due. */
     public void onTick(long now) {
         run(now);

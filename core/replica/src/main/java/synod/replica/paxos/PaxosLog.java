@@ -34,6 +34,7 @@ import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
 import synod.replica.catchup.JournalSource;
+import synod.replica.log.Confirmation;
 import synod.replica.log.DivergedException;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
@@ -68,6 +69,7 @@ public final class PaxosLog implements OrderedLog {
     private LongFunction<ClusterId> clusters = ClusterId::first;
     private boolean isOutOfSpace;
     private boolean isHeld;
+    private boolean hasSentHeartbeat;
 
     /** The end of the records that this server has written as an old copy. */
     private long oldCopyPosition;
@@ -154,6 +156,13 @@ public final class PaxosLog implements OrderedLog {
     /** Returns true if the journal has a lineage, which it has from feature level 5 on. */
     public boolean matchesLogs() {
         return core.matching().lineage() != null;
+    }
+
+    /** Returns true if this server has sent or answered a heartbeat since the last call. */
+    boolean takeHeartbeat() {
+        boolean hadSent = hasSentHeartbeat;
+        hasSentHeartbeat = false;
+        return hadSent;
     }
 
     JournalSource source() {
@@ -243,8 +252,10 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public void readIndex(long token, boolean needsQuorum) {
-        events.addLast(new Event.ReadIndex(token, isLeaseEnough && !needsQuorum));
+    public void readIndex(long token, Confirmation confirmation) {
+        boolean needsQuorum = confirmation != Confirmation.LEASE;
+        events.addLast(
+                new Event.ReadIndex(token, isLeaseEnough && !needsQuorum, confirmation == Confirmation.NEXT_ROUND));
     }
 
     @Override
@@ -459,6 +470,7 @@ public final class PaxosLog implements OrderedLog {
 
         @Override
         public void sendAhead(NodeId to, Message message) {
+            hasSentHeartbeat |= message instanceof Message.Heartbeat || message instanceof Message.HeartbeatAck;
             dispatch(to, message, core.matching().lineageId());
         }
 

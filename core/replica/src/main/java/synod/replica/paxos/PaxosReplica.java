@@ -12,6 +12,7 @@ import synod.kernel.NodeId;
 import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Event;
+import synod.multipaxos.PaxosSettings;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
@@ -60,13 +61,14 @@ public final class PaxosReplica implements Node {
     private final Admission admission;
     private final PeerRouter peers;
     private final FollowUpTick followUp;
+    private final long idleHeartbeatNanos;
     private long now;
     private long wallMillis;
     private boolean isHeld;
     private boolean wasOvertaken;
 
     /** Called by {@link ReplicaStart#start}. */
-    PaxosReplica(ReplicaParts parts, ServerStart start, long heartbeatNanos, Runnable heapCheck) {
+    PaxosReplica(ReplicaParts parts, ServerStart start, PaxosSettings settings, Runnable heapCheck) {
         this.self = parts.self();
         this.log = parts.log();
         this.applier = parts.applier();
@@ -85,7 +87,8 @@ public final class PaxosReplica implements Node {
         this.split = new SplitBrain(self, log, members);
         this.admission = front.admission();
         this.peers = new PeerRouter(parts, start.now());
-        this.followUp = new FollowUpTick(heartbeatNanos, start.now());
+        this.followUp = new FollowUpTick(settings.heartbeatNanos(), start.now());
+        this.idleHeartbeatNanos = settings.idleHeartbeatNanos();
         this.now = start.now();
         this.wallMillis = start.wallMillis();
         log.core().matching().takeMembersVersionFrom(members::newestVersion);
@@ -166,11 +169,27 @@ public final class PaxosReplica implements Node {
         peers.onLinkDown(now, peer);
     }
 
+    /** An attempt to connect to a peer has failed. */
+    public void onUnreachable(NodeId peer) {
+        log.step(now, new Event.Unreachable(peer));
+    }
+
+    @Override
+    public boolean advanceTimers() {
+        if (!log.takeHeartbeat()) {
+            return false;
+        }
+        boolean isReportDue = front.clients().leases().onHeartbeat(idleHeartbeatNanos);
+        boolean isReviewDue = members.onHeartbeat(now, idleHeartbeatNanos);
+        return isReportDue || isReviewDue;
+    }
+
     @Override
     public void onTick(long coin) {
         followUp.onTick(now, applier.appliedSlot());
         log.step(now, new Event.Tick(coin));
         contact.releaseReads();
+        advanceTimers();
         contact.onTick(now);
         fetch.onTick(now);
         members.onTick(now);

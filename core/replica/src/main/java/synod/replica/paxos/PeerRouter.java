@@ -10,6 +10,7 @@ import synod.replica.ReplicaNote;
 import synod.replica.ServerReports;
 import synod.replica.ZooKeeperFront;
 import synod.replica.catchup.CatchUpWatch;
+import synod.replica.log.Confirmation;
 import synod.replica.log.ReadBarriers;
 import synod.replica.members.MemberChanges;
 import synod.replica.migration.LogSwitcher;
@@ -81,7 +82,7 @@ final class PeerRouter {
             case FINISH_UPGRADE -> levels.request();
             case TOUCHES -> onTouches(now, from, ((PeerMessage.Touches) message).sessions());
             case SILENT_SESSIONS -> handover.onOffered((PeerMessage.SilentSessions) message);
-            case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token(), false);
+            case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token(), Confirmation.LEASE);
             case QUORUM_BARRIER -> onQuorumBarrier(from, (PeerMessage.QuorumBarrier) message);
             case LEADER_MISSED -> contact.onLeaderMissed(now, from);
             case BARRIER_REPLY -> {
@@ -160,7 +161,7 @@ final class PeerRouter {
     private void onQuorumBarrier(NodeId from, PeerMessage.QuorumBarrier barrier) {
         handover.onTouched(barrier.touches().sessions());
         front.clients().onTouched(barrier.touches().sessions());
-        barriers.onAsked(from, barrier.token(), true);
+        barriers.onAsked(from, barrier.token(), barrier.mayWait() ? Confirmation.NEXT_ROUND : Confirmation.QUORUM);
     }
 
     /** A part of a long message has arrived. */

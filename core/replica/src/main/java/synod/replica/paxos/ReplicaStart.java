@@ -200,7 +200,7 @@ public final class ReplicaStart implements DiskReader {
         paxos.source().onSnapshot(state.slot(), snapshotBytes);
         Runnable heapCheck = heapCheck(loaded, services.zookeeper().memory(), log.valueBytes(), log.lastSlot(), watch);
         ReplicaParts parts = new Wiring(ports, paxos, loaded, start).parts(opened.diskId());
-        PaxosReplica replica = new PaxosReplica(parts, start, settings.paxos().heartbeatNanos(), heapCheck);
+        PaxosReplica replica = new PaxosReplica(parts, start, settings.paxos(), heapCheck);
         ZooKeeperState zookeeper = services.zookeeper();
         if ((state.isSeed() || paxos.cluster().isRecovered()) && zookeeper.isMigrating()) {
             // A new ensemble has no way back to ZAB, so it needs none of the rules that keep this way open.

@@ -53,7 +53,7 @@ final class SessionReports {
         clients.onTouched(sessions);
         Sent next = new Sent(report);
         sent.addLast(next);
-        next.token = barriers.askOnce(sessions, slot -> onAnswer(next, slot));
+        next.token = barriers.askOnce(sessions, report.mayWait(), slot -> onAnswer(next, slot));
     }
 
     private void sendRefused(long[] sessions) {

@@ -232,6 +232,11 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         try {
             reportDisk();
             core().step(nowNanos(), event, this);
+            if (number % 2 == 0) {
+                // As in an upgrade, some leaders ask for the full lease in each round, and others only for what their
+                // reads need.
+                core().allowShortLeases();
+            }
         } catch (DiskReplacedException e) {
             if (!mayBeDamaged) {
                 throw new LogViolationException("MC9: n" + number + " refuses its only disk");

@@ -14,7 +14,8 @@ import synod.testkit.planted.PlantedBug;
 /** Bugs that break the page of guarantees. Only the histories of clients may show them. */
 @Tag("full")
 final class GuaranteePlantedBugTest {
-    private static final String NO_ANSWER = "next.token = barriers.askOnce(sessions, slot -> onAnswer(next, slot));";
+    private static final String NO_ANSWER =
+            "next.token = barriers.askOnce(sessions, report.mayWait(), slot -> onAnswer(next, slot));";
     private static final PlantedBug UNCONFIRMED = bug(
             "a report counts without an answer",
             Guarantee.CONNECTED_HOLDER,

@@ -15,9 +15,9 @@ final class IdleTurnsTest {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
 
-    private static final int HEARTBEATS = 1_200;
+    private static final int HEARTBEATS = 600;
     private static final int SESSION_REPORTS = 240;
-    private static final int PROGRESS_REPORTS = 60;
+    private static final int PROGRESS_REPORTS = 67;
     private static final int DIGEST_PROBES = 12;
 
     private final Map<SimServer, Integer> turns = new HashMap<>();
@@ -61,11 +61,9 @@ final class IdleTurnsTest {
 
     @Test
     void threeVotersWakeOnlyForHeartbeatsAndReports() {
-        // Each session report needs a round of its own, which on average replaces half of a regular one.
-        int rounds = HEARTBEATS + 3 * SESSION_REPORTS / 2;
-        int reports = 3 * (PROGRESS_REPORTS + DIGEST_PROBES);
-        int ofLeader = 3 * rounds + reports;
-        int ofFollower = rounds + 2 * SESSION_REPORTS + reports;
+        // Reports leave with a heartbeat or its answer, and every second round confirms a session report.
+        int ofLeader = 3 * HEARTBEATS + 3 * DIGEST_PROBES;
+        int ofFollower = HEARTBEATS + HEARTBEATS / 2 + PROGRESS_REPORTS + 3 * DIGEST_PROBES;
         for (SimServer server : afterIdleMinute(3).nodes()) {
             assertThat(turns.get(server)).isCloseTo(server.isLeading() ? ofLeader : ofFollower, withinPercentage(10));
         }

@@ -280,7 +280,9 @@ final class UndoVerbsTest {
         String zxid = found(run(first, SUPER, HistoryVerb::new, "/p"), "(0x\\w+) +delete 2 znodes");
 
         String preview = run(first, SUPER, UndoVerb::new, "/p --change " + zxid);
-        assertThat(preview).startsWith("create /p/a/x\ncreate /p/b/x\nsynod: selected changes by digest:script, 127.0.0.1\n" + "synod: nothing was changed");
+        assertThat(preview)
+                .startsWith("create /p/a/x\ncreate /p/b/x\nsynod: selected changes by digest:script, 127.0.0.1\n"
+                        + "synod: nothing was changed");
         create(other, "/p/b/x", "theirs");
         send(script, Call.delete("/p/c/1", -1));
         create(other, "/p/c/1", "valuable");

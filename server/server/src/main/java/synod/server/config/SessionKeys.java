@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
+import synod.multipaxos.PaxosSettings;
 import synod.service.zookeeper.SessionRules;
 
 /** The configuration keys of sessions and of the other durations of a server. */
@@ -29,7 +30,7 @@ final class SessionKeys {
             Timing.DEFAULT_HEARTBEAT_MILLIS,
             1,
             Integer.MAX_VALUE / 4,
-            "interval between heartbeats of the leader");
+            "interval between heartbeats of the leader. If unset, a leader with little load and no lease reads uses 100 ms");
     private static final Key<Integer> ELECTION_TIMEOUT = Key.number(
             "synod.electionTimeoutMillis",
             Timing.DEFAULT_ELECTION_TIMEOUT_MILLIS,
@@ -94,16 +95,19 @@ final class SessionKeys {
         int heartbeat = values.get(HEARTBEAT);
         int election = values.get(ELECTION_TIMEOUT, Math.max(Timing.DEFAULT_ELECTION_TIMEOUT_MILLIS, 6 * heartbeat));
         int silence = values.isGiven(ELECTION_TIMEOUT) ? election : Math.max(election, Timing.DEFAULT_SILENCE_MILLIS);
+        int idleHeartbeat = values.isGiven(HEARTBEAT)
+                ? heartbeat
+                : (int) PaxosSettings.usualIdleHeartbeat(heartbeat, election, silence);
         int patience = values.get(STOP_PATIENCE);
         min = min == -1 ? 2 * tick : Math.max(1, min);
         max = max == -1 ? 20 * tick : max;
         values.showEffective(MIN_TIMEOUT.name(), Integer.toString(min));
         values.showEffective(MAX_TIMEOUT.name(), Integer.toString(max));
         try {
-            return new Timing(tick, min, max, heartbeat, election, silence, patience);
+            return new Timing(tick, min, max, heartbeat, idleHeartbeat, election, silence, patience);
         } catch (ConfigurationException e) {
             values.problem(String.valueOf(e.getMessage()));
-            return new Timing(DEFAULT_TICK_MILLIS, 2, 2, 1, 3, 3, 0);
+            return new Timing(DEFAULT_TICK_MILLIS, 2, 2, 1, 1, 3, 3, 0);
         }
     }
 

@@ -7,6 +7,7 @@ package synod.server.config;
  * @param minSessionMillis the minimum session timeout
  * @param maxSessionMillis the maximum session timeout
  * @param heartbeatMillis the interval between a leader's heartbeats
+ * @param idleHeartbeatMillis that interval while nothing waits for them
  * @param electionTimeoutMillis the minimum time that a voter gives an election
  * @param silenceMillis the minimum time without a heartbeat before a follower starts an election
  * @param stopPatienceMillis the maximum duration of a {@link synod.server.PoliteStop}
@@ -16,6 +17,7 @@ public record Timing(
         int minSessionMillis,
         int maxSessionMillis,
         int heartbeatMillis,
+        int idleHeartbeatMillis,
         int electionTimeoutMillis,
         int silenceMillis,
         int stopPatienceMillis) {

@@ -56,7 +56,7 @@ final class ZooConfigTest {
                 """);
         assertThat(read.warnings()).isEmpty();
         assertThat(read.ensemble()).isNull();
-        assertThat(read.timing()).isEqualTo(new Timing(2000, 4000, 40_000, 50, 300, 1_500, 20_000));
+        assertThat(read.timing()).isEqualTo(new Timing(2000, 4000, 40_000, 50, 100, 300, 1_500, 20_000));
         assertThat(read.gateway()).isEqualTo(GatewaySettings.defaults(new HostPort("", 2181), read.memory()));
         assertThat(read.snapshotEvery()).isEqualTo(100_000);
     }

@@ -116,6 +116,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     private static PaxosSettings withSmallWindow(PaxosSettings usual) {
         return new PaxosSettings(
                 usual.heartbeatNanos(),
+                usual.idleHeartbeatNanos(),
                 usual.electionTimeoutNanos(),
                 usual.silenceNanos(),
                 usual.leaseNanos(),

@@ -41,6 +41,7 @@ public final class PeerCodec {
     private static final int PROGRESS_WITH_HEALTH = 123;
     private static final int PAXOS_WITH_LINEAGE = 124;
     private static final int COPY_REPORT = 125;
+    private static final int ROUTINE_BARRIER = 126;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -225,7 +226,7 @@ public final class PeerCodec {
     }
 
     private static void write(PeerMessage.QuorumBarrier barrier, ByteWriter out) {
-        out.writeByte(QUORUM_BARRIER);
+        out.writeByte(barrier.mayWait() ? ROUTINE_BARRIER : QUORUM_BARRIER);
         out.writeLong(barrier.token());
         writeSessions(barrier.touches(), out);
     }
@@ -290,7 +291,8 @@ public final class PeerCodec {
         return switch (kind) {
             case SUBMIT -> new PeerMessage.Submit(in.readSized());
             case TOUCHES -> decodeTouches(in);
-            case QUORUM_BARRIER -> new PeerMessage.QuorumBarrier(in.readLong(), decodeTouches(in));
+            case QUORUM_BARRIER, ROUTINE_BARRIER ->
+                new PeerMessage.QuorumBarrier(in.readLong(), decodeTouches(in), kind == ROUTINE_BARRIER);
             case BARRIER -> new PeerMessage.Barrier(in.readLong());
             case BARRIER_REPLY -> new PeerMessage.BarrierReply(in.readLong(), in.readLong());
             case SNAPSHOT_REQUEST ->

@@ -141,8 +141,10 @@ public sealed interface PeerMessage {
     /**
      * A {@link Barrier} that a quorum must confirm. Its answer also confirms the report of the sessions, of which there may be none. Only
      * for a peer that supports the fourth feature level.
+     *
+     * @param mayWait true if the next regular round of heartbeats is early enough; only for a peer that supports the sixth level
      */
-    record QuorumBarrier(long token, Touches touches) implements PeerMessage {
+    record QuorumBarrier(long token, Touches touches, boolean mayWait) implements PeerMessage {
         @Override
         public Kind kind() {
             return Kind.QUORUM_BARRIER;

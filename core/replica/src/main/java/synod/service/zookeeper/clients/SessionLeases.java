@@ -51,6 +51,12 @@ public final class SessionLeases {
 
     private boolean isSendingAway;
 
+    /** The time that the confirmation of the next report may take; 0 unless that report is routine and due now. */
+    private long routineNanos;
+
+    /** The time that the last confirmation has taken. */
+    private long confirmationNanos;
+
     /** @param released receives each connection whose output has waited, and may leave now */
     SessionLeases(ServerContext server, Connections connections, SessionExpiry expiry, Consumer<ClientState> released) {
         this.server = server;
@@ -119,6 +125,22 @@ public final class SessionLeases {
         expiryResumesAt = Math.max(expiryResumesAt, server.now + Math.min(roundTripNanos, times.graceNanos()));
     }
 
+    /**
+     * This server is awake for a heartbeat. If the next report is due before the next heartbeat, it leaves now, and is confirmed by that
+     * one. The delay uses a part of the slack, so short ticks, slow links and a server that lags get a round for each report instead.
+     *
+     * @return true if a report has become due
+     */
+    public boolean onHeartbeat(long intervalNanos) {
+        long allowedNanos = 2 * intervalNanos;
+        boolean isRoutine = server.now + intervalNanos * 5 / 4 >= reportedAt + times.reportNanos()
+                && allowedNanos <= times.slackNanos() - times.reportNanos()
+                && confirmationNanos < allowedNanos
+                && open.isEmpty();
+        routineNanos = isRoutine ? allowedNanos : 0;
+        return isRoutine;
+    }
+
     /** Returns true if this server is too far behind for any client. */
     public boolean isTooFarBehind() {
         return isTooFarBehindFor(server.settings.maxSessionTimeoutMillis());
@@ -181,10 +203,19 @@ public final class SessionLeases {
 
     private void report() {
         reportedAt = server.now;
+        List<ClientState> heard = touches.take(expiry.abandoned());
+        boolean mayWait = routineNanos > 0 && !isUrgent && maySendFor(heard, routineNanos);
         isUrgent = false;
-        Report report = new Report(touches.take(expiry.abandoned()), refused.takeDue(server.now));
+        routineNanos = 0;
+        Report report = new Report(heard, refused.takeDue(server.now), mayWait);
         open.addLast(report);
         leader.accept(report);
+    }
+
+    /** Returns true if no output to these connections has to wait for a new lease within a time. */
+    private boolean maySendFor(List<ClientState> connections, long nanos) {
+        long until = port.clock.nanos() + nanos;
+        return connections.stream().allMatch(connection -> connection.gone || connection.sendsUntil - until > 0);
     }
 
     /** Asks for the leases that the output of this batch waits for. */
@@ -219,8 +250,8 @@ public final class SessionLeases {
     }
 
     long deadline() {
-        boolean isFree = open.isEmpty() || open.getLast().isConfirmed;
-        return isUrgent && isFree ? server.now : reportedAt + times.reportNanos();
+        boolean isFree = open.isEmpty() || open.getLast().isConfirmed || open.getLast().mayWait;
+        return routineNanos > 0 || (isUrgent && isFree) ? server.now : reportedAt + times.reportNanos();
     }
 
     private final class Report implements SessionReport {
@@ -228,11 +259,13 @@ public final class SessionLeases {
         private final long sentByPortClock = port.clock.nanos();
         private final List<ClientState> connections;
         private final long[] unconnected;
+        final boolean mayWait;
         boolean isConfirmed;
         private boolean isRepeated;
         private boolean isOpen = true;
 
-        Report(List<ClientState> connections, long[] unconnected) {
+        Report(List<ClientState> connections, long[] unconnected, boolean mayWait) {
+            this.mayWait = mayWait;
             this.unconnected = unconnected;
             this.connections = connections;
             connections.forEach(connection -> connection.isReported = true);
@@ -251,6 +284,11 @@ public final class SessionLeases {
         }
 
         @Override
+        public boolean mayWait() {
+            return mayWait;
+        }
+
+        @Override
         public boolean isOpen() {
             return isOpen;
         }
@@ -262,6 +300,7 @@ public final class SessionLeases {
             }
             isConfirmed = true;
             confirmedAt = Math.max(confirmedAt, sentAt);
+            confirmationNanos = server.now - sentAt;
             connections.forEach(this::renew);
             connections.clear();
             // A link keeps the order, so the earlier reports without an answer are lost.

@@ -8,6 +8,9 @@ public interface SessionReport {
     /** Returns the sessions whose clients were heard and refused. They get no lease, so a leader may ignore them. */
     long[] refusedSessions();
 
+    /** Returns true if no client needs the answer before the next regular round of heartbeats has brought it. */
+    boolean mayWait();
+
     /** A leader has restarted the timers of the sessions, and a quorum has followed it afterwards. */
     void onConfirmed();
 

@@ -10,7 +10,7 @@ package synod.service.zookeeper.session;
 public record LeaseTimes(long tickNanos) {
     private static final long MILLISECOND = 1_000_000L;
 
-    /** Returns the time between two reports of a server. Each costs a round of heartbeats, so short ticks get fewer. */
+    /** Returns the time between two reports of a server. Each can cost a round of heartbeats, so short ticks get fewer. */
     public long reportNanos() {
         return Math.max(tickNanos / 8, Math.min(tickNanos * 3 / 8, 125 * MILLISECOND));
     }

@@ -209,7 +209,7 @@ class PeerCodecTest {
                 slot(), List.of(new PeerMessage.SilentSessions.Silence(random.nextLong(), random.nextLong(), slot()))));
         all.add(new PeerMessage.DigestRequest());
         all.add(new PeerMessage.QuorumBarrier(
-                random.nextLong(), new PeerMessage.Touches(random.longs(3).toArray())));
+                random.nextLong(), new PeerMessage.Touches(random.longs(3).toArray()), random.nextBoolean()));
         all.add(new PeerMessage.DigestReply(slot(), random.nextLong()));
         all.add(new PeerMessage.ChangeMembers(
                 random.nextLong(), List.of(ChangeMode.values()).get(random.nextInt(3)), slot(), configuration()));

@@ -47,6 +47,7 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
     /** A run lasts minutes, so its heartbeats are slow. The memory is small, so that servers also copy snapshots. */
     static final PaxosSettings PAXOS = new PaxosSettings(
             300 * MILLISECOND,
+            300 * MILLISECOND,
             700 * MILLISECOND,
             1_000 * MILLISECOND,
             600 * MILLISECOND,
@@ -336,6 +337,11 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
     @Override
     public void onLinkDown(NodeId peer) {
         input("link down", node -> node.onLinkDown(peer));
+    }
+
+    @Override
+    public void onUnreachable(NodeId peer) {
+        input("unreachable", node -> node.onUnreachable(peer));
     }
 
     @Override

@@ -137,6 +137,7 @@ public final class NodeConfiguration {
         PaxosSettings defaults = PaxosSettings.defaults();
         return new PaxosSettings(
                 timing.heartbeatMillis() * MILLISECOND,
+                timing.idleHeartbeatMillis() * MILLISECOND,
                 timing.electionTimeoutMillis() * MILLISECOND,
                 timing.silenceMillis() * MILLISECOND,
                 // The lease ends before an election, so it does not delay a new leader. It is longer than several

@@ -1,0 +1,71 @@
+package synod.sim.world.conditions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.sim.host.LinkCondition;
+import synod.sim.host.SimServer;
+import synod.sim.world.World;
+import synod.sim.world.WorldSettings;
+
+/** The followers lose their connections to the leader. They must tell a crash from connections that are about to return. */
+@Tag("full")
+final class BrokenLinksTest {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLISECOND;
+
+    /** Returns an idle ensemble of five voters with a given leader. */
+    private static World ledBy(int number, int roundTripMillis) {
+        World world = new World(new WorldSettings(5, 0, SECOND, SECOND, 1, false, false), 1, null, List.of());
+        for (SimServer one : world.nodes()) {
+            for (SimServer other : world.nodes()) {
+                world.network().setLink(one.id, other.id, new LinkCondition(roundTripMillis * MILLISECOND / 2, 0, 0));
+            }
+        }
+        world.nodes().forEach(SimServer::start);
+        world.form();
+        world.runUntil(world.now() + 5 * SECOND);
+        SimServer wanted = world.nodes().get(number - 1);
+        SimServer first = leader(world);
+        if (first != wanted) {
+            first.input(replica -> replica.members().transferLeadership(first.clock(), wanted.id));
+        }
+        world.runUntil(world.now() + 10 * SECOND);
+        assertThat(leader(world)).isSameAs(wanted);
+        return world;
+    }
+
+    private static SimServer leader(World world) {
+        return world.nodes().stream().filter(SimServer::isLeading).findFirst().orElse(null);
+    }
+
+    /** Only a server with a higher number dials at once, so nobody learns early that the highest one has ended. */
+    @ParameterizedTest
+    @CsvSource({"1, 2, 30", "4, 5, 30", "5, 1, 100"})
+    void theNextVoterReplacesACrashedLeaderInOneElection(int crashed, int next, int millis) {
+        World world = ledBy(crashed, 0);
+        int elections = world.countOf("election");
+        leader(world).keepDown(true);
+        leader(world).crashHere();
+        world.runUntil(world.now() + millis * MILLISECOND);
+        assertThat(leader(world)).isSameAs(world.nodes().get(next - 1));
+        world.runUntil(world.now() + 5 * SECOND);
+        assertThat(world.countOf("election")).isEqualTo(elections + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 40, 100})
+    void connectionsThatReturnAfterTheirHandshakesCauseNoElection(int roundTripMillis) {
+        World world = ledBy(2, roundTripMillis);
+        int elections = world.countOf("election");
+        for (int i = 0; i < 20; i++) {
+            world.network().isolate(leader(world).id, (70 + roundTripMillis * 3L / 2) * MILLISECOND);
+            world.runUntil(world.now() + 1_017 * MILLISECOND);
+        }
+        assertThat(world.countOf("election")).isEqualTo(elections);
+    }
+}
