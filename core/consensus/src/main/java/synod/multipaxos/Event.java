@@ -182,7 +182,7 @@ public sealed interface Event {
         }
     }
 
-    /** An attempt to connect to a peer has failed, so a broken connection will not be back at once. */
+    /** An attempt to connect to a peer has failed. */
     record Unreachable(NodeId peer) implements Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {

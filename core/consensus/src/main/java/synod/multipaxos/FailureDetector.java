@@ -45,10 +45,13 @@ final class FailureDetector {
     /** Time at which this node asks for another leader. */
     private long deadline;
 
-    /** The deadline after the last broken connection to a leader, without and with the time for a new one. */
-    private long turnAt;
+    /** The time that other voters have before this one, after the last broken connection to a leader. */
+    private long turnNanos;
 
+    /** The deadline that this broken connection has set, which includes the time for a new one. */
     private long reconnectedBy;
+
+    private int failedDials;
 
     /** True if the deadline was already moved for another candidate since the last message of a leader. */
     private boolean hasDelayed;
@@ -251,16 +254,21 @@ final class FailureDetector {
             long timeout = settings.electionTimeoutNanos();
             // A round includes an fsync, which a new connection does not need.
             long roundTripNanos = Math.min(rounds.nanos(), timeout / 3);
-            turnAt = now + priorityDelayNanos + place * (timeout / 8 + roundTripNanos);
-            reconnectedBy = turnAt + Math.max(settings.heartbeatNanos() * 3 / 2, timeout / 12) + roundTripNanos;
+            failedDials = 0;
+            turnNanos = priorityDelayNanos + place * (timeout / 8 + roundTripNanos);
+            reconnectedBy =
+                    now + turnNanos + Math.max(settings.heartbeatNanos() * 3 / 2, timeout / 12) + roundTripNanos;
             deadline = Math.min(deadline, reconnectedBy);
         }
     }
 
-    /** Ends the wait for a new connection to the leader, unless something else has moved the deadline since. */
-    void onUnreachable(NodeId peer) {
-        if (peer.equals(leader) && isLinkDown && deadline == reconnectedBy) {
-            deadline = turnAt;
+    /**
+     * Handles a failed attempt to connect. The second one ends the wait for a new connection to the leader, unless something else has moved
+     * the deadline since. The first one may have met a proxy in its restart.
+     */
+    void onUnreachable(long now, NodeId peer) {
+        if (peer.equals(leader) && isLinkDown && ++failedDials > 1 && deadline == reconnectedBy) {
+            deadline = Math.min(deadline, now + turnNanos);
         }
     }
 

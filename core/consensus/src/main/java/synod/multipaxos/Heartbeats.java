@@ -171,8 +171,8 @@ final class Heartbeats {
 
     // ---- leases
 
-    void allowShortLeases() {
-        sent.allowShortLeases();
+    void allowShortLeases(boolean mayOmit) {
+        sent.allowShortLeases(mayOmit);
     }
 
     /** Lets the next rounds ask for a lease. */

@@ -108,8 +108,8 @@ final class Leader {
         return isEstablished && heartbeats.isLeaseValid(now);
     }
 
-    void allowShortLeases() {
-        heartbeats.allowShortLeases();
+    void allowShortLeases(boolean mayOmit) {
+        heartbeats.allowShortLeases(mayOmit);
     }
 
     boolean isFollowed(long now) {
@@ -390,6 +390,9 @@ final class Leader {
                 // The next tick sends it. A proposal in the same batch of events carries it earlier.
                 watermarkAt = now;
             }
+        } else {
+            // Without a further proposal, the followers learn of these slots from the next heartbeat.
+            heartbeats.hurry();
         }
     }
 

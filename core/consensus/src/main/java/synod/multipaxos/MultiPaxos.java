@@ -180,10 +180,10 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.isLeaseValid(now);
     }
 
-    /** Lets the present leadership of this node ask only for the leases that it needs. All members must understand such heartbeats. */
-    public void allowShortLeases() {
+    /** Lets the present leadership ask for short leases, or also for none. All members must know such heartbeats. */
+    public void allowShortLeases(boolean mayOmit) {
         if (leader != null) {
-            leader.allowShortLeases();
+            leader.allowShortLeases(mayOmit);
         }
     }
 
@@ -660,7 +660,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     @Override
     public void onUnreachable(long now, Event.Unreachable event, Effects<Message, Record, Value> out) {
-        detector.onUnreachable(event.peer());
+        detector.onUnreachable(now, event.peer());
     }
 
     @Override

@@ -21,14 +21,21 @@ final class SentRounds {
     private long last;
     private long wantedUntil = Long.MIN_VALUE;
     private boolean mayShorten;
+    private boolean mayOmit;
 
     SentRounds(PaxosSettings settings) {
         this.settings = settings;
     }
 
-    /** Lets further rounds ask for less than the configured lease. */
-    void allowShortLeases() {
+    /**
+     * Lets further rounds ask for less than the configured lease.
+     *
+     * @param isOptional true if they may ask for none. A voter of an earlier release has only the lease to keep it from an election while
+     *     a broken connection returns
+     */
+    void allowShortLeases(boolean isOptional) {
         mayShorten = true;
+        mayOmit = isOptional;
     }
 
     /** Notes a read for which a lease is enough. */
@@ -38,7 +45,7 @@ final class SentRounds {
 
     /** Returns true if a round that begins now asks for a lease of its own. */
     boolean asksForLease(long now) {
-        return !mayShorten || now < wantedUntil;
+        return !mayOmit || now < wantedUntil;
     }
 
     /**

@@ -51,9 +51,9 @@
  * <p><b>Not included.</b> Byzantine faults. Repetition of commands after a change of the leader, which is the task of the proposing
  * client. Batches: a value is opaque and may contain many requests.
  *
- * <p><b>Lease.</b> A broken connection does not prove that the leader has stopped answering reads, so the lease decides how long writes
- * wait after a crash. It is therefore short: by default two thirds of an election timeout. A leader without a lease loses only its fast
- * reads.
+ * <p><b>Lease.</b> A broken connection does not prove that the leader has stopped answering reads, so an election waits for the
+ * lease. It is therefore short, by default at most two thirds of an election timeout, and a leader asks for it only while reads use it. A
+ * leader without a lease loses only its fast reads.
  */
 @NullMarked
 package synod.multipaxos;

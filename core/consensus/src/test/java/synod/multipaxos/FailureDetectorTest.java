@@ -191,23 +191,27 @@ final class FailureDetectorTest {
     }
 
     @Test
-    void aFailedAttemptToConnectEndsTheWaitButKeepsTheOrder() {
+    void theSecondFailedAttemptToConnectEndsTheWaitButKeepsTheOrder() {
         hear(FIRST);
         detector.onLinkDown(now, LEADER, 2);
-        detector.onUnreachable(NodeId.of(3));
+        detector.onUnreachable(now, NodeId.of(3));
+        detector.onUnreachable(now, LEADER);
         assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 2);
-        detector.onUnreachable(LEADER);
+        now += TIMEOUT / 10;
+        detector.onUnreachable(now, LEADER);
         assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 4);
     }
 
     @Test
-    void aFailedAttemptToConnectDisturbsNeitherAnElectionNorAWorkingConnection() {
+    void failedAttemptsToConnectDisturbNeitherAnElectionNorAWorkingConnection() {
         hear(FIRST);
-        detector.onUnreachable(LEADER);
+        detector.onUnreachable(now, LEADER);
+        detector.onUnreachable(now, LEADER);
         assertThat(detector.deadline() - now).isGreaterThanOrEqualTo(TIMEOUT);
         detector.onLinkDown(now, LEADER, 0);
         detector.onOtherCandidate(now, 0);
-        detector.onUnreachable(LEADER);
+        detector.onUnreachable(now, LEADER);
+        detector.onUnreachable(now, LEADER);
         assertThat(detector.deadline() - now).isGreaterThanOrEqualTo(TIMEOUT);
     }
 }

@@ -14,12 +14,12 @@ import synod.paxos.Ballot;
 final class IdleLeaderTest {
     private final TestReplica replica = TestReplica.voter(PaxosSettings.defaults(), Damage.NONE);
     private Ballot ballot;
-    private Message.Heartbeat last;
+    private Message.Heartbeat last = new Message.Heartbeat(Ballot.ZERO, 0, 0, List.of());
 
     @BeforeEach
     void leadForASecond() {
         ballot = replica.establish();
-        replica.core.allowShortLeases();
+        replica.core.allowShortLeases(true);
         beatFor(1_000);
     }
 
@@ -104,6 +104,24 @@ final class IdleLeaderTest {
     void beatsFasterWhileARoundLacksItsAnswers() {
         beat();
         assertThat(List.of(beat(), beat(), beat())).containsExactly(100L, 50L, 50L);
+    }
+
+    @Test
+    void keepsItsLeaseWhileAVoterMayRelyOnIt() {
+        replica.core.allowShortLeases(false);
+        beatFor(100);
+        assertThat(last.leaseNanos()).isEqualTo(75 * MILLISECOND);
+        assertThat(beat()).isEqualTo(50);
+    }
+
+    @Test
+    void beatsFasterIfOnlyAHeartbeatCanAnnounceAChosenSlot() {
+        replica.propose("first");
+        replica.propose("second");
+        replica.acceptedBy(1, ballot, 2, 2);
+        replica.acceptedBy(2, ballot, 2, 2);
+        assertThat(beat()).isEqualTo(50);
+        assertThat(last.chosenUpTo()).isEqualTo(2);
     }
 
     @Test

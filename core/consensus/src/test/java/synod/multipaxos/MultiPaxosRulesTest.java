@@ -258,9 +258,7 @@ class MultiPaxosRulesTest {
     void leaseFollowsTheRoundTripAndNeverEndsBeforeAnEarlierOne() {
         TestReplica replica = TestReplica.voter();
         Ballot ballot = replica.establish();
-        replica.core.allowShortLeases();
-        replica.receive(2, new Message.HeartbeatAck(ballot, 2, 1, NONE));
-        replica.step(new Event.ReadIndex(1, true));
+        replica.core.allowShortLeases(false);
         long sent = replica.now;
         List<Long> millis = new ArrayList<>();
         for (int roundTrip : new int[] {1, 1, 1, 1, 40, 1, 1, 1}) {
@@ -276,7 +274,7 @@ class MultiPaxosRulesTest {
             assertThat(replica.core.isLeaseValid(sent + lease / 100 * 99 - 1)).isTrue();
             assertThat(replica.core.isLeaseValid(sent + lease / 100 * 99)).isFalse();
         }
-        assertThat(millis).containsExactly(150L, 100L, 77L, 77L, 77L, 155L, 105L, 77L);
+        assertThat(millis).containsExactly(200L, 150L, 100L, 77L, 77L, 155L, 105L, 77L);
     }
 
     @Test

@@ -46,7 +46,10 @@ public final class FeatureLevel {
      */
     public static final int FIFTH = 5;
 
-    /** A service replicates the hashes of admin tokens and their revocations. A session report may wait for a regular heartbeat. */
+    /**
+     * A service replicates the hashes of admin tokens and their revocations. A leader may do without a lease, and a session report may
+     * wait for a regular heartbeat.
+     */
     public static final int SIXTH = 6;
 
     /** The levels that this release supports. */

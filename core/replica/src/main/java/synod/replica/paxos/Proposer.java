@@ -95,7 +95,7 @@ final class Proposer {
         switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(now, isHeld);
         if (applier.featureLevel() >= FeatureLevel.THIRD) {
-            log.core().allowShortLeases();
+            log.core().allowShortLeases(applier.featureLevel() >= FeatureLevel.SIXTH);
         }
         if (applier.featureLevel() >= FeatureLevel.FIFTH) {
             log.core().matching().allow();

@@ -45,7 +45,7 @@ final class BrokenLinksTest {
 
     /** Only a server with a higher number dials at once, so nobody learns early that the highest one has ended. */
     @ParameterizedTest
-    @CsvSource({"1, 2, 30", "4, 5, 30", "5, 1, 100"})
+    @CsvSource({"1, 2, 45", "4, 5, 45", "5, 1, 100"})
     void theNextVoterReplacesACrashedLeaderInOneElection(int crashed, int next, int millis) {
         World world = ledBy(crashed, 0);
         int elections = world.countOf("election");
@@ -64,6 +64,11 @@ final class BrokenLinksTest {
         int elections = world.countOf("election");
         for (int i = 0; i < 20; i++) {
             world.network().isolate(leader(world).id, (70 + roundTripMillis * 3L / 2) * MILLISECOND);
+            world.runUntil(world.now() + 8 * MILLISECOND);
+            // One refused attempt is no proof of a crash.
+            world.nodes()
+                    .get(2)
+                    .input(replica -> replica.onUnreachable(world.nodes().get(1).id));
             world.runUntil(world.now() + 1_017 * MILLISECOND);
         }
         assertThat(world.countOf("election")).isEqualTo(elections);
