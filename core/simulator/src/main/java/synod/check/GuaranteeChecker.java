@@ -134,7 +134,7 @@ public final class GuaranteeChecker {
         if (before.stream().noneMatch(fault -> fault.servers().contains(connection.server()))) {
             require(
                     Guarantee.HEALTHY_CONNECTION,
-                    !connection.isLost() || mayBeClosedByLateRequest(session, connection),
+                    !connection.isLost() || mayHaveLateRequest(session, connection),
                     () -> name + " lost server " + connection.server() + " at " + time(connection.to()));
         } else if (connection.isLost() && session.pingsPunctually) {
             // A server that stands still can neither send a report nor notice that it gets no answer.
@@ -150,7 +150,7 @@ public final class GuaranteeChecker {
     }
 
     /** A server with a fault can hold back a connect request, from an earlier reconnect until the end of that fault. */
-    private boolean mayBeClosedByLateRequest(Session session, Connection connection) {
+    private boolean mayHaveLateRequest(Session session, Connection connection) {
         for (int i = 1; i <= session.connections.indexOf(connection); i++) {
             long leftAt = session.connections.get(i - 1).to();
             long returnedAt = session.connections.get(i).from();
@@ -166,6 +166,8 @@ public final class GuaranteeChecker {
     private void checkEnd(String name, Session session, Connection last) {
         boolean isPlain = !session.mayBeSilent
                 && last.to() == session.diedAt
+                // Time counts from the last request that runs.
+                && !mayHaveLateRequest(session, last)
                 && faultsIn(session.diedAt, session.aliveAt).stream()
                         .noneMatch(fault -> fault.pauseNanos() > 0
                                 || fault.disturbsQuorum()

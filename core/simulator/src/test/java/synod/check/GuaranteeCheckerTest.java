@@ -76,6 +76,27 @@ class GuaranteeCheckerTest {
     }
 
     @Test
+    void onlyAnUnorderedReconnectDuringAFaultCanRenewADeadSession() {
+        Fault lasting = fault(OTHER, 5_000, 20_000, false, 0);
+        ClientHistory excused = deadAfterReconnect(true, lasting);
+        assertBorder(Guarantee.DEAD_SESSION_ENDS, excused, deadAfterReconnect(false, lasting));
+        assertBorder(
+                Guarantee.DEAD_SESSION_ENDS, excused, deadAfterReconnect(true, fault(OTHER, 7_001, 20_000, false, 0)));
+    }
+
+    private static ClientHistory deadAfterReconnect(boolean isUnordered, Fault fault) {
+        ClientHistory history = connected(fault);
+        history.left(SESSION, nanos(6_000));
+        history.connected(SESSION, OWN, nanos(10_000), nanos(7_000));
+        if (isUnordered) {
+            history.connectedUnordered(SESSION, nanos(7_000));
+        }
+        history.died(SESSION, false, nanos(10_000));
+        history.seenAlive(SESSION, nanos(30_000));
+        return history;
+    }
+
+    @Test
     void faultOfAnUnusedServerKeepsNoDeadSession() {
         Fault cut = fault(OTHER, 2_000, 60_000, false, 0);
         assertBorder(Guarantee.DEAD_SESSION_ENDS, dead(false, 13_100, cut), dead(false, 13_101, cut));
