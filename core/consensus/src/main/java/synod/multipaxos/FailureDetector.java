@@ -56,6 +56,11 @@ final class FailureDetector {
     /** True if the deadline was already moved for another candidate since the last message of a leader. */
     private boolean hasDelayed;
 
+    /** The highest ballot to whose pre-vote this node has agreed since the last message of a leader, and the end of its precedence. */
+    private Ballot agreed = Ballot.ZERO;
+
+    private long agreedUntil;
+
     /** Number of times that the timeout is doubled now. */
     private int doublings;
 
@@ -173,6 +178,7 @@ final class FailureDetector {
         candidate = null;
         expiredCampaigns = 0;
         hasDelayed = false;
+        agreed = Ballot.ZERO;
         deadline = now + randomized(silenceNanos());
         if (!from.equals(leader) || !leaderBallot.equals(ballot)) {
             leader = from;
@@ -249,6 +255,9 @@ final class FailureDetector {
         if (peer.equals(candidate)) {
             candidate = null;
         }
+        if (peer.value() == agreed.node()) {
+            agreedUntil = now;
+        }
         if (peer.equals(leader)) {
             isLinkDown = true;
             long timeout = settings.electionTimeoutNanos();
@@ -270,6 +279,22 @@ final class FailureDetector {
         if (peer.equals(leader) && isLinkDown && ++failedDials > 1 && deadline == reconnectedBy) {
             deadline = Math.min(deadline, now + turnNanos);
         }
+    }
+
+    /**
+     * Returns false if this node has just agreed to elect a higher ballot. That voter may be far away: the asker could be elected before
+     * hearing of it, and would then be deposed. This holds once until the next leader, because the other voter may never win.
+     */
+    boolean mayAgreeTo(long now, Ballot asked) {
+        return !asked.isBelow(agreed) || now >= agreedUntil;
+    }
+
+    /** Notes that this node has agreed to a pre-vote. */
+    void onAgreed(long now, Ballot asked) {
+        if (agreed.equals(Ballot.ZERO)) {
+            agreedUntil = now + settings.electionTimeoutNanos() + rounds.nanos();
+        }
+        agreed = asked.isAbove(agreed) ? asked : agreed;
     }
 
     /** Delays the own election once, because this node has agreed to elect another voter. Returns false the second time. */

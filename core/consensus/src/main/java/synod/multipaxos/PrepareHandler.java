@@ -93,7 +93,10 @@ final class PrepareHandler {
             refuse(from, message.ballot(), acceptor.promised(), out);
         } else if (message.chosenUpTo() + 1 < acceptor.log().first() || message.chosenUpTo() < learner.forgotten()) {
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
+        } else if (!detector.mayAgreeTo(now, message.ballot())) {
+            out.note(Ignored.of(IgnoreReason.STALE_BALLOT));
         } else {
+            detector.onAgreed(now, message.ballot());
             long waitNanos = acceptor.waitNanos(now, from, Ballot.ZERO);
             // Safe before the disk: the answer is not a promise.
             out.sendAhead(from, new Message.PreVoteReply(message.ballot(), waitNanos));

@@ -6,6 +6,7 @@ import static synod.multipaxos.TestReplica.ballot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 
 final class PreVoteTest {
@@ -25,6 +26,32 @@ final class PreVoteTest {
         replica.receive(2, new Message.PreVoteReply(own, 0));
 
         assertThat(replica.notes().contains(new ConsensusNote.Campaigning(own))).isEqualTo(!isOutbid);
+    }
+
+    @Test
+    void voterPrefersTheHigherOfTwoPreVotesOnceForOneTimeout() {
+        TestReplica replica = TestReplica.voter();
+        long end = replica.now + replica.settings.electionTimeoutNanos();
+        assertThat(agrees(replica, 3)).isTrue();
+        assertThat(agrees(replica.at(end - 1), 3)).isTrue();
+        assertThat(agrees(replica, 2)).isFalse();
+        assertThat(agrees(replica.at(end), 3)).isTrue();
+        assertThat(agrees(replica, 2)).isTrue();
+    }
+
+    @Test
+    void voterDoesNotWaitForALowerPreVoteOrForABrokenLink() {
+        TestReplica replica = TestReplica.voter();
+        assertThat(agrees(replica, 2)).isTrue();
+        assertThat(agrees(replica, 3)).isTrue();
+        replica.step(new Event.LinkDown(NodeId.of(3)));
+        assertThat(agrees(replica, 2)).isTrue();
+    }
+
+    private static boolean agrees(TestReplica replica, int asker) {
+        return !TestReplica.messages(
+                        Message.PreVoteReply.class, replica.receive(asker, new Message.PreVote(ballot(5, asker), 0)))
+                .isEmpty();
     }
 
     @Test

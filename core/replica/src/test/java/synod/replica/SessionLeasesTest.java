@@ -2,6 +2,7 @@ package synod.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
+import synod.multipaxos.Message;
 import synod.replica.log.CloseReason;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.zookeeper.ClientLimits;
@@ -75,6 +77,17 @@ final class SessionLeasesTest {
             ensemble.run(20);
             assertThat(client.answers.pollFirst()).as("in phase %d", phase).isNotNull();
         }
+    }
+
+    @Test
+    void theSuccessorGetsTheSilentSessionsBeforeItsElectionBegins() {
+        ensemble.run(TIMEOUT * 3 / 4);
+        List<Object> sent = new ArrayList<>();
+        ensemble.lost = message -> !sent.add(message instanceof PeerMessage.Paxos paxos ? paxos.message() : message);
+        ensemble.leader().handOver();
+        ensemble.run(100);
+        assertThat(sent.stream().<Class<?>>map(Object::getClass))
+                .containsSubsequence(PeerMessage.SilentSessions.class, Message.TimeoutNow.class);
     }
 
     @Test

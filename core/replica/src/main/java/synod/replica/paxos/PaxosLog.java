@@ -70,6 +70,7 @@ public final class PaxosLog implements OrderedLog {
     private boolean isOutOfSpace;
     private boolean isHeld;
     private boolean hasSentHeartbeat;
+    private @Nullable Runnable handOver;
 
     /** The end of the records that this server has written as an old copy. */
     private long oldCopyPosition;
@@ -344,6 +345,7 @@ public final class PaxosLog implements OrderedLog {
             }
             Note note = reports.pollFirst();
             if (note == null) {
+                sendHandOver();
                 return;
             }
             ports.note(note);
@@ -356,6 +358,15 @@ public final class PaxosLog implements OrderedLog {
             } else if (note instanceof LineageNote.Outvoted outvoted) {
                 throw new DivergedException(outvoted.reason());
             }
+        }
+    }
+
+    /** The successor can be elected within moments, so the session timers that it takes over must leave first. */
+    private void sendHandOver() {
+        Runnable waiting = handOver;
+        handOver = null;
+        if (waiting != null) {
+            waiting.run();
         }
     }
 
@@ -471,7 +482,11 @@ public final class PaxosLog implements OrderedLog {
         @Override
         public void sendAhead(NodeId to, Message message) {
             hasSentHeartbeat |= message instanceof Message.Heartbeat || message instanceof Message.HeartbeatAck;
-            dispatch(to, message, core.matching().lineageId());
+            if (message instanceof Message.TimeoutNow) {
+                handOver = later(to, message);
+            } else {
+                dispatch(to, message, core.matching().lineageId());
+            }
         }
 
         @Override
