@@ -81,6 +81,7 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
                         .orElse(0),
                 applier.leadership(),
                 applier.featureLevel());
+        boolean wasFrozen = shipping.isFrozen();
         // A whole mirror must end before the fences, and the fences before the mirrors of subtrees.
         MirrorState whole = shipping.whole();
         if (whole != null) {
@@ -91,6 +92,11 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
         }
         for (MirrorState part : shipping.mirrorsOf(root -> true)) {
             apply(loaded, turn, new ShippingCommand.Remove(part.config().name()));
+        }
+        if (wasFrozen) {
+            // A recovery has left out its leap for such a state. The leap of a promotion would repeat the zxids of the
+            // other site's.
+            StoppedServer.beginLaterEpoch(loaded.zookeeper(), turn.timeMillis());
         }
         NewState.write(applier, SnapshotStore.open(to));
         return of(loaded);

@@ -296,7 +296,7 @@ public final class StoppedServer implements DiskReader {
         // A whole mirror or a fenced source continues with the zxids of another ensemble, and would go back from its
         // own.
         if (!zookeeper().shipping().isFrozen()) {
-            beginLaterEpoch();
+            beginLaterEpoch(zookeeper(), lastMillis());
         }
         return recovered;
     }
@@ -305,12 +305,11 @@ public final class StoppedServer implements DiskReader {
      * Makes the next zxid higher than all that clients can have seen. The lost servers may have elected many leaders, and each
      * of them began an epoch.
      */
-    private void beginLaterEpoch() {
-        ZooKeeperState zookeeper = services.zookeeper();
+    static void beginLaterEpoch(ZooKeeperState zookeeper, long timeMillis) {
         long zxid = Leaps.afterRecovery(zookeeper.zxid());
-        Txn nothing = new Txn.Failed(zxid, lastMillis(), ErrorCode.RUNTIME_INCONSISTENCY);
+        Txn nothing = new Txn.Failed(zxid, timeMillis, ErrorCode.RUNTIME_INCONSISTENCY);
         new OrderedTransactions(new ZooKeeperCommands(zookeeper))
-                .apply(new OrderedTransaction(0, 0, zxid, lastMillis(), OpCode.ERROR, 0, nothing));
+                .apply(new OrderedTransaction(0, 0, zxid, timeMillis, OpCode.ERROR, 0, nothing));
     }
 
     /** Applies all values, and returns the use of the state. Damage counts as data. */

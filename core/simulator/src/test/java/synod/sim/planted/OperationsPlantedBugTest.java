@@ -81,7 +81,7 @@ final class OperationsPlantedBugTest {
                                 "a recovery stays in its epoch",
                                 "continues at zxid",
                                 "StoppedServer",
-                                "        beginLaterEpoch();\n",
+                                "        beginLaterEpoch(zookeeper(), lastMillis());\n",
                                 ""))),
                 new BugList(
                         "recoveredWrites",

@@ -15,6 +15,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
+import synod.replica.EnsembleSeed;
 import synod.replica.LoadedSnapshot;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
@@ -206,8 +207,13 @@ public final class RecoveryWorkload implements Workload {
         ZooKeeperState state = LoadedSnapshot.read(file.open(), name).zookeeper();
         world.judge(Check.RECOVERY);
         file.rule().accept(ledger.in(state));
-        if (state.zxid() < file.passedZxid()) {
-            throw new ViolationException(name + " continues at zxid " + Long.toHexString(state.zxid())
+        // A mirror or a fenced source has no zxids of its own until it takes writes.
+        long zxid = state.shipping().isFrozen()
+                ? EnsembleSeed.plantWritable(file.open(), name, new MemoryDisk())
+                        .zxid()
+                : state.zxid();
+        if (zxid < file.passedZxid()) {
+            throw new ViolationException(name + " continues at zxid " + Long.toHexString(zxid)
                     + ", but a client has seen " + Long.toHexString(file.passedZxid()));
         }
         files.add(file);
