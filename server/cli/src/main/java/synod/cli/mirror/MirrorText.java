@@ -83,6 +83,8 @@ final class MirrorText {
         if (isPromoted(mirror)) {
             if (mirror.flag("zookeeper")) {
                 row("old source", ZOOKEEPER_NOT_FENCED);
+            } else if (mirror.is("phase", "promoted")) {
+                unfencedSource(mirror);
             }
             return;
         }
@@ -127,6 +129,17 @@ final class MirrorText {
         row("relay log", HumanText.size(mirror.number("relayBytes")));
         row("comparison", mirror.has("equalAt") ? "equal at " + mirror.shown("equalAt") : "none is complete");
         problems(server, mirror);
+    }
+
+    private void unfencedSource(JsonPart mirror) {
+        row("old source", "takes writes too if it runs. Stop it, or run synod mirror fence there");
+        if (mirror.is("io", "stopped")) {
+            row("", "Only the leader connects to it, so ask the leader for the last error");
+        } else if (mirror.has("lastIoError")) {
+            row(
+                    mirror.is("io", "refused") ? "REFUSED" : "last error",
+                    time(mirror.number("lastIoErrorMillis")) + " " + mirror.shown("lastIoError"));
+        }
     }
 
     /** Only an ensemble with subscribers has a change log, and that of a mirror of subtrees has other positions. */

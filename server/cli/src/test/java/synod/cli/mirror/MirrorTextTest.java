@@ -21,4 +21,13 @@ final class MirrorTextTest {
             assertThat(status(phase)).contains("takes writes", "everything").doesNotContain("serves");
         }
     }
+
+    @Test
+    void promotedMirrorShowsWhyItsSourceIsNotFenced() {
+        JsonPart mirror = new JsonPart(
+                Map.of("name", "old", "phase", "promoted", "whole", true, "io", "refused", "lastIoError", "the cause"));
+        assertThat(String.join("\n", MirrorText.status(new JsonPart(Map.of()), List.of(mirror))))
+                .contains("takes writes too", "synod mirror fence", "REFUSED", "the cause");
+        assertThat(status("finished")).doesNotContain("takes writes too");
+    }
 }

@@ -210,4 +210,12 @@ class MirrorVerbTest {
         assertThat(out.toString())
                 .doesNotContain("fences its", "mirror fence", "mirror forget", "until this ensemble", "That command");
     }
+
+    @Test
+    void promotedMirrorIsNotAdvisedToDiscardItsWrites() {
+        mirror.putAll(Map.of("phase", "promoted", "io", "refused"));
+        assertThat(run("repair main --start-over")).isEqualTo(1);
+        assertThat(out.toString()).contains("was promoted").doesNotContain("--discard-branch");
+        assertThat(commands).doesNotContain("mirror_repair");
+    }
 }

@@ -92,7 +92,7 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
                 : host.tree().rows().find(root) != null;
         return hasData && !command.replacesData()
                 ? "the mirror would overwrite the znodes that this ensemble has at " + Paths.text(root)
-                        + ". If you want that, add --replace"
+                        + ". If you want that, save them with synod backup save, and add --replace"
                 : null;
     }
 

@@ -224,6 +224,16 @@ final class DumpTask implements MirrorLink {
                         + eraseAfterBackup(request.name()));
     }
 
+    /** Nothing tells a source whose data is older than its first mirror from another ensemble at that address, so an operator decides. */
+    private void refusePromoted(MirrorMessage.Follow request) {
+        if (request.ensemble() != context.log.ensembleId() && context.isNewUnknownMirror(idOf(request))) {
+            context.warn("the promoted mirror " + idOf(request) + " cannot fence this ensemble, whose data does not know it, so both"
+                    + " may take writes. If this is its old source, run synod mirror fence and synod backup save here, and see"
+                    + " \"A source that does not know its mirror\" in docs/operate/recovery.md");
+        }
+        refuse(Reason.UNRELATED, PromotionTask.UNKNOWN_AT_SOURCE);
+    }
+
     private void refuseAsSetBack(Position wanted) {
         refuse(
                 Reason.SET_BACK,
@@ -410,7 +420,11 @@ final class DumpTask implements MirrorLink {
     private void fence(MirrorMessage.Fence request) {
         MirrorMessage.Follow from = request.mirror();
         if (commonWith(from).isNone() || from.ensemble() == context.log.ensembleId()) {
-            refuseUnrelated(from);
+            if (request.step() == SourceFence.Step.FORCE) {
+                refusePromoted(from);
+            } else {
+                refuseUnrelated(from);
+            }
         } else if (request.step() == SourceFence.Step.FORCE
                 && from.filter().isWhole()
                 && context.state.hasLaterPromotion(request.leapZxid(), context.zookeeper.zxid())) {

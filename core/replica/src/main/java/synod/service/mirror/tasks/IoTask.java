@@ -54,6 +54,7 @@ final class IoTask {
     private long gapAt;
     private long lastToken;
     private boolean wantsPing;
+    private boolean isPromoted;
 
     IoTask(TaskContext context, MirrorState mirror) {
         this.context = context;
@@ -108,6 +109,10 @@ final class IoTask {
     void step() {
         if (!mirror.phase().isWritable()) {
             relay.step(mirror.position().zxid());
+        } else if (!isPromoted) {
+            // The advice for a mirror that follows would erase the writes of a promoted one.
+            isPromoted = true;
+            forgetErrors();
         }
         source.onApplied(mirror.applied());
         if (connection != null
@@ -191,7 +196,18 @@ final class IoTask {
         }
     }
 
+    private void forgetErrors() {
+        refusal = null;
+        lastError = "";
+        lastErrorMillis = 0;
+    }
+
     private void fail(String reason) {
+        fail(reason, false);
+    }
+
+    /** @param isUrgent true to log the failure even after many others */
+    private void fail(String reason, boolean isUrgent) {
         disconnect();
         int servers = mirror.config().sources().size();
         boolean isFirstCopy = mirror.position().isNone() && !copyAt.isNone();
@@ -199,7 +215,7 @@ final class IoTask {
             lastError = address + ": " + reason;
             lastErrorMillis = context.wallMillis;
             // Report each server once, and then ever more rarely.
-            if (failures < servers || Integer.bitCount(failures) == 1) {
+            if (isUrgent || failures < servers || Integer.bitCount(failures) == 1) {
                 context.warn("mirror " + mirror.config().name() + " has no link to " + lastError);
             }
         }
@@ -266,13 +282,25 @@ final class IoTask {
                         context.later(() -> then.accept(chunk.chunk()));
                     }
                 }
-                case FENCED -> fence = (MirrorMessage.Fenced) message;
+                case FENCED -> {
+                    fence = (MirrorMessage.Fenced) message;
+                    if (!follows) {
+                        forgetErrors();
+                    }
+                }
                 case REFUSED -> onRefused((MirrorMessage.Refused) message);
                 case FOLLOW, ACK, PING, ASK, FENCE -> fail("a source must not send " + message.kind());
             }
         }
 
         private void onRefused(MirrorMessage.Refused refused) {
+            if (mirror.phase().isWritable() && refused.reason() == Reason.UNRELATED) {
+                // A source with an earlier release answers as if this mirror still followed it.
+                boolean isFirst = refusal == null;
+                refusal = MirrorMessage.refusal(Reason.UNRELATED, PromotionTask.UNKNOWN_AT_SOURCE);
+                fail(PromotionTask.UNKNOWN_AT_SOURCE, isFirst);
+                return;
+            }
             refusal = refused.reason() == Reason.UNAVAILABLE ? refusal : refused;
             String text = refused.text();
             if (refused.reason() == Reason.TOO_OLD) {

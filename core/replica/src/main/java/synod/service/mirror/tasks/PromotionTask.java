@@ -11,6 +11,12 @@ import synod.service.mirror.state.SourceFence;
 
 /** Takes the next step of a promotion, see {@link MirrorPhase}. The phase is replicated, so a new leader continues it. */
 final class PromotionTask {
+    /** The error of a promoted mirror whose source has no history in common with it, as after a recovery from data older than the mirror. */
+    static final String UNKNOWN_AT_SOURCE =
+            "the old source does not know this mirror, so it refuses the fence, and takes writes too unless you have fenced it. Keep"
+                    + " the data of this ensemble. If the address is right, run synod mirror fence and synod backup save at the old"
+                    + " source, and see \"A source that does not know its mirror\" in docs/operate/recovery.md";
+
     /** The time without progress after which a promotion is cancelled, unless the source may be fenced. */
     private static final long PATIENCE_NANOS = 15 * TaskContext.SECOND;
 

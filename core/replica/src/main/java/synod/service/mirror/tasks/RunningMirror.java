@@ -145,6 +145,8 @@ final class RunningMirror {
                 heartbeat == null || heartbeat.position().isBefore(received()) ? received() : heartbeat.position();
         MirrorStatus.Lag lag = lag(newest);
         MirrorMessage.Refused refusal = io.refusal;
+        // A server of the source that is down must not hide the reason why the others refuse the fence.
+        String lastError = refusal != null && mirror.phase().isWritable() ? refusal.text() : io.lastError;
         PendingCopy copy = mirror.copy();
         return new MirrorStatus(
                 mirror.config(),
@@ -166,7 +168,7 @@ final class RunningMirror {
                         refusal != null && refusal.reason() == MirrorMessage.Reason.BRANCHED
                                 ? refusal.position()
                                 : Position.NONE,
-                        Objects.requireNonNullElse(io.relay.error(), io.lastError),
+                        Objects.requireNonNullElse(io.relay.error(), lastError),
                         io.relay.error() == null ? io.lastErrorMillis : context.wallMillis),
                 new MirrorStatus.Apply(
                         applyState(lag),

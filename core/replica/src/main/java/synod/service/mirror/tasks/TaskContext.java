@@ -1,6 +1,7 @@
 package synod.service.mirror.tasks;
 
 import java.util.ArrayDeque;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -32,6 +33,8 @@ final class TaskContext {
     /** No connection of a client has this number. */
     private static final long WAITER = -1;
 
+    private static final int MAX_UNKNOWN_MIRRORS = 64;
+
     final NodeId self;
     final ZooKeeperState zookeeper;
     final ShippingState state;
@@ -56,6 +59,7 @@ final class TaskContext {
     private final Consumer<Note> notes;
     private final ArrayDeque<Consumer<@Nullable String>> submitted = new ArrayDeque<>();
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
+    private final TreeSet<String> unknownMirrors = new TreeSet<>();
     private long coin;
 
     TaskContext(
@@ -135,6 +139,11 @@ final class TaskContext {
 
     <T> void onDisk(MirrorPort.Folder folder, Function<Disk, T> work, Consumer<T> then) {
         port.onDisk(folder, work, result -> later(() -> then.accept(result)));
+    }
+
+    /** Returns true only at the first call for a mirror. A refused mirror connects again every second. */
+    boolean isNewUnknownMirror(String id) {
+        return unknownMirrors.size() < MAX_UNKNOWN_MIRRORS && unknownMirrors.add(id);
     }
 
     void info(String text) {

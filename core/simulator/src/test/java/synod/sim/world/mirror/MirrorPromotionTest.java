@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.service.locks.state.LockStatus;
+import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorControl;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.PathFilter;
@@ -485,5 +486,31 @@ final class MirrorPromotionTest {
         assertThat(view(pair.source).znodes()).containsKey("/a/new");
         assertThat(refusal).contains("was promoted");
         assertThat(pair.source.isIn(MirrorPhase.FINISHED, pair.mirror)).isTrue();
+    }
+
+    /** A source that is recovered from data older than its first mirror has no position, like the other ensemble here. */
+    @Test
+    void promotedMirrorThatItsSourceDoesNotKnowKeepsItsWritesAndBothSitesSaySo() {
+        SitePair pair = new SitePair(1, 1).follow(WHOLE);
+        Site recovered = pair.add(1, MirrorSettings.TINY);
+        MirrorConfig old = pair.state().config();
+        List<String> addresses = List.of(recovered.leader().toString());
+        pair.mirror.submit(new ShippingCommand.Configure(
+                new MirrorConfig(old.name(), addresses, "", false, WHOLE, old.under(), 0, old.serve(), false), false));
+        pair.sites.await("the refusal", () -> pair.mirror.notes.toString().contains("--discard-branch"));
+        pair.cut();
+        pair.promoteWithLoss();
+        assertThat(pair.status().io().lastError()).doesNotContain("--discard-branch");
+
+        pair.mirror.notes.clear();
+        pair.heal();
+        pair.sites.run(20 * SECOND);
+        assertThat(pair.status().io().state()).isEqualTo(MirrorStatus.IoState.REFUSED);
+        assertThat(pair.status().io().lastError()).contains("takes writes too", "synod mirror fence");
+        assertThat(pair.mirror.notes.toString()).contains("takes writes too").doesNotContain("--discard-branch");
+        assertThat(recovered.notes)
+                .filteredOn(note -> note.contains("cannot fence this ensemble"))
+                .hasSize(1);
+        assertThat(recovered.leader().state().isReadOnly()).isFalse();
     }
 }
