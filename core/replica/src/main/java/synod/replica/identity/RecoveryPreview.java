@@ -28,6 +28,7 @@ import synod.replica.wire.peer.PeerMessage;
  * @param keptSlot the last slot that the new timeline keeps
  * @param highestSlot the highest slot on a reachable server. If it is above {@code keptSlot}, values after a gap or damage are dropped
  * @param mirrors the ids of the mirrors that must connect before the new timeline serves clients
+ * @param finishesUpgrade true if the recovery raises the feature level, which rules out a downgrade to a release before 0.3.0
  * @param waitMillis the recovery must not begin before this time has passed. It counts from the first consent
  * @param obstacle the reason why it cannot begin even then, with the next step; null if there is none
  * @param code confirms this preview. It changes with everything that could increase the loss
@@ -38,6 +39,7 @@ public record RecoveryPreview(
         long keptSlot,
         long highestSlot,
         List<String> mirrors,
+        boolean finishesUpgrade,
         long waitMillis,
         @Nullable String obstacle,
         String code) {
@@ -90,6 +92,7 @@ public record RecoveryPreview(
                 node.log().intactUpTo(),
                 highest,
                 node.front().state().shipping().mirrorsToAwait(),
+                node.featureLevel() < FeatureLevel.FIFTH,
                 facts.loss().sessionMillisLeft(facts.now()),
                 obstacleOf(facts, members, copies),
                 Integer.toHexString(stake.hashCode()));

@@ -49,7 +49,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             Every session expires, with its ephemeral znodes. Clients need no restart.
             Zxids and fencing tokens jump ahead, but sequence numbers and versions can repeat.
             The lock service grants nothing for 120 s. Mirrors and transaction managers see a new ensemble.
-            Each server keeps its present files in synod-aside. An unfinished upgrade to 0.3.0 becomes final.
+            Each server keeps its present files in synod-aside.
             The change history begins anew. The earlier history and backups stay until you delete them.
             A recently revoked token can become valid again. Check synod token status afterwards.
             """;
@@ -118,6 +118,9 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             }
         }
         table.lines().forEach(out::println);
+        if (preview.at("copies").list().stream().anyMatch(copy -> copy.is("condition", "contained"))) {
+            out.println("A contained copy has no write that the kept copy lacks.");
+        }
         out.printf("%nMembers of the new timeline:%n");
         preview.at("members").texts().forEach(line -> out.println("  " + line));
         out.printf(
@@ -128,7 +131,20 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                     "Slots %d to %d follow a gap or damage, and are DROPPED. The offline recovery may save them: see synod recover inspect.%n",
                     preview.number("keptSlot") + 1, preview.number("highestSlot"));
         }
-        out.println(CONSEQUENCES);
+        out.print(CONSEQUENCES);
+        // A server of 0.3.0 does not report it.
+        if (!preview.has("finishesUpgrade") || preview.flag("finishesUpgrade")) {
+            out.println("An unfinished upgrade to 0.3.0 becomes final.");
+        }
+        out.println();
+        List<String> tokens = preview.at("unexplainedMirrorTokens").texts();
+        if (!tokens.isEmpty()) {
+            out.printf(
+                    "WARNING: This data knows no mirror to wait for, but these tokens have the role mirror: %s.%n"
+                            + "If a mirror was added while this server was behind, it cannot fence the recovered ensemble.%n"
+                            + "Check synod mirror status at each mirror. If one was promoted, do not recover: BOTH SITES WOULD TAKE WRITES.%n%n",
+                    String.join(", ", tokens));
+        }
         if (preview.has("consentWithoutMirrors")) {
             out.printf(
                     "Clients are served only after these mirrors have connected: %s.%nIf one of them was promoted, it fences this ensemble.%n%n",
@@ -161,7 +177,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                     answer.number("waitMillis") / 1_000 + 1);
             Thread.sleep(answer.number("waitMillis") + POLL_MILLIS);
         }
-        JsonPart recovered = awaitQuorum(client, timeline);
+        JsonPart recovered = awaitQuorum(client, timeline, out);
         out.printf(
                 "Done. Timeline %s has a quorum, %s.%n",
                 recovered.shown("timeline"),
@@ -183,7 +199,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
         }
     }
 
-    private JsonPart awaitQuorum(AdminClient client, long oldTimeline) throws InterruptedException {
+    private JsonPart awaitQuorum(AdminClient client, long oldTimeline, PrintWriter out) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
         String last;
         List<String> awaited = List.of();
@@ -197,10 +213,16 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                 continue;
             }
             if ((now.is("state", "voting") || now.is("state", "observing")) && now.number("timeline") > oldTimeline) {
-                awaited = now.at("awaitedMirrors").texts();
-                if (awaited.isEmpty() || now.flag("isFenced")) {
+                List<String> missing = now.at("awaitedMirrors").texts();
+                if (missing.isEmpty() || now.flag("isFenced")) {
                     return now;
                 }
+                if (!missing.equals(awaited)) {
+                    out.printf(
+                            "The new timeline has a quorum. Waiting for these mirrors to connect: %s. Ctrl-C leaves the servers waiting.%n",
+                            String.join(", ", missing));
+                }
+                awaited = missing;
             }
             if (now.textOrNull("lastFailure") != null && !now.is("state", "loading")) {
                 throw new AdminException(AdminException.FAILED, "the recovery has failed: " + now.shown("lastFailure"));

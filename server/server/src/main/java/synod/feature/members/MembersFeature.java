@@ -55,7 +55,7 @@ public final class MembersFeature implements Feature {
             public List<Route> routes(AdminPort port) {
                 List<Route> all = new ArrayList<>(new MemberCommands(node, release).all());
                 all.addAll(new UpgradeCommands(node).all());
-                all.addAll(new RecoveryRoutes(context).all());
+                all.addAll(new RecoveryRoutes(context, port.tokens()).all());
                 return all;
             }
 

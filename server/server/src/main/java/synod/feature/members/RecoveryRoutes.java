@@ -16,8 +16,10 @@ import synod.replica.identity.RecoveryPreview;
 import synod.replica.identity.ServerIdentity;
 import synod.replica.wire.peer.ClusterId;
 import synod.server.data.DataPaths;
+import synod.server.http.AcceptedTokens;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
+import synod.server.http.AdminRole;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
@@ -27,9 +29,11 @@ import synod.service.mirror.state.ShippingState;
 final class RecoveryRoutes {
     private final FeatureContext context;
     private final NodeView node;
+    private final AcceptedTokens tokens;
     private final boolean mayHaveZooKeeperPeers;
 
-    RecoveryRoutes(FeatureContext context) {
+    RecoveryRoutes(FeatureContext context, AcceptedTokens tokens) {
+        this.tokens = tokens;
         this.context = context;
         this.node = context.node();
         this.mayHaveZooKeeperPeers = DataChecks.mayHaveZooKeeperPeers(context.configuration());
@@ -105,12 +109,16 @@ final class RecoveryRoutes {
             fields.put("consent", preview.code());
             fields.put("mirrors", preview.mirrors());
             fields.put("consentWithoutMirrors", preview.codeWithoutMirrors());
+            fields.put("finishesUpgrade", preview.finishesUpgrade());
         }
         Node replica = node.replica();
         if (replica != null) {
             ShippingState shipping = replica.front().state().shipping();
             fields.put("awaitedMirrors", shipping.awaitedMirrors());
             fields.put("isFenced", shipping.isFrozen() && shipping.whole() == null);
+            // A token is issued before its mirror is added, so a server that has missed the mirror can still have it.
+            boolean awaitsNobody = !shipping.isFrozen() && shipping.mirrorsToAwait().isEmpty();
+            fields.put("unexplainedMirrorTokens", awaitsNobody ? tokens.namesWith(AdminRole.MIRROR) : List.of());
         }
         then.accept(AdminAnswer.of(fields));
     }

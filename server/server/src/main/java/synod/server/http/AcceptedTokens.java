@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.service.tokens.state.StoredToken;
 import synod.service.tokens.state.TokenHash;
@@ -80,6 +81,17 @@ public final class AcceptedTokens {
                 && replicated.get().stream()
                         .anyMatch(stored ->
                                 stored.isRevoked() && stored.token().name().equals(token.name()));
+    }
+
+    /** Returns the names of the tokens that have exactly this role, in ascending order. */
+    public List<String> namesWith(AdminRole role) {
+        Stream<String> inFile = file.tokens().entries().stream()
+                .filter(entry -> entry.role() == role && !isRevoked(entry))
+                .map(AdminTokens.Entry::name);
+        Stream<String> issued = replicated.get().stream()
+                .filter(stored -> stored.kind() == StoredToken.Kind.ISSUED && AdminRole.of(stored.token().role()) == role)
+                .map(stored -> stored.token().name());
+        return Stream.concat(inFile, issued).distinct().sorted().toList();
     }
 
     /** Returns {@code name (role)} for each token, in ascending order. Console logins are left out, because each server has its own. */

@@ -1,0 +1,86 @@
+package synod.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Asks an admin port with prepared answers. */
+@Tag("full")
+final class RecoverQuorumVerbTest {
+    private static final String STUCK = "\"state\":\"stuck\",\"timeline\":1,\"consent\":\"c0de\"";
+    private static final String RECOVERED = "\"state\":\"voting\",\"timeline\":2";
+
+    private final Queue<String> answers = new ConcurrentLinkedQueue<>();
+    private final HttpServer port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+    RecoverQuorumVerbTest() throws IOException {
+        port.createContext("/api/v1/recovery", exchange -> {
+            String fields = exchange.getRequestMethod().equals("GET") ? answers.remove() : "\"error\":null";
+            byte[] body = ("{" + fields + "}").getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().add("content-type", "application/json");
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        port.start();
+    }
+
+    @AfterEach
+    void stop() {
+        port.stop(0);
+    }
+
+    private String run(String options, String... fields) {
+        answers.addAll(List.of(fields));
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out, true);
+        int code = new CommandLine(new RecoverQuorumVerb())
+                .setOut(writer)
+                .setErr(writer)
+                .execute(("--admin 127.0.0.1:" + port.getAddress().getPort() + options).split(" ", -1));
+        assertThat(code).as(out.toString()).isZero();
+        return out.toString();
+    }
+
+    @Test
+    void previewWarnsOfAMirrorTokenWithoutAMirror() {
+        assertThat(run("", STUCK + ",\"unexplainedMirrorTokens\":[\"west\"]"))
+                .contains("the role mirror: west", "BOTH SITES");
+        assertThat(run("", STUCK + ",\"unexplainedMirrorTokens\":[]")).doesNotContain("WARNING");
+    }
+
+    @Test
+    void previewMentionsTheUpgradeUnlessItIsKnownToBeFinished() {
+        assertThat(run("", STUCK + ",\"finishesUpgrade\":false")).doesNotContain("upgrade");
+        assertThat(run("", STUCK + ",\"finishesUpgrade\":true")).contains("unfinished upgrade");
+        assertThat(run("", STUCK)).contains("unfinished upgrade");
+    }
+
+    @Test
+    void previewExplainsAContainedCopy() {
+        assertThat(run("", STUCK + ",\"copies\":[{\"server\":2,\"condition\":\"contained\",\"lastSlot\":7}]"))
+                .contains("A contained copy has no write");
+        assertThat(run("", STUCK)).doesNotContain("contained");
+    }
+
+    @Test
+    void applyNamesTheAwaitedMirrorsOnce() {
+        String waiting = RECOVERED + ",\"awaitedMirrors\":[\"east@1\"]";
+        assertThat(run(" --apply c0de", STUCK, waiting, waiting, RECOVERED))
+                .containsOnlyOnce("Waiting for these mirrors to connect: east@1")
+                .contains("Done. Timeline 2");
+    }
+}
