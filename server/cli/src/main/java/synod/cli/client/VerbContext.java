@@ -16,6 +16,20 @@ public interface VerbContext {
     /** Returns the servers of the ensemble. */
     Servers servers();
 
+    /**
+     * Refuses a chroot, and names the connect string to use instead.
+     *
+     * @param reason the start of the message
+     * @throws UsageException if the connect string has a chroot
+     */
+    default void requireNoChroot(String reason) {
+        Servers servers = servers();
+        if (!servers.chroot().isEmpty()) {
+            throw new UsageException(reason + ": connect without the chroot, using --server " + new Servers(servers.all())
+                    + ", and begin the path with " + servers.chroot());
+        }
+    }
+
     /** Returns the options of the connection, which also lead to the admin port. */
     ConnectionOptions options();
 

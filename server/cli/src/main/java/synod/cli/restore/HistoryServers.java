@@ -114,10 +114,7 @@ final class HistoryServers {
     }
 
     HistoryServers(VerbContext context, @Nullable String address, String route, String path) throws IOException {
-        if (!context.servers().chroot().isEmpty()) {
-            throw new UsageException(
-                    "the history has the paths of the whole ensemble: connect without the chroot, and name the full path");
-        }
+        context.requireNoChroot("the history has the paths of the whole ensemble");
         this.context = context;
         this.client = AdminLogin.client(context.options(), address);
         this.route = route;

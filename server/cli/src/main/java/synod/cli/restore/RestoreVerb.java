@@ -116,10 +116,7 @@ public final class RestoreVerb implements Callable<Integer> {
     }
 
     private int fromBackup(String root, Path given) throws InterruptedException {
-        if (!context.servers().chroot().isEmpty()) {
-            throw new UsageException(
-                    "a backup has the paths of the whole ensemble: connect without the chroot, and name the full path");
-        }
+        context.requireNoChroot("a backup has the paths of the whole ensemble");
         if (address != null) {
             context.warn("--admin has no effect with --from: the writes go to --server");
         }

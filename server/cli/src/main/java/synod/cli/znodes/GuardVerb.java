@@ -62,10 +62,7 @@ public final class GuardVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (!context.servers().chroot().isEmpty()) {
-            throw new UsageException(
-                    "guards belong to the whole ensemble: connect without the chroot, and name the full path");
-        }
+        context.requireNoChroot("guards belong to the whole ensemble");
         try {
             if (action.equals("list") && path == null && lock == null) {
                 Map<String, String> guards = GuardList.of(context.client());

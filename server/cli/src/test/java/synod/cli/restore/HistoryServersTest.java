@@ -163,4 +163,13 @@ final class HistoryServersTest {
                 .filteredOn(request -> request.startsWith("POST"))
                 .containsExactly("POST /api/v1/restore/a", "POST /api/v1/restore/a?cancel=true");
     }
+
+    @Test
+    void refusalOfAChrootNamesTheConnectStringToUse() {
+        ConnectionOptions options = CommandLine.populateCommand(new ConnectionOptions(), "--server", address + "/app");
+        try (SingleCommand confined = new SingleCommand(options, InputStream.nullInputStream(), printed, printed, false)) {
+            assertThatThrownBy(() -> new HistoryServers(confined, address, "undo", "/a"))
+                    .hasMessageEndingWith("--server " + address + ", and begin the path with /app");
+        }
+    }
 }

@@ -441,7 +441,7 @@ final class UndoVerbsTest {
                 .contains("nothing was changed", "also selects digest:webapp");
         for (String part : List.of("127.0.0.", "digest:ap", "ip:")) {
             assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--author", part, "--apply"))
-                    .contains("no such write");
+                    .contains("no such write", "a whole name, such as digest:app");
         }
         assertThat(send(client, Call.count("/a"))).isEqualTo(3);
         assertThat(run(server, SUPER, HistoryVerb::new, "/a --author digest:app"))

@@ -133,7 +133,10 @@ public final class ChangeSelection {
         return new RestoreException(
                 RestoreException.Code.NO_CHANGE,
                 "the history has no such write of a client at or below " + Paths.text(query.root)
-                        + ": take the zxid or the session from synod history");
+                        + (query.by == null
+                                ? ": take the zxid or the session from synod history"
+                                : ": take the author from synod history. --author needs a whole name, such as digest:app or"
+                                        + " 10.0.0.7, and --by also matches a part"));
     }
 
     private void findTime(HistoryView history) {
