@@ -69,14 +69,14 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
                         + " synod member add. If no server has the data, see \"After a quarantine\" in docs/operate/recovery.md"),
         CHOOSE_CLUSTER(
                 "If a server line is wrong, correct it and restart this server. Otherwise choose the ensemble whose data stays. Stop the"
-                        + " other servers, move the directory synod out of their dataDir and dataLogDir, and start them"),
+                        + " servers of the ensemble that you give up, move the directory synod out of their dataDir and dataLogDir, and start them"),
         CHOOSE_TIMELINE(
-                "Start the missing voters. If that does not help, choose the timeline that is to stay: see \"Timelines that meet\" in"
+                "Start the missing voters. If that does not help, choose the timeline that is to stay: see \"When old servers return\" in"
                         + " docs/operate/recovery.md"),
         JOIN_TIMELINE(
                 "To join that timeline, list only its members and this server in the server lines, and restart this server. If it still"
                         + " waits, stop it, move the directory synod out of its dataDir and dataLogDir, and start it. To keep this data"
-                        + " instead, see \"Timelines that meet\" in docs/operate/recovery.md"),
+                        + " instead, see \"When old servers return\" in docs/operate/recovery.md"),
         RENEW_CONSENT(
                 "If the earlier timeline is to stay, stop this server, move the directory synod out of its dataDir and dataLogDir, and"
                         + " start it. Otherwise empty all other servers in that way, and run synod recover quorum against this one again"),
