@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,7 @@ import synod.client.tls.StoreType;
 import synod.server.http.AdminRole;
 import synod.server.http.TokenFile;
 import synod.server.security.SelfMade;
+import synod.testkit.Await;
 
 /** Tests of the link between running servers, and of the commands for mirrors. */
 @Tag("full")
@@ -270,5 +272,49 @@ final class MirrorLinkTest extends ShippingTestCase {
         client(mirror).call(creation("/new", ""));
         assertThat(command(mirror, "mirror_remove?name=main")).isEqualTo("null");
         assertThat(command(mirror, add)).isEqualTo("null");
+    }
+
+    /** The third server stands for a source that was recovered from data older than its first mirror. */
+    @Test
+    void sourceThatDoesNotKnowItsPromotedMirrorCanFollowIt() throws Exception {
+        Server lost = single("a", "");
+        client(lost).call(creation("/app", "old"));
+        Server promoted = mirrorOf(lost);
+        Server recovered = single("c", "");
+        client(recovered).call(creation("/app", "recovered"));
+        login(token("c", AdminRole.MIRROR));
+        add(promoted, "", ports(recovered).adminPort());
+        String applied = field(awaitStatus(promoted, "the source is another ensemble"), "applied");
+        assertThat(command(promoted, "mirror_promote?name=main&step=as_it_is&position=" + applied))
+                .isEqualTo("null");
+        assertThat(awaitStatus(promoted, "takes writes too")).doesNotContain("--discard-branch");
+        client(promoted).call(update("/app", "promoted"));
+
+        Files.writeString(
+                Files.createDirectories(folder.resolve("c/mirror-logins")).resolve("back"),
+                token("b", AdminRole.MIRROR));
+        String follow = "mirror_add?name=back&from=127.0.0.1:" + ports(promoted).adminPort();
+        assertThat(command(recovered, "mirror_fence")).isEqualTo("null");
+        assertThat(get(recovered, "/health/ready")).startsWith("HTTP/1.1 200 ");
+        assertThat(command(recovered, follow)).contains("synod backup save", "--replace");
+        assertThat(command(recovered, follow + "&replace=true")).isEqualTo("null");
+        assertThat(readAfterSync(recovered, "/app")).isEqualTo("promoted");
+        awaitStatus(promoted, "\"lastIoError\" : null");
+
+        assertThat(command(promoted, "mirror_remove?name=main")).isEqualTo("null");
+        client(promoted).call(update("/app", "later"));
+        assertThat(readAfterSync(recovered, "/app")).isEqualTo("later");
+    }
+
+    @Test
+    void recoveryPreviewNamesAMirrorTokenUntilTheDataKnowsAMirror() throws Exception {
+        Server source = ensemble(SUPER).get(0);
+        login(token("1", AdminRole.MIRROR));
+        Callable<String> preview = () -> getAsSuper(source, "/api/v1/recovery").replaceAll("\\s", "");
+        Await.text(preview, "\"unexplainedMirrorTokens\":[\"mirror\"]");
+        Await.text(preview, "\"finishesUpgrade\":false");
+
+        add(single("b", ""), "", ports(source).adminPort());
+        Await.text(preview, "\"unexplainedMirrorTokens\":[]");
     }
 }

@@ -68,4 +68,19 @@ final class AcceptedTokensTest {
         replicate(Kind.ISSUED, "auditor", StoredToken.NEVER, 0);
         assertThat(tokens.entryOf(header)).isNull();
     }
+
+    @Test
+    void namesWithARoleComeFromTheFileAndTheLog() throws IOException {
+        file.write(AdminTokens.NONE
+                .with("west", AdminRole.MIRROR)
+                .all()
+                .with("ann", AdminRole.ADMIN)
+                .all());
+        file.reload();
+        replicate(Kind.REVOKED, "mirror", StoredToken.NEVER, 0);
+        assertThat(tokens.namesWith(AdminRole.MIRROR)).containsExactly("west");
+        replicated.clear();
+        replicate(Kind.ISSUED, "mirror", StoredToken.NEVER, 0);
+        assertThat(tokens.namesWith(AdminRole.MIRROR)).containsExactly("bob", "west");
+    }
 }
