@@ -25,8 +25,8 @@ public interface VerbContext {
     default void requireNoChroot(String reason) {
         Servers servers = servers();
         if (!servers.chroot().isEmpty()) {
-            throw new UsageException(reason + ": connect without the chroot, using --server " + new Servers(servers.all())
-                    + ", and begin the path with " + servers.chroot());
+            throw new UsageException(reason + ": connect without the chroot, using --server "
+                    + new Servers(servers.all()) + ", and begin the path with " + servers.chroot());
         }
     }
 

@@ -206,8 +206,9 @@ final class MirrorClient {
     /** Writes the changes that only this ensemble has to a new file, before a new copy replaces them. */
     void saveBranch(JsonPart mirror) throws InterruptedException {
         if (MirrorText.isPromoted(mirror)) {
-            throw failure("the mirror " + mirror.shown("name")
-                    + " was promoted, so this ensemble may have the only copy of its writes. Nothing has changed: see synod mirror status");
+            throw failure(
+                    "the mirror " + mirror.shown("name")
+                            + " was promoted, so this ensemble may have the only copy of its writes. Nothing has changed: see synod mirror status");
         }
         if (!mirror.has("branchedAt")) {
             if (mirror.is("io", "refused") && mirror.has("applied")) {

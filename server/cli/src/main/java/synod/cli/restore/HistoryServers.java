@@ -18,7 +18,6 @@ import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.admin.Consent;
-import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.znodes.Progress;

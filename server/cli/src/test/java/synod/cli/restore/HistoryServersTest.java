@@ -167,7 +167,8 @@ final class HistoryServersTest {
     @Test
     void refusalOfAChrootNamesTheConnectStringToUse() {
         ConnectionOptions options = CommandLine.populateCommand(new ConnectionOptions(), "--server", address + "/app");
-        try (SingleCommand confined = new SingleCommand(options, InputStream.nullInputStream(), printed, printed, false)) {
+        try (SingleCommand confined =
+                new SingleCommand(options, InputStream.nullInputStream(), printed, printed, false)) {
             assertThatThrownBy(() -> new HistoryServers(confined, address, "undo", "/a"))
                     .hasMessageEndingWith("--server " + address + ", and begin the path with /app");
         }

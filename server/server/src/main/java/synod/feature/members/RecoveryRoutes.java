@@ -117,7 +117,8 @@ final class RecoveryRoutes {
             fields.put("awaitedMirrors", shipping.awaitedMirrors());
             fields.put("isFenced", shipping.isFrozen() && shipping.whole() == null);
             // A token is issued before its mirror is added, so a server that has missed the mirror can still have it.
-            boolean awaitsNobody = !shipping.isFrozen() && shipping.mirrorsToAwait().isEmpty();
+            boolean awaitsNobody =
+                    !shipping.isFrozen() && shipping.mirrorsToAwait().isEmpty();
             fields.put("unexplainedMirrorTokens", awaitsNobody ? tokens.namesWith(AdminRole.MIRROR) : List.of());
         }
         then.accept(AdminAnswer.of(fields));

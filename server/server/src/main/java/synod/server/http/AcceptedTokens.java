@@ -89,7 +89,8 @@ public final class AcceptedTokens {
                 .filter(entry -> entry.role() == role && !isRevoked(entry))
                 .map(AdminTokens.Entry::name);
         Stream<String> issued = replicated.get().stream()
-                .filter(stored -> stored.kind() == StoredToken.Kind.ISSUED && AdminRole.of(stored.token().role()) == role)
+                .filter(stored -> stored.kind() == StoredToken.Kind.ISSUED
+                        && AdminRole.of(stored.token().role()) == role)
                 .map(stored -> stored.token().name());
         return Stream.concat(inFile, issued).distinct().sorted().toList();
     }

@@ -227,7 +227,8 @@ final class DumpTask implements MirrorLink {
     /** Nothing tells a source whose data is older than its first mirror from another ensemble at that address, so an operator decides. */
     private void refusePromoted(MirrorMessage.Follow request) {
         if (request.ensemble() != context.log.ensembleId() && context.isNewUnknownMirror(idOf(request))) {
-            context.warn("the promoted mirror " + idOf(request) + " cannot fence this ensemble, whose data does not know it, so both"
+            context.warn("the promoted mirror " + idOf(request)
+                    + " cannot fence this ensemble, whose data does not know it, so both"
                     + " may take writes. If this is its old source, run synod mirror fence and synod backup save here, and see"
                     + " \"A source that does not know its mirror\" in docs/operate/recovery.md");
         }
