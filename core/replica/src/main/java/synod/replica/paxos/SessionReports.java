@@ -1,6 +1,7 @@
 package synod.replica.paxos;
 
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
 import synod.replica.log.PeerPort;
@@ -29,6 +30,7 @@ final class SessionReports {
     private final ZooKeeperClients clients;
     private final LeaderAbsence absence;
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+    private @Nullable NodeId lastLeader;
 
     SessionReports(
             NodeId self,
@@ -76,6 +78,12 @@ final class SessionReports {
     }
 
     void onLeaderReachable() {
+        NodeId leader = log.leader();
+        if (leader != null && !leader.equals(lastLeader)) {
+            lastLeader = leader;
+            // A new leader needs one round for its first slot, and one to confirm a report.
+            clients.leases().onExpiryPaused(2 * log.core().roundNanos());
+        }
         clients.leases().onLeaderReachable();
     }
 

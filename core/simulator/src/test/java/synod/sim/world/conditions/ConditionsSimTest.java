@@ -40,6 +40,18 @@ final class ConditionsSimTest {
         assertThat(result.effects()).containsKey("abandoned session ended");
     }
 
+    /** About one failover in ten takes so long here that the new leader is at work when the clients would be sent away. */
+    @Test
+    @Tag("full")
+    void clientsStayWhileAFarLeaderBegins() {
+        Conditions far = new Conditions(300 * MILLISECOND, 200 * MILLISECOND, 0, MILLISECOND, MILLISECOND, 0, true);
+        for (long seed = 1; seed <= 30; seed++) {
+            assertThat(BadDays.run(far, seed, 5, null).failure())
+                    .as("seed " + seed)
+                    .isNull();
+        }
+    }
+
     @Test
     @Tag("full")
     void theDefaultsFitTheConditionsOfEachSeed() {
