@@ -53,6 +53,9 @@ final class Candidate {
     private long nextAskAt;
     private long endAt;
 
+    /** End of the wait for this node's own disk, which no question leaves before. Other disks may have set the measured round. */
+    private long ownDiskDueAt;
+
     /**
      * @param ballot this node has promised it durably before any other node hears of it
      * @param released the highest ballot whose leader gave up its lease in favour of this candidate
@@ -82,6 +85,7 @@ final class Candidate {
         this.timeoutNanos = timeoutNanos;
         this.slowAt = now + settings.electionTimeoutNanos() / 2;
         this.endAt = now + 3 * timeoutNanos;
+        this.ownDiskDueAt = now + settings.silenceNanos();
     }
 
     /** Notes that this node has lost votes, so a value that its own report lacks may be chosen all the same. */
@@ -94,12 +98,16 @@ final class Candidate {
     }
 
     long deadline() {
-        return Math.min(nextAskAt, endAt);
+        return Math.min(nextAskAt, overAt());
     }
 
     /** Returns true if the time for this candidacy is over. */
     boolean isOver(long now) {
-        return now >= endAt;
+        return now >= overAt();
+    }
+
+    private long overAt() {
+        return (answered & members.bit(members.self())) == 0 ? Math.max(endAt, ownDiskDueAt) : endAt;
     }
 
     /** Extends the time for this candidacy, because a message brought it forward. */
@@ -110,6 +118,7 @@ final class Candidate {
     /** Extends the time for this candidacy by a time in which this node did not run. */
     void onPause(long nanos) {
         endAt += nanos;
+        ownDiskDueAt += nanos;
     }
 
     void onTick(long now, Effects<Message, Record, Value> out) {

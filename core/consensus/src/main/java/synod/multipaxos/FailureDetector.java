@@ -61,6 +61,11 @@ final class FailureDetector {
 
     private long agreedUntil;
 
+    /** The first voter to which this node has agreed since then, and the time by which its pre-vote has reached the others. */
+    private int firstAsker;
+
+    private long firstAskerHeardBy;
+
     /** Number of times that the timeout is doubled now. */
     private int doublings;
 
@@ -289,12 +294,18 @@ final class FailureDetector {
         return !asked.isBelow(agreed) || now >= agreedUntil;
     }
 
-    /** Notes that this node has agreed to a pre-vote. */
-    void onAgreed(long now, Ballot asked) {
+    /**
+     * Notes that this node has agreed to a pre-vote, and returns how long the asker should wait. Two askers may be near this node and far
+     * from each other. The later one must hear of the first before its election, or it would depose the first.
+     */
+    long onAgreed(long now, Ballot asked) {
         if (agreed.equals(Ballot.ZERO)) {
             agreedUntil = now + settings.electionTimeoutNanos() + rounds.nanos();
+            firstAsker = asked.node();
+            firstAskerHeardBy = now + Math.min(rounds.nanos(), settings.electionTimeoutNanos());
         }
         agreed = asked.isAbove(agreed) ? asked : agreed;
+        return asked.node() == firstAsker ? 0 : Math.max(0, firstAskerHeardBy - now);
     }
 
     /** Delays the own election once, because this node has agreed to elect another voter. Returns false the second time. */

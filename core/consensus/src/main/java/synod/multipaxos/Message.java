@@ -110,7 +110,7 @@ public sealed interface Message {
     /**
      * Answers a {@link PreVote}: the sender hears no leader either, and would promise the ballot.
      *
-     * @param waitNanos a lease or a restart prevents the promise for this time; 0 if nothing prevents it
+     * @param waitNanos the asker should wait for this time, because of a lease, a restart or an earlier asker
      */
     record PreVoteReply(Ballot ballot, long waitNanos) implements Message {
         @Override

@@ -19,6 +19,9 @@ final class PreVoteRound {
     /** Time at which all voters that agreed may promise the ballot. */
     private long readyAt;
 
+    /** Time at which this node may promise the ballot. */
+    private final long ownReadyAt;
+
     /** The voters that have asked for a lower ballot during this round. */
     private long rivals;
 
@@ -37,7 +40,8 @@ final class PreVoteRound {
         this.settings = settings;
         this.ballot = ballot;
         this.granted = members.bit(members.self());
-        this.readyAt = now + ownWaitNanos;
+        this.ownReadyAt = now + ownWaitNanos;
+        this.readyAt = ownReadyAt;
         this.nextAskAt = now;
         this.rivalsDueAt = now + settings.electionTimeoutNanos() + roundNanos;
         this.endAt = rivalsDueAt + settings.electionTimeoutNanos();
@@ -56,8 +60,12 @@ final class PreVoteRound {
         return isGranted() && now >= electionAt();
     }
 
+    /** Voters ask for time so that this node hears of a rival. That is needless once the rivals have agreed. */
     private long electionAt() {
-        return lacksAnswers() ? Math.max(readyAt, rivalsDueAt) : readyAt;
+        if (lacksAnswers()) {
+            return Math.max(readyAt, rivalsDueAt);
+        }
+        return rivals == 0 ? readyAt : ownReadyAt;
     }
 
     /** A rival that has not agreed may be a candidate already, whose {@code Prepare} is still waiting for its disk. */
@@ -91,6 +99,7 @@ final class PreVoteRound {
 
     void onPreVoteReply(long now, NodeId from, long waitNanos) {
         granted |= members.bit(from);
-        readyAt = Math.max(readyAt, now + Math.min(waitNanos, settings.leaseNanos()));
+        long longest = Math.max(settings.leaseNanos(), settings.electionTimeoutNanos());
+        readyAt = Math.max(readyAt, now + Math.min(waitNanos, longest));
     }
 }

@@ -96,8 +96,8 @@ final class PrepareHandler {
         } else if (!detector.mayAgreeTo(now, message.ballot())) {
             out.note(Ignored.of(IgnoreReason.STALE_BALLOT));
         } else {
-            detector.onAgreed(now, message.ballot());
-            long waitNanos = acceptor.waitNanos(now, from, Ballot.ZERO);
+            long waitNanos =
+                    Math.max(detector.onAgreed(now, message.ballot()), acceptor.waitNanos(now, from, Ballot.ZERO));
             // Safe before the disk: the answer is not a promise.
             out.sendAhead(from, new Message.PreVoteReply(message.ballot(), waitNanos));
             return true;

@@ -44,6 +44,18 @@ final class FailureDetectorTest {
     }
 
     @Test
+    void aSecondAskerWaitsUntilARoundAfterTheFirst() {
+        long round = TIMEOUT / 2;
+        hear(FIRST);
+        detector.onLog(0, 1, 0);
+        detector.onLog(round, 1, 1);
+        assertThat(detector.onAgreed(round, new Ballot(2, 2))).isZero();
+        assertThat(detector.onAgreed(round + 5, new Ballot(2, 3))).isEqualTo(round - 5);
+        assertThat(detector.onAgreed(round + 6, new Ballot(3, 2))).isZero();
+        assertThat(detector.onAgreed(2 * round, new Ballot(3, 3))).isZero();
+    }
+
+    @Test
     void aWrongSuspicionDoublesTheTimeoutUpToALimit() {
         hear(FIRST);
         assertThat(timeouts()).isEqualTo(1);

@@ -102,6 +102,36 @@ final class PreVoteTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void askerWaitsAsToldUnlessItsRivalHasAgreed(boolean hasRival) {
+        TestReplica replica = TestReplica.voter();
+        replica.receive(2, new Message.Refused(replica.beginPreVote(), ballot(5, 2)));
+        Ballot own = replica.beginPreVote();
+        long end = replica.now + replica.settings.electionTimeoutNanos();
+        replica.receive(3, new Message.PreVoteReply(own, end - replica.now));
+        if (hasRival) {
+            replica.receive(2, new Message.PreVote(ballot(5, 2), 0));
+            replica.receive(2, new Message.PreVoteReply(own, 0));
+        } else {
+            assertThat(replica.core.deadline()).isEqualTo(end);
+            assertThat(replica.core.isElecting(replica.now)).isFalse();
+            replica.at(end).tick();
+        }
+        assertThat(replica.notes()).contains(new ConsensusNote.Campaigning(own));
+    }
+
+    @Test
+    void candidateWaitsForItsOwnDiskUntilTheSilenceTimeout() {
+        TestReplica replica = TestReplica.voter();
+        replica.campaign();
+        long end = replica.now + replica.settings.silenceNanos();
+        while (replica.core.isElecting(replica.now) && replica.now < 2 * end) {
+            replica.at(replica.core.deadline()).tick();
+        }
+        assertThat(replica.now).isEqualTo(end);
+    }
+
     /** Voter 2 asks for a lower ballot, and voter 3 agrees to the returned one. */
     private static Ballot getQuorumWithoutRival(TestReplica replica) {
         replica.receive(2, new Message.Refused(replica.beginPreVote(), ballot(5, 2)));
