@@ -59,7 +59,7 @@ final class LeaderContact {
         if (applier.featureLevel() != FeatureLevel.NONE && serving.onLeaderReachable()) {
             barriers.open().opensService = true;
         }
-        reports.onLeaderReachable();
+        reports.onLeaderReachable(now);
         barriers.askAgain(now);
         batches.sendAll();
     }

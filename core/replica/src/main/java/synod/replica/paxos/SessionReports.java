@@ -1,7 +1,6 @@
 package synod.replica.paxos;
 
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
 import synod.replica.log.PeerPort;
@@ -30,7 +29,9 @@ final class SessionReports {
     private final ZooKeeperClients clients;
     private final LeaderAbsence absence;
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
-    private @Nullable NodeId lastLeader;
+
+    /** A leader that is heard before this time ends a failover, because a quorum has just missed the last one. */
+    private long failoverUntil = Long.MIN_VALUE;
 
     SessionReports(
             NodeId self,
@@ -77,11 +78,11 @@ final class SessionReports {
         }
     }
 
-    void onLeaderReachable() {
-        NodeId leader = log.leader();
-        if (leader != null && !leader.equals(lastLeader)) {
-            lastLeader = leader;
-            // A new leader needs one round for its first slot, and one to confirm a report.
+    void onLeaderReachable(long now) {
+        if (now < failoverUntil && log.core().isInTouch(now)) {
+            failoverUntil = Long.MIN_VALUE;
+            // The new leader restarts all session timers. It needs one round for its first slot, and one to confirm a
+            // report.
             clients.leases().onExpiryPaused(2 * log.core().roundNanos());
         }
         clients.leases().onLeaderReachable();
@@ -92,7 +93,11 @@ final class SessionReports {
     }
 
     void onTick(long now) {
-        if (absence.check(now)
+        boolean isMissed = absence.check(now);
+        if (isMissed) {
+            failoverUntil = now + 2 * log.core().roundNanos();
+        }
+        if (isMissed
                 || log.core().isElecting(now)
                 || (self.equals(log.leader()) && !log.isLeading() && log.core().isInTouch(now))) {
             clients.leases().onExpiryPaused(log.core().roundNanos());
