@@ -19,8 +19,8 @@ final class PreVoteRound {
     /** Time at which all voters that agreed may promise the ballot. */
     private long readyAt;
 
-    /** Time at which this node may promise the ballot. */
-    private final long ownReadyAt;
+    /** Time at which this node and its rivals may promise the ballot. */
+    private long rivalsReadyAt;
 
     /** The voters that have asked for a lower ballot during this round. */
     private long rivals;
@@ -40,8 +40,8 @@ final class PreVoteRound {
         this.settings = settings;
         this.ballot = ballot;
         this.granted = members.bit(members.self());
-        this.ownReadyAt = now + ownWaitNanos;
-        this.readyAt = ownReadyAt;
+        this.rivalsReadyAt = now + ownWaitNanos;
+        this.readyAt = rivalsReadyAt;
         this.nextAskAt = now;
         this.rivalsDueAt = now + settings.electionTimeoutNanos() + roundNanos;
         this.endAt = rivalsDueAt + settings.electionTimeoutNanos();
@@ -65,7 +65,7 @@ final class PreVoteRound {
         if (lacksAnswers()) {
             return Math.max(readyAt, rivalsDueAt);
         }
-        return rivals == 0 ? readyAt : ownReadyAt;
+        return rivals == 0 ? readyAt : rivalsReadyAt;
     }
 
     /** A rival that has not agreed may be a candidate already, whose {@code Prepare} is still waiting for its disk. */
@@ -101,5 +101,8 @@ final class PreVoteRound {
         granted |= members.bit(from);
         long longest = Math.max(settings.leaseNanos(), settings.electionTimeoutNanos());
         readyAt = Math.max(readyAt, now + Math.min(waitNanos, longest));
+        if ((rivals & members.bit(from)) != 0) {
+            rivalsReadyAt = Math.max(rivalsReadyAt, now + Math.min(waitNanos, settings.leaseNanos()));
+        }
     }
 }
