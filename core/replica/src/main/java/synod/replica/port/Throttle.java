@@ -90,10 +90,16 @@ public final class Throttle {
             largeBytes -= connection.outstandingBytesAbove(settings.largeRequestBytes());
         }
         if (settings.requests() > 0) {
-            int before = queue.size();
-            queue.removeIf(waiting -> waiting.connection() == connection);
-            inProcess -= connection.outstanding() - (before - queue.size());
+            dropWaiting(connection);
+            inProcess -= connection.outstanding();
         }
+    }
+
+    /** The dropped requests count as in process until their connection is gone. */
+    private void dropWaiting(LimitedConnection connection) {
+        int before = queue.size();
+        queue.removeIf(waiting -> waiting.connection() == connection);
+        inProcess += before - queue.size();
     }
 
     /**
@@ -110,6 +116,8 @@ public final class Throttle {
             long timeout = next.connection().timeoutMillis();
             if (settings.closesOverdue() && timeout > 0 && nanos > timeout * NANOS_PER_MILLI) {
                 overdue++;
+                // The socket may close later, and no request may run after an earlier one was dropped.
+                dropWaiting(next.connection());
                 next.connection().closeNow();
             } else if (settings.lateMillis() > 0
                     && nanos > settings.lateMillis() * NANOS_PER_MILLI
