@@ -153,11 +153,12 @@ public final class SnapshotStore {
         return new SnapshotWriter(disk, info, this::installed, () -> heldTwin(info));
     }
 
-    /** Returns a good snapshot with the same name that somebody is reading, or null. */
+    /** Returns a good snapshot with the same name that somebody is reading, or null. Checks it, because its reader may have met damage. */
     private @Nullable SnapshotInfo heldTwin(SnapshotInfo info) {
         return held.stream()
                 .filter(other -> nameOf(other).equals(nameOf(info)) && kept.contains(other))
                 .findFirst()
+                .filter(twin -> readOrGiveUp(twin, null) == null)
                 .orElse(null);
     }
 
@@ -238,6 +239,8 @@ public final class SnapshotStore {
     private SnapshotInfo installed(SnapshotInfo info) {
         kept.removeIf(other -> other.slot() == info.slot());
         kept.add(info);
+        // The new file has replaced a damaged one, and can have another length.
+        held.replaceAll(other -> nameOf(other).equals(nameOf(info)) ? info : other);
         kept.sort(Comparator.comparingLong(SnapshotInfo::slot).reversed());
         while (kept.size() > KEPT) {
             kept.remove(kept.size() - 1);

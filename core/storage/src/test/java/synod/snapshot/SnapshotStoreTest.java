@@ -100,6 +100,18 @@ class SnapshotStoreTest {
         assertThat(disk.list()).containsExactly(nameOf(held));
     }
 
+    @Test
+    void aSecondSnapshotOfTheSameStateReplacesAHeldFileThatIsDamaged() {
+        SnapshotStore store = SnapshotStore.open(disk);
+        harm(take(store, 10, 100, four), 900);
+        store.hold(10);
+
+        SnapshotInfo second = take(store, 10, 100, four.subList(0, 2));
+
+        assertThat(store.find(10)).contains(second);
+        assertThat(SnapshotStore.open(disk).kept()).containsExactly(second);
+    }
+
     /** A start reads only the newest snapshot. Damage to the older one is found later. */
     @Test
     void readsTheOlderLater() {

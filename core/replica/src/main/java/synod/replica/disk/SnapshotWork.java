@@ -94,7 +94,7 @@ public final class SnapshotWork {
         } catch (DiskFailureException e) {
             // Do not end the process: the reader can ask again, and this server does not need the file now.
             problems.onUnreadable(reader, e);
-            return new SnapshotTransfers.Chunk(slot, 0, Bytes.EMPTY);
+            return transfers.withoutBytes(slot);
         }
     }
 

@@ -223,7 +223,7 @@ final class PeerRouter {
     void onSnapshotChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
         boolean isGone = bytes.length() == 0;
         if (isGone && offset < total) {
-            // The file is shorter than it was written.
+            // The file is unreadable, or shorter than it was written.
             snapshots.onSuspected(slot);
         }
         ports.send(forPeer, new PeerMessage.SnapshotChunk(slot, isGone ? 0 : offset, isGone ? 0 : total, bytes));

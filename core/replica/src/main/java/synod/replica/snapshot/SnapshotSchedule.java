@@ -103,10 +103,11 @@ public final class SnapshotSchedule {
 
     /**
      * A peer needs the snapshot of this slot, and the file here may be damaged. Takes one new snapshot: without that peer
-     * the log may have no quorum, and would never ask for one.
+     * the log may have no quorum, and would never ask for one. If that has the same slot, and is damaged too, it takes another one
+     * once the state has changed.
      */
     public void onSuspected(long slot) {
-        if (slot != suspectedSlot) {
+        if (slot != suspectedSlot || (slot == snapshotSlot && applier.appliedSlot() > slot)) {
             suspectedSlot = slot;
             want();
         }

@@ -1,7 +1,6 @@
 package synod.replica.snapshot;
 
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFullException;
 import synod.journal.JournalReader;
@@ -23,7 +22,7 @@ public final class SnapshotTransfers {
      *
      * @param slot of the snapshot
      * @param total the length of the file, in bytes
-     * @param bytes the piece; empty if the snapshot is not kept any more
+     * @param bytes the piece; empty if the snapshot is not kept any more, or is unreadable
      */
     public record Chunk(long slot, long total, Bytes bytes) {}
 
@@ -101,15 +100,18 @@ public final class SnapshotTransfers {
      * @param slot of the snapshot, or 0 for the newest
      */
     public Chunk read(long slot, long offset, int max) {
-        Optional<SnapshotInfo> wanted = slot == 0 ? store.newest() : store.find(slot);
-        if (wanted.isEmpty()) {
-            return new Chunk(slot, 0, Bytes.EMPTY);
-        }
-        SnapshotInfo info = wanted.get();
+        Chunk file = withoutBytes(slot);
         return new Chunk(
-                info.slot(),
-                info.length(),
-                store.readChunk(info.slot(), offset, max).orElse(Bytes.EMPTY));
+                file.slot(),
+                file.total(),
+                store.readChunk(file.slot(), offset, max).orElse(Bytes.EMPTY));
+    }
+
+    /** Returns an empty piece. If it has the length of a file, the node takes that file for damaged, and replaces it. */
+    public Chunk withoutBytes(long slot) {
+        return (slot == 0 ? store.newest() : store.find(slot))
+                .map(info -> new Chunk(info.slot(), info.length(), Bytes.EMPTY))
+                .orElse(new Chunk(slot, 0, Bytes.EMPTY));
     }
 
     /** Reads a piece for a peer. The file and the journal after it then stay, even if newer snapshots replace it. */
