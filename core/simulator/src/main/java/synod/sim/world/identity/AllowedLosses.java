@@ -6,11 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.paxos.Ballot;
+import synod.replica.paxos.PaxosReplica;
 
 /** Decides for a single write whether {@code docs/reference/consistency.md} allows its loss, and why. */
 final class AllowedLosses {
@@ -30,6 +33,9 @@ final class AllowedLosses {
         /** A wrong address has led the server to a leader in the clone of its cluster, or in the original. These are separate clusters. */
         LEADER_OF_A_CLONE,
 
+        /** A wrong address has completed the leader's quorum with a copy of a member that runs in another deployment. */
+        COPY_IN_THE_QUORUM,
+
         /** The deployment has ended up with an ensemble that does not descend from that of the write. */
         OTHER_ENSEMBLE;
 
@@ -43,8 +49,10 @@ final class AllowedLosses {
      *
      * @param electedAt the time of the election of the leader that this server followed
      * @param crossesClones true if only one of this server and that leader is a clone
+     * @param needsCopy true if that leader has a quorum only with a copy in another deployment
      */
-    private record Commit(String deployment, long ensembleId, long at, long electedAt, boolean crossesClones) {}
+    private record Commit(
+            String deployment, long ensembleId, long at, long electedAt, boolean crossesClones, boolean needsCopy) {}
 
     /** The first ballots of two ensembles can be equal. */
     private record Leadership(long ensembleId, Ballot ballot) {}
@@ -86,9 +94,37 @@ final class AllowedLosses {
             Election election = elections.getOrDefault(
                     new Leadership(host.ensembleId(), host.leaderBallot), new Election(host, now));
             boolean crossesClones = election.leader.isClone != host.isClone;
-            commits.put(write, new Commit(host.deployment, host.ensembleId(), now, election.at, crossesClones));
+            commits.put(
+                    write,
+                    new Commit(
+                            host.deployment,
+                            host.ensembleId(),
+                            now,
+                            election.at,
+                            crossesClones,
+                            needsCopy(election.leader, host.deployment)));
             dateDisks();
         }
+    }
+
+    private static boolean needsCopy(SimHost leader, String deployment) {
+        PaxosReplica node = leader.replica();
+        if (node == null || leader.links == null) {
+            return false;
+        }
+        List<SimHost> side = new ArrayList<>(leader.links.peers());
+        side.add(leader);
+        Set<NodeId> copies = side.stream()
+                .filter(each -> each.files.data.isCopy && !each.deployment.equals(deployment))
+                .map(each -> each.files.myid)
+                .collect(Collectors.toSet());
+        // A link to a member of the other side is open, but adds no vote.
+        Set<NodeId> others = side.stream()
+                .filter(each -> each.leaderBallot.equals(leader.leaderBallot))
+                .map(each -> each.files.myid)
+                .filter(id -> !copies.contains(id))
+                .collect(Collectors.toSet());
+        return !copies.isEmpty() && !node.membership().isQuorum(others::contains);
     }
 
     void onNote(SimHost host, Note note) {
@@ -180,6 +216,9 @@ final class AllowedLosses {
         }
         if (commit.crossesClones) {
             return Reason.LEADER_OF_A_CLONE;
+        }
+        if (commit.needsCopy) {
+            return Reason.COPY_IN_THE_QUORUM;
         }
         return unsynced.get(write) ? Reason.POWER_LOSS : null;
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import synod.kernel.Bytes;
+import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.multipaxos.LineageNote;
@@ -102,6 +103,10 @@ final class IdentityChecker {
 
     /** Nor is a copy of a server an outsider if it is a quorum with the members that have its address for that server. */
     void onMessage(SimHost from, SimHost to) {
+        if (from.isClone && world.spared.contains(to) && lists(to, from) && servesWithOtherVoters(from, to)) {
+            world.spared.clear();
+            world.count("clone with a quorum of its own");
+        }
         boolean isTwin = world.spared.stream()
                 .anyMatch(host -> host != from
                         && host.number.equals(from.files.myid)
@@ -116,6 +121,21 @@ final class IdentityChecker {
                 world.count("copy in a quorum");
             }
         }
+    }
+
+    /** Nothing tells such an unseeded clone from the other side of a split brain. */
+    private static boolean servesWithOtherVoters(SimHost clone, SimHost member) {
+        PaxosReplica one = clone.replica();
+        PaxosReplica other = member.replica();
+        return one != null
+                && other != null
+                && clone.isServing()
+                && clone.ensembleId() == member.ensembleId()
+                && !voterIds(one).equals(voterIds(other));
+    }
+
+    private static List<NodeId> voterIds(PaxosReplica node) {
+        return node.membership().voters().stream().map(Member::id).toList();
     }
 
     /** A server can show a write before its own disk has it. After a crash, that disk is no copy of the write. */

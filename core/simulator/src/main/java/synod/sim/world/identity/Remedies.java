@@ -114,8 +114,8 @@ final class Remedies {
 
     private boolean follow(Remedy remedy, SimHost host) {
         return switch (remedy) {
-            case NONE, AWAIT_COPIES, COMPARE_SEEDS, INVESTIGATE -> false;
-            case START_VOTERS -> correctLines();
+            case NONE, AWAIT_COPIES, INVESTIGATE -> false;
+            case START_VOTERS, COMPARE_SEEDS -> correctLines();
             case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
             case START_OR_RECOVER -> correctLines() || recoverAnywhere(host);
             case RECOVER -> recoverAnywhere(host);
