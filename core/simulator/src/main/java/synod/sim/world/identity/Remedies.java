@@ -114,7 +114,8 @@ final class Remedies {
 
     private boolean follow(Remedy remedy, SimHost host) {
         return switch (remedy) {
-            case NONE, AWAIT_COPIES, INVESTIGATE -> false;
+            case NONE, AWAIT_COPIES -> false;
+            case INVESTIGATE -> isSoleVoterWithGap(host) && recover(host);
             case START_VOTERS, COMPARE_SEEDS -> correctLines();
             case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
             case START_OR_RECOVER -> correctLines() || recoverAnywhere(host);
@@ -145,6 +146,15 @@ final class Remedies {
             case RENEW_CONSENT ->
                 correctLines() || (obstacleOf(host).contains("a quorum works") ? wipe(List.of(host)) : keepOnly(host));
         };
+    }
+
+    /** A reverted volume can leave a gap between snapshot and journal. The log of the server names it, and only the last resort is left. */
+    private boolean isSoleVoterWithGap(SimHost host) {
+        PaxosReplica node = host.replica();
+        return node != null
+                && !world.isIntact
+                && node.membership().isQuorum(host.number::equals)
+                && node.log().intactUpTo() < node.log().highestSlot();
     }
 
     /** The later timeline is gone, or belongs to another deployment. */
