@@ -59,6 +59,10 @@ public final class StoppedServer implements DiskReader {
     private final Set<Long> ensembles = new TreeSet<>();
     private ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
     private long hint;
+
+    /** A recovery gives up the later slots, although they may be chosen. */
+    private long keptUpTo = Long.MAX_VALUE;
+
     private long earlyVotesUpTo;
     private boolean isDamaged;
     private @Nullable LogApplier applier;
@@ -179,7 +183,8 @@ public final class StoppedServer implements DiskReader {
         VoterList voters = voters();
         // An observer of a single voter can have gaps, and values from its time as a voter.
         boolean isAlone = voters != null && voters.voters().equals(List.of(self));
-        return isAlone && accepted.lastSlot() > 0 ? accepted.lastSlot() : Math.max(hint, state.slot());
+        long known = isAlone && accepted.lastSlot() > 0 ? accepted.lastSlot() : Math.max(hint, state.slot());
+        return Math.min(known, keptUpTo);
     }
 
     /** Returns the last slot in which the server has accepted a value, or that its snapshot contains. */
@@ -335,9 +340,12 @@ public final class StoppedServer implements DiskReader {
      */
     public LogApplier recoverWithoutSessions(long intactUpTo, boolean awaitsMirrors, long coin) {
         if (isDamaged) {
-            // A damaged slot may still show an earlier proposal. The gap ends the log there.
-            hint = Math.min(hint, intactUpTo);
+            // A damaged slot may still show an earlier proposal.
             accepted.remove(new SlotRange(intactUpTo + 1, intactUpTo + 1));
+        }
+        if (!accepted.has(intactUpTo + 1)) {
+            // The preview has shown that a gap ends the log, such as the one after a snapshot on a reverted volume.
+            keptUpTo = Math.max(intactUpTo, state.slot());
         }
         LogApplier recovered = apply(undecidedWithoutGap());
         ShippingState shipping = zookeeper().shipping();
