@@ -80,15 +80,6 @@ public record PaxosSettings(
         }
     }
 
-    /**
-     * Returns the usual interval of an idle leader's heartbeats: a third of the election timeout. A follower counts the silence from
-     * the last heartbeat, so a long interval would shorten the pause that it tolerates. A fifteenth of that pause is the limit.
-     * The result has the unit of the arguments.
-     */
-    public static long usualIdleHeartbeat(long heartbeat, long electionTimeout, long silence) {
-        return Math.max(heartbeat, Math.min(electionTimeout / 3, silence / 15));
-    }
-
     /** Returns the default settings of a server. */
     public static PaxosSettings defaults() {
         return new PaxosSettings(

@@ -54,6 +54,15 @@ public record ReplicaSettings(
         LogSettings.positive("leaderlessNanos", leaderlessNanos);
     }
 
+    /**
+     * Returns the usual interval of an idle leader's heartbeats: a third of the election timeout. A follower counts the silence from
+     * the last heartbeat, so a long interval would shorten the pause that it tolerates. A fifteenth of that pause is the limit.
+     * The result has the unit of the arguments.
+     */
+    public static long usualIdleHeartbeat(long heartbeat, long electionTimeout, long silence) {
+        return Math.max(heartbeat, Math.min(electionTimeout / 3, silence / 15));
+    }
+
     /** Returns the settings of a server without other configuration; {@code tickMillis} is ZooKeeper's tickTime. */
     public static ReplicaSettings defaults(NodeId self, Membership membership, int tickMillis) {
         return new ReplicaSettings(

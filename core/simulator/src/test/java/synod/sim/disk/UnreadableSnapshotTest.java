@@ -10,13 +10,16 @@ import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
 import synod.journal.JournalReader;
 import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.replica.disk.SnapshotEvents;
 import synod.replica.disk.SnapshotWork;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
 
-final class UnreadableSnapshotTest implements SnapshotWork.Problems {
+final class UnreadableSnapshotTest implements SnapshotWork.Problems, SnapshotEvents {
     private final List<String> readers = new ArrayList<>();
+    private final List<SnapshotTransfers.Chunk> pieces = new ArrayList<>();
 
     /** A node replaces a file whose piece is empty before its end. Slot 0 asks for the newest. */
     @ParameterizedTest
@@ -30,13 +33,12 @@ final class UnreadableSnapshotTest implements SnapshotWork.Problems {
         transfers.commit();
         disk.list().stream().filter(name -> name.startsWith("snapshot-")).forEach(name -> disk.makeUnreadable(name, 0));
 
-        SnapshotTransfers.Chunk chunk =
-                new SnapshotWork(transfers, null, this, () -> {}).read("peer", askedSlot, 0, 100);
+        new SnapshotWork(transfers, this, this, () -> {}).readChunk(NodeId.of(2), askedSlot, 0, 100);
 
-        assertThat(chunk)
-                .isEqualTo(new SnapshotTransfers.Chunk(
+        assertThat(pieces)
+                .containsExactly(new SnapshotTransfers.Chunk(
                         7, store.newest().orElseThrow().length(), Bytes.EMPTY));
-        assertThat(readers).containsExactly("peer");
+        assertThat(readers).containsExactly("server 2");
     }
 
     @Override
@@ -53,4 +55,21 @@ final class UnreadableSnapshotTest implements SnapshotWork.Problems {
     public void onFull(DiskFullException cause) {
         throw cause;
     }
+
+    @Override
+    public void onChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
+        pieces.add(new SnapshotTransfers.Chunk(slot, total, bytes));
+    }
+
+    @Override
+    public void onBlockWritten() {}
+
+    @Override
+    public void onSaved(long slot, long trimBelow) {}
+
+    @Override
+    public void onAbandoned() {}
+
+    @Override
+    public void onChunkStored(long slot, long nextOffset, boolean isComplete) {}
 }

@@ -71,7 +71,7 @@ final class LoopPlantedBugTest {
                         "a closed connection keeps its places in the throttle",
                         "after the election of a new leader",
                         "Throttle",
-                        "inProcess -= connection.outstanding() - (before - queue.size());",
+                        "inProcess -= connection.outstanding();",
                         ""));
     }
 

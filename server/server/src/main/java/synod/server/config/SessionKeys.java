@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
-import synod.multipaxos.PaxosSettings;
+import synod.replica.ReplicaSettings;
 import synod.service.zookeeper.SessionRules;
 
 /** The configuration keys of sessions and of the other durations of a server. */
@@ -97,7 +97,7 @@ final class SessionKeys {
         int silence = values.isGiven(ELECTION_TIMEOUT) ? election : Math.max(election, Timing.DEFAULT_SILENCE_MILLIS);
         int idleHeartbeat = values.isGiven(HEARTBEAT)
                 ? heartbeat
-                : (int) PaxosSettings.usualIdleHeartbeat(heartbeat, election, silence);
+                : (int) ReplicaSettings.usualIdleHeartbeat(heartbeat, election, silence);
         int patience = values.get(STOP_PATIENCE);
         min = min == -1 ? 2 * tick : Math.max(1, min);
         max = max == -1 ? 20 * tick : max;

@@ -80,7 +80,7 @@ public record Timers(int tickMillis, int electionMillis, boolean hasZab, boolean
                 ? usual
                 : new PaxosSettings(
                         usual.heartbeatNanos(),
-                        PaxosSettings.usualIdleHeartbeat(usual.heartbeatNanos(), nanos, nanos),
+                        ReplicaSettings.usualIdleHeartbeat(usual.heartbeatNanos(), nanos, nanos),
                         nanos,
                         nanos,
                         nanos * 2 / 3,

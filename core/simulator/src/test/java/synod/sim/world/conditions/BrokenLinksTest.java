@@ -40,7 +40,7 @@ final class BrokenLinksTest {
     }
 
     private static SimServer leader(World world) {
-        return world.nodes().stream().filter(SimServer::isLeading).findFirst().orElse(null);
+        return world.nodes().stream().filter(SimServer::isLeading).findFirst().orElseThrow();
     }
 
     /** Only a server with a higher number dials at once, so nobody learns early that the highest one has ended. */
