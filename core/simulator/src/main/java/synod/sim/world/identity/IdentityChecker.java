@@ -168,9 +168,12 @@ final class IdentityChecker {
         }
     }
 
+    /** An observer confirms no write, so it cannot save one. */
     private boolean haveAllLostPower(SimHost server) {
+        PaxosReplica node = server.replica();
         return world.hosts.stream()
                 .filter(host -> host.ensembleId() == server.ensembleId() && host.deployment.equals(server.deployment))
+                .filter(host -> node == null || voterIds(node).contains(host.files.myid))
                 .allMatch(SimHost::hasRebooted);
     }
 

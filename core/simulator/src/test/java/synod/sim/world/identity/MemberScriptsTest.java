@@ -3,6 +3,8 @@ package synod.sim.world.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -151,7 +153,11 @@ final class MemberScriptsTest {
         List<SimHost> removed = cluster.hosts().subList(1, 3);
         awaitDone(begin(cluster.host(1), Deployment.linesOf(List.of(cluster.host(1)))));
         removed.forEach(host -> host.isIsolated = true);
-        world.await("the recovery", 60 * SECOND, () -> removed.stream().anyMatch(Remedies::recover));
+        SimHost survivor = Collections.max(
+                removed,
+                Comparator.comparingLong(host -> IdentityScript.node(host).log().intactUpTo()));
+        SimDirectory before = survivor.files.data;
+        world.await("the recovery", 60 * SECOND, () -> survivor.files.data != before || Remedies.recover(survivor));
         world.await("the new timeline", 30 * SECOND, () -> removed.stream().allMatch(SimHost::isServing));
         world.pass(10 * SECOND);
 
