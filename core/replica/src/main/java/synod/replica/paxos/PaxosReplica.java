@@ -198,6 +198,7 @@ public final class PaxosReplica implements Node {
         boolean isOvertaken = split.review(now);
         if (isOvertaken != wasOvertaken) {
             wasOvertaken = isOvertaken;
+            peers.setOvertaken(isOvertaken);
             holdServices();
         }
         if (serving.check(log, members, isOvertaken, now)) {

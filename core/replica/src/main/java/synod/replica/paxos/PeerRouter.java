@@ -43,6 +43,8 @@ final class PeerRouter {
     /** Changes whenever more of the log or of a snapshot has arrived. */
     private long received;
 
+    private boolean isOvertaken;
+
     PeerRouter(ReplicaParts parts, long now) {
         this.silentLinks = new SilentLinks(now);
         this.ports = parts.ports();
@@ -61,6 +63,11 @@ final class PeerRouter {
         this.levels = parts.proposer().levels();
         this.switcher = parts.proposer().switcher();
         front.state().tree().work().onLongStep(this::showLife);
+    }
+
+    /** The leader of a quorum that has stopped in a split brain answers no barrier, so that members which cannot reach the other side stop too. */
+    void setOvertaken(boolean isNowOvertaken) {
+        isOvertaken = isNowOvertaken;
     }
 
     void onMessage(long now, NodeId from, PeerMessage message) {
@@ -82,7 +89,7 @@ final class PeerRouter {
             case FINISH_UPGRADE -> levels.request();
             case TOUCHES -> onTouches(now, from, ((PeerMessage.Touches) message).sessions());
             case SILENT_SESSIONS -> handover.onOffered((PeerMessage.SilentSessions) message);
-            case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token(), Confirmation.LEASE);
+            case BARRIER -> onBarrier(from, ((PeerMessage.Barrier) message).token(), Confirmation.LEASE);
             case QUORUM_BARRIER -> onQuorumBarrier(from, (PeerMessage.QuorumBarrier) message);
             case LEADER_MISSED -> contact.onLeaderMissed(now, from);
             case BARRIER_REPLY -> {
@@ -161,7 +168,13 @@ final class PeerRouter {
     private void onQuorumBarrier(NodeId from, PeerMessage.QuorumBarrier barrier) {
         handover.onTouched(barrier.touches().sessions());
         front.clients().onTouched(barrier.touches().sessions());
-        barriers.onAsked(from, barrier.token(), barrier.mayWait() ? Confirmation.NEXT_ROUND : Confirmation.QUORUM);
+        onBarrier(from, barrier.token(), barrier.mayWait() ? Confirmation.NEXT_ROUND : Confirmation.QUORUM);
+    }
+
+    private void onBarrier(NodeId from, long token, Confirmation confirmation) {
+        if (!isOvertaken) {
+            barriers.onAsked(from, token, confirmation);
+        }
     }
 
     /** A part of a long message has arrived. */

@@ -124,7 +124,7 @@ final class RestoredDiskScripts extends IdentityScript {
         return host.leaderBallot;
     }
 
-    /** Two removed servers are restored, and form a quorum. A stray copy of their follower holds its number at the newer side. */
+    /** Two removed servers are restored, and form a quorum. A stray copy of their leader holds its number at the newer side. */
     void strayServerInASplitBrain() {
         Deployment cluster = running("a", 3);
         SimHost newer = cluster.host(1);
@@ -136,11 +136,11 @@ final class RestoredDiskScripts extends IdentityScript {
         stale.forEach(host -> Mistakes.replaceData(host, backups.get(stale.indexOf(host))));
         cluster.hosts().forEach(this::write);
         world.pass(30 * SECOND);
-        SimHost follower = followers(stale).get(0);
+        SimHost leader = stale.get(1 - stale.indexOf(followers(stale).get(0)));
         Deployment other = world.deploy("b", 3);
-        SimHost stray = other.host(follower.number.value());
+        SimHost stray = other.host(leader.number.value());
         stray.files.lines = linesOf(newer, other.host(2), other.host(3));
-        Mistakes.replaceData(stray, follower.files.data.copy());
+        Mistakes.replaceData(stray, leader.files.data.copy());
         await("the stray server", () -> stray.status().state() == State.DIVERGED);
 
         stale.forEach(host -> host.isIsolated = false);

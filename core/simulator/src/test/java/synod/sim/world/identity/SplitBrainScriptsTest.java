@@ -115,6 +115,11 @@ final class SplitBrainScriptsTest {
     }
 
     private void split(String all, String before, String after, String restored, String later) {
+        separate(all, before, after, restored, later);
+        writeAndHeal();
+    }
+
+    private void separate(String all, String before, String after, String restored, String later) {
         start(MemberPolicy.STRICT, all.length(), all);
         change(all, before);
         List<SimDirectory> backups =
@@ -126,7 +131,6 @@ final class SplitBrainScriptsTest {
         }
         world.pass(10 * SECOND);
         change(restored, later);
-        writeAndHeal();
     }
 
     /** The edited file lets the restored server begin a change of its own. */
@@ -316,6 +320,16 @@ final class SplitBrainScriptsTest {
     void observerStopsWithItsSide() {
         observer = "a4";
         split("1234", "234", "1", "234", "234");
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1"));
+    }
+
+    @Test
+    void observerThatCannotReachTheOtherSideStopsToo() {
+        observer = "a4";
+        separate("1234", "234", "1", "234", "234");
+        cluster.host(4).staleNames.put("a1", world.newAddress());
+        cluster.host(1).staleNames.put("a4", world.newAddress());
+        writeAndHeal();
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1"));
     }
 
