@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Http;
+import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
@@ -23,13 +24,14 @@ import synod.testkit.Shape;
 final class OwnNameIT {
     @Test
     void theServerWaitsForItsNameAndLogsIt() throws IOException {
+        int adminPort = Ports.free();
         Cluster cluster = Cluster.prepare(
                 new Shape(Product.SYNOD, 1),
                 List.of(
                         "clientPortAddress=early.example",
                         "admin.enableServer=true",
                         "admin.serverAddress=127.0.0.1",
-                        "admin.serverPort=0"));
+                        "admin.serverPort=" + adminPort));
         ServerProcess server = cluster.servers().get(0);
         // With this option Java looks up names only in this file.
         Path names = Files.writeString(server.folder().resolve("names"), "127.0.0.1 localhost\n");
@@ -39,7 +41,7 @@ final class OwnNameIT {
         // The server only tries to bind this address, which is reserved for documentation.
         Files.writeString(names, "127.0.0.1 localhost\n192.0.2.7 early.example\n");
         await("the former address").until(() -> server.countInLog("has the address 192.0.2.7") > 0);
-        Http admin = Http.at(server.addressOf("HTTP"));
+        Http admin = Http.at("127.0.0.1:" + adminPort);
         assertThat(admin.get("/health/live").statusCode()).isEqualTo(200);
         assertThat(admin.get("/health/ready").body()).contains("waiting", "the name early.example");
 
