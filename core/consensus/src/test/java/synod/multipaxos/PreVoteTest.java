@@ -48,6 +48,14 @@ final class PreVoteTest {
         assertThat(agrees(replica, 2)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void voterAgreesOnlyIfItsDiskCanStoreThePromise(boolean isStalled) {
+        TestReplica replica = TestReplica.voter();
+        replica.step(new Event.DiskChanged(DiskPressure.BLOCKED, isStalled, isStalled));
+        assertThat(agrees(replica, 2)).isEqualTo(!isStalled);
+    }
+
     private static boolean agrees(TestReplica replica, int asker) {
         return !TestReplica.messages(
                         Message.PreVoteReply.class, replica.receive(asker, new Message.PreVote(ballot(5, asker), 0)))

@@ -15,8 +15,9 @@ public final class LogScripts {
         return ScriptedLog.run(3, seed, log -> {
             log.isolate(1);
             log.node(1).pause();
-            log.elect(2);
-            log.connect(1, 3);
+            // Leaders with odd numbers ask for a lease even without reads.
+            log.elect(3);
+            log.connect(1, 2);
             log.node(1).resume();
             log.settle();
         });

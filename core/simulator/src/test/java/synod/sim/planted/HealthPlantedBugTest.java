@@ -15,14 +15,6 @@ final class HealthPlantedBugTest {
     static Stream<BugList> lists() {
         return Stream.of(
                 new BugList(
-                        "halfCutLeader",
-                        List.of(PlantedBug.of(
-                                "a voter with a full disk agrees to elections",
-                                "progress beside",
-                                "PrepareHandler",
-                                " || disk.isStalled()",
-                                ""))),
-                new BugList(
                         "fullFollower",
                         List.of(PlantedBug.of(
                                 "a voter with a full disk counts as healthy",

@@ -92,11 +92,6 @@ public final class Hunt {
         return BadDays.run(seed, 0, null).failure();
     }
 
-    /** Runs the script of a full disk beside a leader that only some voters reach. */
-    public static @Nullable String halfCutLeader(long seed) {
-        return LastingFaultScripts.fullDiskBesideAHalfCutLeader(seed);
-    }
-
     /** Runs the script of a follower with a full disk. */
     public static @Nullable String fullFollower(long seed) {
         return LastingFaultScripts.fullFollower(seed);

@@ -441,7 +441,7 @@ final class IdentityScriptsPlantedBugTest {
                         .inScript("sourceRecoveredAfterAPromotion"),
                 PlantedBug.of(
                                 "the leap of a recovery counts as a later promotion",
-                                "the fence",
+                                "both sites take writes",
                                 "ShippingState",
                                 "(whole == null ? leapZxid : zxid)",
                                 "zxid")

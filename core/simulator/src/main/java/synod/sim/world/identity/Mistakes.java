@@ -128,7 +128,13 @@ final class Mistakes {
             case REMOVE_MEMBER -> remove(cluster, several);
             case REVERT_MEMBER_CHANGE -> revertMemberChange(cluster, several);
             case BLOCK_QUARANTINE -> several.forEach(this::blockQuarantine);
-            case REHEARSAL -> rehearse(host);
+            case REHEARSAL -> {
+                if (files.lines.membership().isQuorum(files.myid::equals)) {
+                    // An earlier mistake has left only its own line, so the later timeline gets a working quorum.
+                    world.spared.clear();
+                }
+                rehearse(host);
+            }
             case SLOW_PEERS -> restartBesideSlowPeers(host);
             case REVERT_WITH_MEMORY -> revertWithMemory(host, random.nextLong(8 * IdentityWorld.SECOND));
             case COLD_BACKUP -> restoreColdBackup(several);

@@ -21,7 +21,7 @@ public final class LastingFaultScripts {
 
     /**
      * Of five voters, the leader hears only two, and one of these has a full disk. If that one agreed to elect the leader again, the two
-     * that the leader cannot hear would promise its ballots for ever, instead of electing one of the healthy three.
+     * that the leader cannot hear would promise its ballots, instead of electing one of the healthy three.
      */
     public static @Nullable String fullDiskBesideAHalfCutLeader(long seed) {
         return run(5, seed, (world, servers) -> {

@@ -100,10 +100,14 @@ final class ForeignServerScripts extends IdentityScript {
         SimHost original = cluster.host(1);
         SimHost witness = cluster.host(3);
         meetCopy(cluster, witness, original);
+        await(
+                "a leader without the witness",
+                () -> followers(List.of(original, cluster.host(2))).size() == 1);
         witness.isIsolated = false;
         forbid("the original has lost its vote", () -> original.files.data.isOldCopy);
+        // The witness must answer before the original has matched its log with the other voter.
+        cluster.host(2).stop(CrashStyle.KEPT);
         original.restart();
-        // If the witness wins the election, the original rightly recovers later.
         require(!world.passUntil(4 * SECOND, () -> original.files.data.isOldCopy), "the original has lost its vote");
         require(!hasLogged(original, "empty directory"), "the log advises emptying a server at once");
     }
