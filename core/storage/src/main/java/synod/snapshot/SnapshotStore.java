@@ -239,8 +239,9 @@ public final class SnapshotStore {
     private SnapshotInfo installed(SnapshotInfo info) {
         kept.removeIf(other -> other.slot() == info.slot());
         kept.add(info);
-        // The new file has replaced a damaged one, and can have another length.
-        held.replaceAll(other -> nameOf(other).equals(nameOf(info)) ? info : other);
+        List<SnapshotInfo> replaced =
+                held.stream().distinct().filter(other -> takesOverReaders(info, other)).toList();
+        held.replaceAll(other -> replaced.contains(other) ? info : other);
         kept.sort(Comparator.comparingLong(SnapshotInfo::slot).reversed());
         while (kept.size() > KEPT) {
             kept.remove(kept.size() - 1);
@@ -262,6 +263,11 @@ public final class SnapshotStore {
         damaged.clear();
         unread.retainAll(kept);
         return info;
+    }
+
+    /** Readers name only a slot, and a held file comes first. So a damaged one would hide the new file for as long as they retry. */
+    private boolean takesOverReaders(SnapshotInfo info, SnapshotInfo inUse) {
+        return inUse.slot() == info.slot() && (nameOf(inUse).equals(nameOf(info)) || readOrGiveUp(inUse, null) != null);
     }
 
     private static SnapshotFormat.Name nameOf(SnapshotInfo info) {

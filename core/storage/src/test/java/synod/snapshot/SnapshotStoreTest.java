@@ -100,16 +100,51 @@ class SnapshotStoreTest {
         assertThat(disk.list()).containsExactly(nameOf(held));
     }
 
-    @Test
-    void aSecondSnapshotOfTheSameStateReplacesAHeldFileThatIsDamaged() {
+    /** The journal grows also while no slot is chosen, so the second file usually has another name. */
+    @ParameterizedTest
+    @ValueSource(longs = {100, 120})
+    void aSecondSnapshotOfTheSameStateReplacesAHeldFileThatIsDamaged(long position) {
         SnapshotStore store = SnapshotStore.open(disk);
         harm(take(store, 10, 100, four), 900);
         store.hold(10);
 
-        SnapshotInfo second = take(store, 10, 100, four.subList(0, 2));
+        SnapshotInfo second = take(store, 10, position, four.subList(0, 2));
 
         assertThat(store.find(10)).contains(second);
         assertThat(SnapshotStore.open(disk).kept()).containsExactly(second);
+    }
+
+    @Test
+    void aHeldFileThatIsDamagedAfterASecondSnapshotGivesWayToTheThird() {
+        SnapshotStore store = SnapshotStore.open(disk);
+        SnapshotInfo held = take(store, 10, 100, four);
+        store.hold(10);
+        take(store, 10, 120, four.subList(0, 2));
+        assertThat(store.find(10)).contains(held);
+        harm(held, 900);
+
+        SnapshotInfo third = take(store, 10, 140, four);
+
+        assertThat(store.find(10)).contains(third);
+    }
+
+    @Test
+    void allHoldsOfAMissingFilePassToItsReplacement() {
+        SnapshotStore store = SnapshotStore.open(disk);
+        SnapshotInfo held = take(store, 10, 100, four);
+        store.hold(10);
+        store.hold(10);
+        disk.delete(nameOf(held));
+
+        SnapshotInfo second = take(store, 10, 120, four);
+        store.release(10);
+        take(store, 20, 200, four);
+        take(store, 30, 300, four);
+
+        assertThat(store.find(10)).contains(second);
+        assertThat(read(store, second)).isEqualTo(four);
+        store.release(10);
+        assertThat(store.find(10)).isEmpty();
     }
 
     /** A start reads only the newest snapshot. Damage to the older one is found later. */
