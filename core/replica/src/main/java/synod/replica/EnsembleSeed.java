@@ -2,11 +2,13 @@ package synod.replica;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
@@ -97,6 +99,10 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
             // A recovery has left out its leap for such a state. The leap of a promotion would repeat the zxids of the
             // other site's.
             StoppedServer.beginLaterEpoch(loaded.zookeeper(), turn.timeMillis());
+            if (applier.featureLevel() >= FeatureLevel.SECOND) {
+                // That site may have granted its first lock since. Only a cell of another ensemble follows the leap with its tokens.
+                Objects.requireNonNull(loaded.commands().locks()).onReplaced(applier.identity());
+            }
         }
         NewState.write(applier, SnapshotStore.open(to));
         return of(loaded);
