@@ -1,5 +1,6 @@
 package synod.replica;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -36,6 +37,7 @@ import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.snapshot.SnapshotFile;
 import synod.snapshot.SnapshotInfo;
 import synod.tree.ErrorCode;
 import synod.tree.Txn;
@@ -65,6 +67,10 @@ public final class StoppedServer implements DiskReader {
 
     private long earlyVotesUpTo;
     private boolean isDamaged;
+
+    /** The name of the newest snapshot, if it is damaged and no other one has its slot. */
+    private @Nullable String lostSnapshot;
+
     private @Nullable LogApplier applier;
     private @Nullable JournalReader reader;
 
@@ -85,6 +91,10 @@ public final class StoppedServer implements DiskReader {
         StoppedServer server = new StoppedServer(self);
         NodeStorage storage = NodeStorage.open(journal, snapshots, settings, server);
         server.isDamaged = !storage.opened().damage().isEmpty();
+        server.lostSnapshot = snapshots.list().stream()
+                .filter(name -> SnapshotFile.slotOf(name) > server.state.slot())
+                .max(Comparator.comparingLong(SnapshotFile::slotOf))
+                .orElse(null);
         server.reader = new JournalReader(journal, storage.journal().identity());
         storage.journal().close();
         server.applier = server.load(serverLines);
@@ -205,11 +215,15 @@ public final class StoppedServer implements DiskReader {
 
     /** Returns the values of {@link #undecided} up to the first gap. Without other voters, they are the rest of the log. */
     public SortedMap<Long, Entry> undecidedWithoutGap() {
-        long gap = chosenUpTo() + 1;
-        while (accepted.has(gap)) {
-            gap++;
+        return undecided().headMap(lastWithoutGap() + 1);
+    }
+
+    private long lastWithoutGap() {
+        long last = chosenUpTo();
+        while (accepted.has(last + 1)) {
+            last++;
         }
-        return undecided().headMap(gap);
+        return last;
     }
 
     /** Returns the time of the last write that the server has accepted, in milliseconds since 1970; 0 if it has none. */
@@ -286,9 +300,28 @@ public final class StoppedServer implements DiskReader {
         }
     }
 
-    /** Returns the state of {@link #apply} as a new ensemble needs it, in a later epoch. */
+    /**
+     * Returns the state of {@link #apply} for a server that continues with it.
+     *
+     * @throws UnusableStateException also if that state is older than a damaged snapshot
+     */
+    public LogApplier applyToContinue(SortedMap<Long, Entry> decided) {
+        LogApplier log = apply(decided);
+        if (isBeforeLostSnapshot(log.appliedSlot())) {
+            throw new UnusableStateException(lostSnapshot + " is damaged, and the other files reach only slot "
+                    + log.appliedSlot() + ": use the disk of another server, or restore a backup."
+                    + " To give up the later writes instead, move that file out of synod/snapshots");
+        }
+        return log;
+    }
+
+    private boolean isBeforeLostSnapshot(long slot) {
+        return lostSnapshot != null && slot < SnapshotFile.slotOf(lostSnapshot);
+    }
+
+    /** Returns the state of {@link #applyToContinue} as a new ensemble needs it, in a later epoch. */
     public LogApplier recover(SortedMap<Long, Entry> decided) {
-        return restore(apply(decided));
+        return restore(applyToContinue(decided));
     }
 
     private LogApplier restore(LogApplier recovered) {
@@ -320,7 +353,7 @@ public final class StoppedServer implements DiskReader {
     /** Applies all values, and returns the use of the state. Damage counts as data. */
     public Services.Use use() {
         SortedMap<Long, Entry> rest = undecidedWithoutGap();
-        if (isDamaged || rest.size() < undecided().size()) {
+        if (isDamaged || rest.size() < undecided().size() || isBeforeLostSnapshot(lastWithoutGap())) {
             return Services.Use.HOLDS_DATA;
         }
         apply(rest);
@@ -337,6 +370,7 @@ public final class StoppedServer implements DiskReader {
      * @param intactUpTo the end of the intact values, as the running server has judged them
      * @param awaitsMirrors false if the admin has confirmed that no mirror was promoted
      * @param coin 64 random bits
+     * @throws UnusableStateException if the files end before {@code intactUpTo}
      */
     public LogApplier recoverWithoutSessions(long intactUpTo, boolean awaitsMirrors, long coin) {
         if (isDamaged) {
@@ -346,6 +380,12 @@ public final class StoppedServer implements DiskReader {
         if (!accepted.has(intactUpTo + 1)) {
             // The preview has shown that a gap ends the log, such as the one after a snapshot on a reverted volume.
             keptUpTo = Math.max(intactUpTo, state.slot());
+        }
+        if (lastWithoutGap() < intactUpTo) {
+            throw new UnusableStateException("the preview has promised slot " + intactUpTo + ", but "
+                    + (lostSnapshot == null ? "the journal" : lostSnapshot)
+                    + " is damaged, and the files reach only slot " + lastWithoutGap()
+                    + ". Preview the recovery again on each survivor to see what is left, or restore a backup");
         }
         LogApplier recovered = apply(undecidedWithoutGap());
         ShippingState shipping = zookeeper().shipping();

@@ -151,9 +151,11 @@ final class QuorumLoss {
         return Math.min(lostNanos(now), now - changedAt);
     }
 
-    /** An admin has confirmed that the servers out of reach do not run. */
-    void onFenced(long now) {
+    /** An admin has confirmed that the servers out of reach do not run. Returns false if an earlier consent still holds. */
+    boolean onFenced(long now) {
+        long before = fencedAt;
         fencedAt = fencedSince(now);
+        return fencedAt != before;
     }
 
     private long fencedSince(long now) {

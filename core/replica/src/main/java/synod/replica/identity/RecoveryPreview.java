@@ -29,7 +29,8 @@ import synod.replica.wire.peer.PeerMessage;
  * @param highestSlot the highest slot on a reachable server. If it is above {@code keptSlot}, values after a gap or damage are dropped
  * @param mirrors the ids of the mirrors that must connect before the new timeline serves clients
  * @param finishesUpgrade true if the recovery raises the feature level, which rules out a downgrade to a release before 0.3.0
- * @param waitMillis the recovery must not begin before this time has passed. It counts from the first consent
+ * @param waitMillis the recovery must not begin before this time has passed. It counts from the first consent, and lasts until the
+ *     snapshot which that consent begins is saved
  * @param obstacle the reason why it cannot begin even then, with the next step; null if there is none
  * @param code confirms this preview. It changes with everything that could increase the loss
  */
@@ -47,6 +48,9 @@ public record RecoveryPreview(
     /** The obstacle of an empty server. */
     public static final String NO_DATA =
             "this server has no data of an ensemble: run synod recover quorum against one that has. If none has, seed all voters from the same backup, or start all servers with empty directories";
+
+    /** A recovery waits for a running snapshot in steps of this length. */
+    private static final long SNAPSHOT_POLL_MILLIS = 2_000;
 
     /** The state of one copy. */
     public enum Condition {
@@ -93,7 +97,7 @@ public record RecoveryPreview(
                 highest,
                 node.front().state().shipping().mirrorsToAwait(),
                 node.featureLevel() < FeatureLevel.FIFTH,
-                facts.loss().sessionMillisLeft(facts.now()),
+                Math.max(facts.loss().sessionMillisLeft(facts.now()), node.status().snapshotRunning() ? SNAPSHOT_POLL_MILLIS : 0),
                 obstacleOf(facts, members, copies),
                 Integer.toHexString(stake.hashCode()));
     }

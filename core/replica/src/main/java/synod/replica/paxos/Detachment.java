@@ -107,7 +107,7 @@ public final class Detachment implements AutoCloseable {
      * @param before the content of the disk before this call
      */
     public void detach(StoppedServer before, Disk snapshots) {
-        LogApplier state = before.apply(before.undecidedWithoutGap());
+        LogApplier state = before.applyToContinue(before.undecidedWithoutGap());
         NodeNumbers diskIds = NodeNumbers.NONE.with(self, identity.diskId());
         journal.append(JournalEntries.of(new Record.Identified(new ReplicaIdentity(
                 identity.diskId(), List.of(), diskIds, new MajorityQuorums(1), NodeNumbers.NONE, true))));
