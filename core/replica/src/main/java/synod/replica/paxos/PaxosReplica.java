@@ -84,9 +84,9 @@ public final class PaxosReplica implements Node {
         this.members = parts.members();
         this.reports = parts.reports();
         this.divergence = parts.divergence();
-        this.split = new SplitBrain(self, log, members);
+        this.split = new SplitBrain(self, log, members, proposer.levels().linked(), parts.ports());
         this.admission = front.admission();
-        this.peers = new PeerRouter(parts, start.now());
+        this.peers = new PeerRouter(parts, split, start.now());
         this.followUp = new FollowUpTick(settings.heartbeatNanos(), start.now());
         this.idleHeartbeatNanos = settings.idleHeartbeatNanos();
         this.now = start.now();

@@ -34,6 +34,7 @@ final class PeerRouter {
     private final MemberChanges members;
     private final ServerReports reports;
     private final Divergence divergence;
+    private final SplitBrain split;
     private final SessionHandover handover;
     private final LevelSchedule levels;
     private final LogSwitcher switcher;
@@ -45,7 +46,8 @@ final class PeerRouter {
 
     private boolean isOvertaken;
 
-    PeerRouter(ReplicaParts parts, long now) {
+    PeerRouter(ReplicaParts parts, SplitBrain split, long now) {
+        this.split = split;
         this.silentLinks = new SilentLinks(now);
         this.ports = parts.ports();
         this.catchUp = new CatchUpWatch(ports::note);
@@ -110,6 +112,7 @@ final class PeerRouter {
             case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
             // ServerIdentity takes these before the node.
             case COPY_REPORT -> {}
+            case OVERTAKEN -> split.onReport(now, from, (PeerMessage.Overtaken) message);
             case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
             case DIGEST_REQUEST -> divergence.onRequest(from);

@@ -42,6 +42,7 @@ public final class PeerCodec {
     private static final int PAXOS_WITH_LINEAGE = 124;
     private static final int COPY_REPORT = 125;
     private static final int ROUTINE_BARRIER = 126;
+    private static final int OVERTAKEN = 127;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -96,6 +97,7 @@ public final class PeerCodec {
             }
             case LIMITS -> write((PeerMessage.Limits) message, out);
             case COPY_REPORT -> write((PeerMessage.CopyReport) message, out);
+            case OVERTAKEN -> write((PeerMessage.Overtaken) message, out);
             case LEADER_MISSED -> out.writeByte(LEADER_MISSED);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
@@ -135,6 +137,14 @@ public final class PeerCodec {
             Fields.writeBallot(lineageId, out);
         }
         PaxosCodec.encode(paxos.message(), out);
+    }
+
+    private static void write(PeerMessage.Overtaken report, ByteWriter out) {
+        out.writeByte(OVERTAKEN);
+        Fields.writeNode(report.voter(), out);
+        out.writeLong(report.membersVersion());
+        out.writeBoolean(report.lacksChange());
+        out.writeBoolean(report.hasCommonList());
     }
 
     private static void write(PeerMessage.CopyReport report, ByteWriter out) {
@@ -307,6 +317,7 @@ public final class PeerCodec {
                         Fields.readFlag(in),
                         Fields.readFlag(in),
                         Fields.readFlag(in));
+            case OVERTAKEN -> decodeOvertaken(in);
             case LEADER_MISSED -> new PeerMessage.LeaderMissed();
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();
@@ -332,6 +343,10 @@ public final class PeerCodec {
             }
             default -> new PeerMessage.Paxos(PaxosCodec.decode(kind, in));
         };
+    }
+
+    private static PeerMessage decodeOvertaken(ByteReader in) throws MalformedBytesException {
+        return new PeerMessage.Overtaken(Fields.readNode(in), Fields.readNatural(in), Fields.readFlag(in), Fields.readFlag(in));
     }
 
     private static PeerMessage.Touches decodeTouches(ByteReader in) throws MalformedBytesException {

@@ -43,7 +43,8 @@ public sealed interface PeerMessage {
         SILENT_SESSIONS,
         QUORUM_BARRIER,
         LEADER_MISSED,
-        COPY_REPORT
+        COPY_REPORT,
+        OVERTAKEN
     }
 
     /**
@@ -412,6 +413,23 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.COPY_REPORT;
+        }
+    }
+
+    /**
+     * Says that the sender has stopped for another quorum, which has a membership change that the sender lacks. It is repeated while the
+     * contact lasts. Only for a peer that supports the sixth feature level.
+     *
+     * @param voter the server of the other side that the sender reaches
+     * @param membersVersion the version of the members with which the sender has compared
+     * @param lacksChange true if the other side also lacks a change of the sender
+     * @param hasCommonList true if the sender and that voter have the same voters in their files
+     */
+    record Overtaken(NodeId voter, long membersVersion, boolean lacksChange, boolean hasCommonList)
+            implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.OVERTAKEN;
         }
     }
 }

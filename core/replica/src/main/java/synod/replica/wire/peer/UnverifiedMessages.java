@@ -28,7 +28,7 @@ public final class UnverifiedMessages {
                     its.health());
         }
         if (!(message instanceof PeerMessage.Paxos paxos)) {
-            return message instanceof PeerMessage.SnapshotChunk || message instanceof PeerMessage.CopyReport
+            return message instanceof PeerMessage.SnapshotChunk || message instanceof PeerMessage.CopyReport || message instanceof PeerMessage.Overtaken
                     ? null
                     : message;
         }

@@ -333,6 +333,91 @@ final class SplitBrainScriptsTest {
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1"));
     }
 
+    /** Leaves servers 2 to 5 on the stale side, of which server 5 is an observer. */
+    private SimHost separateFromFirst() {
+        observer = "a5";
+        separate("12345", "2345", "1", "2345", "2345");
+        return hosts("234").stream()
+                .filter(host -> Objects.requireNonNull(host.replica()).log().isLeading())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void cutOffFromFirst(SimHost host) {
+        host.staleNames.put("a1", world.newAddress());
+        cluster.host(1).staleNames.put(host.name, world.newAddress());
+    }
+
+    @Test
+    void leaderThatCannotReachTheOtherSideStopsToo() {
+        cutOffFromFirst(separateFromFirst());
+
+        writeAndHeal();
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1"));
+        assertThat(cluster.hosts()).filteredOn(this::opensLockSession).isEqualTo(hosts("1"));
+        assertThat(hosts("2345")).allMatch(host -> host.status().remedy() == IdentityStatus.Remedy.CHOOSE_SIDE);
+    }
+
+    @Test
+    void contactOfOneObserverStopsItsSideAcrossAFailoverAndUntilTheOtherSideIsGone() {
+        SimHost leader = separateFromFirst();
+        hosts("234").forEach(this::cutOffFromFirst);
+        writeAndHeal();
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1"));
+
+        leader.stop(CrashStyle.KEPT);
+        assertThat(world.passUntil(30 * SECOND, () -> hosts("2345").stream().anyMatch(SimHost::isServing)))
+                .isFalse();
+
+        cluster.host(1).stop(CrashStyle.KEPT);
+        world.await(
+                "the end of the conflict",
+                30 * SECOND,
+                () -> hosts("2345").stream().allMatch(host -> host == leader || host.isServing()));
+    }
+
+    /** The observer reaches too few voters to see that its side is a quorum of the common list, so it stops. */
+    @Test
+    void quorumOfTheCommonListServesAlthoughItsObserverHasStopped() {
+        observer = "a6";
+        separate("123456", "123456", "123", "3456", "3456");
+        SimHost stopped = cluster.host(6);
+        SimHost follower = hosts("345").stream()
+                .filter(host -> !Objects.requireNonNull(host.replica()).log().isLeading())
+                .findFirst()
+                .orElseThrow();
+        stopped.staleNames.put(follower.name, world.newAddress());
+        follower.staleNames.put(stopped.name, world.newAddress());
+        stopped.restart();
+        hosts("345").stream().filter(host -> host != follower).forEach(host -> {
+            for (SimHost other : hosts("12")) {
+                host.staleNames.put(other.name, world.newAddress());
+                other.staleNames.put(host.name, world.newAddress());
+            }
+        });
+
+        writeAndHeal();
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("345"));
+    }
+
+    /** The other members have given up the address of server 1, so whatever runs there may be a copy of the cluster. */
+    @Test
+    void memberWithAListOfItsOwnStopsOnlyItself() {
+        separateFromFirst();
+        for (SimHost host : hosts("234")) {
+            cutOffFromFirst(host);
+            host.files.lines = linesOf("2345");
+            host.restart();
+            world.pass(10 * SECOND);
+        }
+
+        writeAndHeal();
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1234"));
+    }
+
     @Test
     void cloneOfARemovedServerDoesNotLockItOut() {
         start(MemberPolicy.STRICT, 3, "123");
