@@ -73,6 +73,23 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
     /** Plants a snapshot as {@link #plant} does, but without its mirrors and fences. The new ensemble then takes all writes. */
     public static EnsembleSeed plantWritable(DiskFile from, String name, Disk to) {
         LoadedSnapshot loaded = LoadedSnapshot.read(from, name);
+        LogApplier applier = loaded.applier();
+        boolean wasFrozen = loaded.zookeeper().shipping().isFrozen();
+        long timeMillis = endMirrorsAndFences(loaded);
+        if (wasFrozen) {
+            // The site of the backup may have been promoted since. The leap of a promotion would repeat its zxids.
+            StoppedServer.beginLaterEpoch(loaded.zookeeper(), timeMillis);
+            if (applier.featureLevel() >= FeatureLevel.SECOND) {
+                // That site may have granted its first lock since. Only a cell of another ensemble follows the leap with its tokens.
+                Objects.requireNonNull(loaded.commands().locks()).onReplaced(applier.identity());
+            }
+        }
+        NewState.write(applier, SnapshotStore.open(to));
+        return of(loaded);
+    }
+
+    /** Changes a state as {@code synod mirror remove} and {@code fence --end} would, and returns the time of these commands. */
+    public static long endMirrorsAndFences(LoadedSnapshot loaded) {
         ShippingState shipping = loaded.zookeeper().shipping();
         LogApplier applier = loaded.applier();
         Turn turn = new OfflineTurn(
@@ -83,7 +100,6 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
                         .orElse(0),
                 applier.leadership(),
                 applier.featureLevel());
-        boolean wasFrozen = shipping.isFrozen();
         // A whole mirror must end before the fences, and the fences before the mirrors of subtrees.
         MirrorState whole = shipping.whole();
         if (whole != null) {
@@ -95,17 +111,7 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
         for (MirrorState part : shipping.mirrorsOf(root -> true)) {
             apply(loaded, turn, new ShippingCommand.Remove(part.config().name()));
         }
-        if (wasFrozen) {
-            // A recovery has left out its leap for such a state. The leap of a promotion would repeat the zxids of the
-            // other site's.
-            StoppedServer.beginLaterEpoch(loaded.zookeeper(), turn.timeMillis());
-            if (applier.featureLevel() >= FeatureLevel.SECOND) {
-                // That site may have granted its first lock since. Only a cell of another ensemble follows the leap with its tokens.
-                Objects.requireNonNull(loaded.commands().locks()).onReplaced(applier.identity());
-            }
-        }
-        NewState.write(applier, SnapshotStore.open(to));
-        return of(loaded);
+        return turn.timeMillis();
     }
 
     private static void apply(LoadedSnapshot loaded, Turn turn, ShippingCommand command) {

@@ -332,9 +332,11 @@ public final class StoppedServer implements DiskReader {
         // Before the leap, or a mirror that has the lost writes would look as if it were merely behind.
         zookeeper().shipping().onRestored(zookeeper().zxid());
         // A whole mirror or a fenced source continues with the zxids of another ensemble, and would go back from its
-        // own.
+        // own. So it leaps when it becomes writable.
         if (!zookeeper().shipping().isFrozen()) {
             beginLaterEpoch(zookeeper(), lastMillis());
+        } else {
+            zookeeper().shipping().postponeLeap();
         }
         return recovered;
     }

@@ -48,7 +48,7 @@ public final class FeatureLevel {
 
     /**
      * A service replicates the hashes of admin tokens and their revocations. A leader may do without a lease, and a session report may
-     * wait for a regular heartbeat.
+     * wait for a regular heartbeat. A recovered mirror or fenced source takes the leap of its recovery when it becomes writable.
      */
     public static final int SIXTH = 6;
 

@@ -46,8 +46,6 @@ final class RecoverQuorumVerb implements Callable<Integer> {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String CONSEQUENCES = """
-            Every session expires, with its ephemeral znodes. Clients need no restart.
-            Zxids and fencing tokens jump ahead, but sequence numbers and versions can repeat.
             The lock service grants nothing for 120 s. Mirrors and transaction managers see a new ensemble.
             Each server keeps its present files in synod-aside.
             The change history begins anew. The earlier history and backups stay until you delete them.
@@ -131,6 +129,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                     "Slots %d to %d follow a gap or damage, and are DROPPED. The offline recovery may save them: see synod recover inspect.%n",
                     preview.number("keptSlot") + 1, preview.number("highestSlot"));
         }
+        printSessionsAndZxids(preview, out);
         out.print(CONSEQUENCES);
         // A server of 0.3.0 does not report it.
         if (!preview.has("finishesUpgrade") || preview.flag("finishesUpgrade")) {
@@ -156,6 +155,23 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                         ? "the machines that you have replaced"
                         : "the unreachable servers (" + String.join(", ", unreachable)
                                 + ") and the machines that you have replaced");
+    }
+
+    private static void printSessionsAndZxids(JsonPart preview, PrintWriter out) {
+        boolean isMirror = preview.flag("isWholeMirror");
+        out.println(
+                isMirror
+                        ? "This ensemble is a full mirror, so it keeps the sessions and ephemeral znodes of its source."
+                        : "Every session expires, with its ephemeral znodes. Clients need no restart.");
+        if (!isMirror && !preview.flag("isFenced")) {
+            out.println("Zxids and fencing tokens jump ahead, but sequence numbers and versions can repeat.");
+            return;
+        }
+        out.println("This data is read-only, and stays so even if the lost servers had become writable.");
+        out.println(
+                preview.flag("leapsWhenWritable")
+                        ? "Zxids and fencing tokens jump ahead when it becomes writable, but sequence numbers and versions can repeat."
+                        : "Run synod upgrade finish before you make it writable, or zxids and fence versions can repeat.");
     }
 
     private static AdminException refusal(String reason) {

@@ -70,6 +70,17 @@ final class RecoverQuorumVerbTest {
     }
 
     @Test
+    void previewOfReadOnlyDataPromisesOnlyWhatHoldsForIt() {
+        assertThat(run("", STUCK)).contains("Every session expires", "jump ahead, but");
+        assertThat(run("", STUCK + ",\"isWholeMirror\":true,\"leapsWhenWritable\":true"))
+                .contains("keeps the sessions", "jump ahead when it becomes writable")
+                .doesNotContain("Every session expires", "upgrade finish");
+        assertThat(run("", STUCK + ",\"isFenced\":true,\"leapsWhenWritable\":false"))
+                .contains("Every session expires", "synod upgrade finish")
+                .doesNotContain("jump ahead");
+    }
+
+    @Test
     void previewExplainsAContainedCopy() {
         assertThat(run("", STUCK + ",\"copies\":[{\"server\":2,\"condition\":\"contained\",\"lastSlot\":7}]"))
                 .contains("A contained copy has no write");

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.feature.DataChecks;
 import synod.feature.FeatureContext;
+import synod.kernel.FeatureLevel;
 import synod.replica.Node;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.RecoveryPreview;
@@ -116,6 +117,8 @@ final class RecoveryRoutes {
             ShippingState shipping = replica.front().state().shipping();
             fields.put("awaitedMirrors", shipping.awaitedMirrors());
             fields.put("isFenced", shipping.isFrozen() && shipping.whole() == null);
+            fields.put("isWholeMirror", shipping.whole() != null);
+            fields.put("leapsWhenWritable", shipping.isFrozen() && replica.featureLevel() >= FeatureLevel.SIXTH);
             // A token is issued before its mirror is added, so a server that has missed the mirror can still have it.
             boolean awaitsNobody =
                     !shipping.isFrozen() && shipping.mirrorsToAwait().isEmpty();

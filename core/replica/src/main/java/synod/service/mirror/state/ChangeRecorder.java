@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.kernel.Turn;
 import synod.service.leaps.Leaps;
 import synod.service.zookeeper.session.SessionRows;
 import synod.service.zookeeper.tree.Changes;
@@ -177,11 +178,18 @@ final class ChangeRecorder implements TransactionListener {
     }
 
     /** Begins a new formation, in which this ensemble takes writes again. */
-    void takeOver(long coin, long timeMillis) {
+    void takeOver(long coin, Turn turn) {
+        long timeMillis = turn.timeMillis();
         state.earlier = state.earlier.with(state.position(host.zxid()));
         state.formation = formationOf(coin);
         host.sessions().skipIds(SKIPPED_SESSIONS);
         leapAbove(0, timeMillis);
+        if (turn.featureLevel() >= FeatureLevel.SIXTH) {
+            // As if the recoveries had followed this promotion. So they do not count for its rank, which is leapZxid.
+            for (long owed = state.takeOwedLeaps(); owed > 0; owed--) {
+                leapTo(Leaps.afterRecovery(host.zxid()), timeMillis);
+            }
+        }
         for (long owner : host.tree().ephemeralOwners()) {
             if (!host.sessions().contains(owner)
                     && !host.tree().ephemerals(owner, Bytes.EMPTY).isEmpty()) {

@@ -272,7 +272,7 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
             state.apachePasswordsEndMillis = turn.timeMillis() + MirrorConfig.APACHE_SESSION_MILLIS;
         }
         if (mirror.config.filter().isWhole()) {
-            recorder.takeOver(coin, turn.timeMillis());
+            recorder.takeOver(coin, turn);
         } else if (!mirror.applied.isNone()) {
             recorder.write(
                     recorder.leap(mirror.applied.zxid()),

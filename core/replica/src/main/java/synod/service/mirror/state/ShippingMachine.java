@@ -241,7 +241,7 @@ public final class ShippingMachine {
         }
         state.fences.replaceAll((successor, fence) -> fence.opened());
         if (state.isFrozen()) {
-            recorder.takeOver(coin, turn.timeMillis());
+            recorder.takeOver(coin, turn);
         }
         return null;
     }

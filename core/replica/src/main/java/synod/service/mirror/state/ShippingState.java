@@ -315,6 +315,18 @@ public final class ShippingState {
         }
     }
 
+    /** Records that a recovery could not leap, because this state is frozen. The lost servers may have taken writes after it. */
+    public void postponeLeap() {
+        fences.put(SourceFence.OWED_LEAPS, SourceFence.owedLeaps(takeOwedLeaps() + 1));
+        refresh();
+    }
+
+    /** Returns the number of postponed leaps, and forgets them. */
+    long takeOwedLeaps() {
+        SourceFence owed = fences.remove(SourceFence.OWED_LEAPS);
+        return owed == null ? 0 : owed.attempt();
+    }
+
     void refresh() {
         isUsed = true;
         List<MirrorState> following = mirrorsOf(root -> true);

@@ -20,6 +20,9 @@ public record SourceFence(String successor, long attempt, PathFilter filter, Sta
     /** No id of a mirror has a colon. */
     private static final String AFTER_RECOVERY = "recovery:";
 
+    /** The successor in the entry of {@link #owedLeaps}. */
+    static final String OWED_LEAPS = "leaps:";
+
     /** The state of a fence. The order is part of the format. */
     public enum State {
         /** The source takes no writes until the mirror confirms, or until the time is over. */
@@ -53,6 +56,14 @@ public record SourceFence(String successor, long attempt, PathFilter filter, Sta
                 PathFilter.whole(false),
                 State.PAUSED,
                 zxid);
+    }
+
+    /**
+     * Returns the entry that counts, as its attempt, the recoveries whose leap a frozen state has postponed. It is an open fence, so it
+     * changes no format, and earlier releases keep it and ignore it.
+     */
+    static SourceFence owedLeaps(long count) {
+        return new SourceFence(OWED_LEAPS, count, PathFilter.whole(false), State.OPEN, 0);
     }
 
     /** Returns the id of the mirror if this is a pause of {@link #awaiting}; otherwise null. */

@@ -12,6 +12,7 @@ import synod.journal.DiskFailureException;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
@@ -204,19 +205,29 @@ public final class RecoveryWorkload implements Workload {
                 Bytes.wrap(target.bytes(target.list().get(0))),
                 ledger.lastZxid(),
                 state -> ledger.requireAtLeast(name, state, floor));
-        ZooKeeperState state = LoadedSnapshot.read(file.open(), name).zookeeper();
+        LoadedSnapshot loaded = LoadedSnapshot.read(file.open(), name);
+        ZooKeeperState state = loaded.zookeeper();
         world.judge(Check.RECOVERY);
         file.rule().accept(ledger.in(state));
-        // A mirror or a fenced source has no zxids of its own until it takes writes.
-        long zxid = state.shipping().isFrozen()
-                ? EnsembleSeed.plantWritable(file.open(), name, new MemoryDisk())
-                        .zxid()
-                : state.zxid();
-        if (zxid < file.passedZxid()) {
-            throw new ViolationException(name + " continues at zxid " + Long.toHexString(zxid)
-                    + ", but a client has seen " + Long.toHexString(file.passedZxid()));
+        // A mirror or a fenced source has no zxids of its own until it takes writes, by a seed or by a command.
+        if (state.shipping().isFrozen()) {
+            requireUnseen(file, EnsembleSeed.plantWritable(file.open(), name, new MemoryDisk()).zxid());
+            if (loaded.applier().featureLevel() >= FeatureLevel.SIXTH) {
+                world.count("recovered state made writable");
+                EnsembleSeed.endMirrorsAndFences(loaded);
+                requireUnseen(file, state.zxid());
+            }
+        } else {
+            requireUnseen(file, state.zxid());
         }
         files.add(file);
+    }
+
+    private static void requireUnseen(BackupFile file, long zxid) {
+        if (zxid < file.passedZxid()) {
+            throw new ViolationException(file.name() + " continues at zxid " + Long.toHexString(zxid)
+                    + ", but a client has seen " + Long.toHexString(file.passedZxid()));
+        }
     }
 
     @Override

@@ -1,0 +1,174 @@
+package synod.sim.world.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.sim.world.mirror.SitePair.WHOLE;
+import static synod.sim.world.mirror.SitePair.persistent;
+import static synod.sim.world.mirror.Sites.SECOND;
+
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
+import synod.kernel.Bytes;
+import synod.replica.EnsembleSeed;
+import synod.replica.StoppedServer;
+import synod.replica.log.LogApplier;
+import synod.replica.snapshot.NewState;
+import synod.service.mirror.state.MirrorPhase;
+import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.tasks.MirrorSettings;
+import synod.service.mirror.tasks.MirrorTasks;
+import synod.sim.disk.SimDisk;
+import synod.sim.host.SimServer;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.mirror.ScriptedLockClient.Grant;
+import synod.snapshot.SnapshotStore;
+
+/** A read-only site becomes writable, serves clients, and is lost. Its successor begins with data from the read-only time. */
+@Tag("full")
+final class LostPromotionTest {
+    enum Opening {
+        PROMOTE,
+        REMOVE,
+        END_FENCE
+    }
+
+    /** What the clients of a site have seen. */
+    private record Shown(long zxid, Grant grant) {}
+
+    private final SitePair pair = new SitePair(1, 1);
+
+    private Site frozenFor(Opening opening) {
+        pair.create("/a");
+        if (opening == Opening.END_FENCE) {
+            assertThat(pair.source.operate(MirrorTasks::fence)).isEmpty();
+            return pair.source;
+        }
+        pair.follow(WHOLE).cut();
+        return pair.mirror;
+    }
+
+    private void open(Site site, Opening opening) {
+        switch (opening) {
+            case PROMOTE -> {
+                long received = site.leader().status().mirrors().get(0).io().received().zxid();
+                pair.sites.checker.onLossAccepted(site);
+                assertThat(site.operate((tasks, then) -> tasks.promoteWithLoss(pair.source.name, received, false, then)))
+                        .isEmpty();
+                pair.sites.await("the promotion", () -> site.isIn(MirrorPhase.PROMOTED, pair.source));
+            }
+            case REMOVE -> site.submit(new ShippingCommand.Remove(pair.source.name));
+            case END_FENCE -> site.submit(new ShippingCommand.Unfence());
+        }
+    }
+
+    private Shown use(Site site) {
+        long first = pair.clientOf(site).write(persistent("/" + site.name + "-own")).zxid();
+        pair.sites.run(125 * SECOND);
+        return new Shown(first, new ScriptedLockClient(site).acquire("/lock", 0));
+    }
+
+    private MemoryDisk save(Site site, Function<StoppedServer, LogApplier> state) {
+        pair.sites.run(SECOND);
+        SimServer node = site.leader().node;
+        SimDisk disk = node.disk().copy(bound -> 0);
+        MemoryDisk file = new MemoryDisk();
+        NewState.write(
+                state.apply(StoppedServer.read(node.id, disk, disk, JournalSettings.tiny(), Bytes.EMPTY)),
+                SnapshotStore.open(file));
+        return file;
+    }
+
+    private MemoryDisk recover(Site site) {
+        return save(site, stopped -> stopped.recoverWithoutSessions(stopped.lastAccepted(), true, 1));
+    }
+
+    private Site seed(MemoryDisk file, boolean isWritable) {
+        String name = file.list().get(0);
+        Workload seeding = new Workload() {
+            @Override
+            public long seededSlot() {
+                return EnsembleSeed.check(file.open(name), name).slot();
+            }
+
+            @Override
+            public void onCreated(World world) {
+                if (isWritable) {
+                    EnsembleSeed.plantWritable(file.open(name), name, world.nodes().get(0).disk());
+                } else {
+                    EnsembleSeed.plant(file.open(name), name, world.nodes().get(0).disk());
+                }
+            }
+        };
+        return pair.sites.add(new WorldSettings(1, 0, 0, 0, 0, false, true), MirrorSettings.TINY, List.of(seeding));
+    }
+
+    private static void assertAbove(Shown lost, Shown next) {
+        assertThat(next.grant.sequencer()).matches(lost.grant.sequencer()::isOlderThan, "is newer");
+        assertThat(next.grant.fence()).isGreaterThan(lost.grant.fence());
+        assertThat(next.zxid >>> 32).as("the epoch").isGreaterThan((lost.zxid >>> 32) + 1_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void writableSeedContinuesAboveIt(Opening opening) {
+        Site site = frozenFor(opening);
+        MemoryDisk backup = save(site, stopped -> stopped.apply(stopped.undecidedWithoutGap()));
+        open(site, opening);
+        Shown lost = use(site);
+
+        assertAbove(lost, use(seed(backup, true)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void recoveredSiteContinuesAboveItOnceItIsWritable(Opening opening) {
+        Site site = frozenFor(opening);
+        MemoryDisk survivor = recover(site);
+        long frozen = site.leader().replica().front().state().zxid();
+        open(site, opening);
+        Shown lost = use(site);
+
+        Site next = seed(survivor, false);
+        assertThat(next.leader().replica().front().state().zxid() >>> 32).isEqualTo(frozen >>> 32);
+        open(next, opening);
+
+        assertAbove(lost, use(next));
+    }
+
+    @Test
+    void secondRecoveryContinuesAboveThePromotionAfterTheFirst() {
+        Site second = seed(recover(frozenFor(Opening.PROMOTE)), false);
+        MemoryDisk survivor = recover(second);
+        open(second, Opening.PROMOTE);
+        Shown lost = use(second);
+
+        Site third = seed(survivor, false);
+        open(third, Opening.PROMOTE);
+
+        assertAbove(lost, use(third));
+    }
+
+    @Test
+    void offlineRecoveryLeapsOnlyAtTheFirstOpening() {
+        Site site = frozenFor(Opening.END_FENCE);
+        MemoryDisk saved = save(site, stopped -> stopped.recover(stopped.undecidedWithoutGap()));
+        open(site, Opening.END_FENCE);
+        Shown lost = use(site);
+        Site next = seed(saved, false);
+        open(next, Opening.END_FENCE);
+        assertAbove(lost, use(next));
+
+        assertThat(next.operate(MirrorTasks::fence)).isEmpty();
+        open(next, Opening.END_FENCE);
+
+        var state = next.leader().replica().front().state();
+        assertThat(state.zxid()).isEqualTo(state.shipping().leapZxid());
+    }
+}
