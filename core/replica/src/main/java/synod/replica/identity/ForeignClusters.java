@@ -83,6 +83,7 @@ final class ForeignClusters {
     private final SortedMap<NodeId, Seen> answers = new TreeMap<>();
 
     private final RemovedVoters removed;
+    private final ReportedVoters reported;
     private final SortedSet<NodeId> unasked;
     private List<NodeId> foreign = List.of();
     private long startedAt;
@@ -97,6 +98,7 @@ final class ForeignClusters {
         this.self = self;
         this.file = file;
         this.removed = new RemovedVoters(self, file);
+        this.reported = new ReportedVoters(self, file);
         this.unasked = new TreeSet<>(file.voters());
         unasked.remove(self);
     }
@@ -107,7 +109,7 @@ final class ForeignClusters {
 
     /** Returns the foreign voters at the last review. */
     List<NodeId> voters() {
-        return Stream.concat(foreign.stream(), removed.foreign().stream())
+        return Stream.of(foreign, removed.foreign(), reported.foreign()).flatMap(List::stream)
                 .distinct()
                 .sorted()
                 .toList();
@@ -115,6 +117,15 @@ final class ForeignClusters {
 
     RemovedVoters removed() {
         return removed;
+    }
+
+    ReportedVoters reported() {
+        return reported;
+    }
+
+    /** Returns the foreign voters that this server has reached itself, and that have had the time to yield. */
+    List<NodeId> reached() {
+        return Stream.concat(rival == Rival.LASTING ? foreign.stream() : Stream.empty(), removed.foreign().stream()).toList();
     }
 
     /** Returns the last answers of the foreign voters to which this server can yield. */
@@ -127,7 +138,7 @@ final class ForeignClusters {
     }
 
     Rival rival() {
-        if (removed.foreign().isEmpty()) {
+        if (removed.foreign().isEmpty() && reported.foreign().isEmpty()) {
             return rival;
         }
         return rival == Rival.NONE ? Rival.REMOVED : Rival.LASTING;

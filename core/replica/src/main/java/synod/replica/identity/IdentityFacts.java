@@ -46,7 +46,7 @@ record IdentityFacts(
         /** It has just appeared, and may still yield. */
         NEW,
         LASTING,
-        /** It consists of servers that commands have removed. Their addresses may have other owners, so no data yields to it. */
+        /** It consists of removed servers, whose addresses may have other owners, or only other members reach it. No data yields to it. */
         REMOVED
     }
 }

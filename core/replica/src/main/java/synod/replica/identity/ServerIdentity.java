@@ -221,9 +221,13 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         loss.review(loop.now(), node);
         reviewOldCopy(node);
         foreign.review(loop.now(), node);
+        foreign.reported().review(loop.now(), node, links);
         decide(node);
         if (state == IdentityState.STOPPING) {
             return;
+        }
+        if (state == IdentityState.FOREIGN) {
+            foreign.reported().send(loop.now(), foreign.reached(), links);
         }
         if (NewTimeline.awaitsVoters(node)) {
             host.input("promote voters", NewTimeline::promoteVoters);
@@ -365,13 +369,16 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     @Override
     public void onPeerMessage(NodeId from, PeerMessage message) {
         foreign.onMessage(from);
-        if (!(message instanceof PeerMessage.CopyReport report)) {
+        if (!(message instanceof PeerMessage.CopyReport || message instanceof PeerMessage.ForeignVoter)) {
             host.onPeerMessage(from, message);
             return;
         }
         PaxosReplica node = host.replica();
-        if (node != null) {
+        if (node != null && message instanceof PeerMessage.CopyReport report) {
             loss.onReport(loop.now(), from, report, node);
+        } else if (node != null && message instanceof PeerMessage.ForeignVoter report) {
+            foreign.reported().onReport(loop.now(), from, report.voter(), node);
+            planReview();
         }
     }
 

@@ -111,7 +111,7 @@ final class PeerRouter {
             }
             case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
             // ServerIdentity takes these before the node.
-            case COPY_REPORT -> {}
+            case COPY_REPORT, FOREIGN_VOTER -> {}
             case OVERTAKEN -> split.onReport(now, from, (PeerMessage.Overtaken) message);
             case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);

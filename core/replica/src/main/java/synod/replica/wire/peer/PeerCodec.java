@@ -43,6 +43,7 @@ public final class PeerCodec {
     private static final int COPY_REPORT = 125;
     private static final int ROUTINE_BARRIER = 126;
     private static final int OVERTAKEN = 127;
+    private static final int FOREIGN_VOTER = 128;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -98,6 +99,7 @@ public final class PeerCodec {
             case LIMITS -> write((PeerMessage.Limits) message, out);
             case COPY_REPORT -> write((PeerMessage.CopyReport) message, out);
             case OVERTAKEN -> write((PeerMessage.Overtaken) message, out);
+            case FOREIGN_VOTER -> write((PeerMessage.ForeignVoter) message, out);
             case LEADER_MISSED -> out.writeByte(LEADER_MISSED);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
@@ -145,6 +147,11 @@ public final class PeerCodec {
         out.writeLong(report.membersVersion());
         out.writeBoolean(report.lacksChange());
         out.writeBoolean(report.hasCommonList());
+    }
+
+    private static void write(PeerMessage.ForeignVoter report, ByteWriter out) {
+        out.writeByte(FOREIGN_VOTER);
+        Fields.writeNode(report.voter(), out);
     }
 
     private static void write(PeerMessage.CopyReport report, ByteWriter out) {
@@ -318,6 +325,7 @@ public final class PeerCodec {
                         Fields.readFlag(in),
                         Fields.readFlag(in));
             case OVERTAKEN -> decodeOvertaken(in);
+            case FOREIGN_VOTER -> new PeerMessage.ForeignVoter(Fields.readNode(in));
             case LEADER_MISSED -> new PeerMessage.LeaderMissed();
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();

@@ -44,7 +44,8 @@ public sealed interface PeerMessage {
         QUORUM_BARRIER,
         LEADER_MISSED,
         COPY_REPORT,
-        OVERTAKEN
+        OVERTAKEN,
+        FOREIGN_VOTER
     }
 
     /**
@@ -430,6 +431,17 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.OVERTAKEN;
+        }
+    }
+
+    /**
+     * Says that the sender has stopped, because a voter of its file belongs to another ensemble. It is repeated while that lasts. Only for a
+     * peer that supports the sixth feature level.
+     */
+    record ForeignVoter(NodeId voter) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.FOREIGN_VOTER;
         }
     }
 }

@@ -214,6 +214,62 @@ final class SplitBrainScriptsTest {
     @ParameterizedTest
     @CsvSource({"STRICT, 123, 4", "ZOOKEEPER, 123, 4", "STRICT, 123, 45", "STRICT, 12, 3"})
     void minorityWithDataOfItsOwnDoesNotStopTheMajority(MemberPolicy policy, String majority, String minority) {
+        Deployment strays = separateStrays(policy, majority, minority);
+
+        assertOnlyMajorityServes(majority, strays);
+    }
+
+    @Test
+    void minorityStopsAlthoughItsLeaderCannotReachTheMajority() {
+        Deployment strays = separateStrays(MemberPolicy.STRICT, "123", "45");
+        SimHost leader = leaderOf("45");
+        hosts("123").forEach(other -> cutOff(leader, other));
+
+        assertOnlyMajorityServes("123", strays);
+        assertThat(leader.status().state()).isEqualTo(IdentityStatus.State.FOREIGN);
+        assertThat(leader.files.copies()).isZero();
+    }
+
+    /** Commands have removed the voters that then recover a timeline of their own. */
+    @Test
+    void shrunkenClusterStopsAlthoughItsLeaderCannotReachTheOther() {
+        start(MemberPolicy.STRICT, 5, "12345");
+        change("1", "12");
+        SimHost leader = leaderOf("12");
+        hosts("345").forEach(other -> cutOff(leader, other));
+        hosts("345").forEach(host -> host.isIsolated = true);
+        SimHost survivor = cluster.host(3);
+        world.await("the recovery", 60 * SECOND, () -> survivor.files.copies() > 0 || Remedies.recover(survivor));
+        world.pass(15 * SECOND);
+        change("3", "345");
+
+        writeAndHeal();
+
+        assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("345"));
+        hosts("345").forEach(host -> host.stop(CrashStyle.KEPT));
+        world.await("the end of the conflict", 30 * SECOND, leader::isServing);
+    }
+
+    /** The names of three voters lead one follower to a staging cluster. */
+    @Test
+    void followerWithStaleNamesStopsOnlyItself() {
+        start(MemberPolicy.STRICT, 5, "12345");
+        Deployment staging = world.deploy("b", 5);
+        staging.hosts().forEach(SimHost::start);
+        world.await("the staging cluster", 60 * SECOND, staging::isHealthy);
+        world.checker.checkEnd(staging);
+        SimHost leader = leaderOf("12345");
+        List<SimHost> followers = cluster.hosts().stream().filter(host -> host != leader).toList();
+        SimHost misled = followers.get(0);
+        followers.subList(1, 4).forEach(host -> misled.staleNames.put(host.name, staging.host(host.number.value()).address));
+        followers.get(1).stop(CrashStyle.KEPT);
+
+        misled.restart();
+
+        assertThat(world.passUntil(30 * SECOND, () -> !leader.isServing())).isFalse();
+    }
+
+    private Deployment separateStrays(MemberPolicy policy, String majority, String minority) {
         start(policy, majority.length() + minority.length(), majority);
         Deployment strays = new Deployment("a", hosts(minority));
         for (SimHost host : strays.hosts()) {
@@ -229,7 +285,10 @@ final class SplitBrainScriptsTest {
             host.restart();
             world.pass(10 * SECOND);
         }
+        return strays;
+    }
 
+    private void assertOnlyMajorityServes(String majority, Deployment strays) {
         strays.hosts().forEach(host -> host.isIsolated = false);
 
         assertThat(world.passUntil(30 * SECOND, () -> !hosts(majority).stream().allMatch(SimHost::isServing)))
@@ -337,15 +396,24 @@ final class SplitBrainScriptsTest {
     private SimHost separateFromFirst() {
         observer = "a5";
         separate("12345", "2345", "1", "2345", "2345");
-        return hosts("234").stream()
+        return leaderOf("234");
+    }
+
+    private SimHost leaderOf(String numbers) {
+        return hosts(numbers).stream()
                 .filter(host -> Objects.requireNonNull(host.replica()).log().isLeading())
                 .findFirst()
                 .orElseThrow();
     }
 
     private void cutOffFromFirst(SimHost host) {
-        host.staleNames.put("a1", world.newAddress());
-        cluster.host(1).staleNames.put(host.name, world.newAddress());
+        cutOff(host, cluster.host(1));
+    }
+
+    /** Keeps two machines from making new connections to each other. */
+    private void cutOff(SimHost one, SimHost other) {
+        one.staleNames.put(other.name, world.newAddress());
+        other.staleNames.put(one.name, world.newAddress());
     }
 
     @Test
@@ -387,15 +455,9 @@ final class SplitBrainScriptsTest {
                 .filter(host -> !Objects.requireNonNull(host.replica()).log().isLeading())
                 .findFirst()
                 .orElseThrow();
-        stopped.staleNames.put(follower.name, world.newAddress());
-        follower.staleNames.put(stopped.name, world.newAddress());
+        cutOff(stopped, follower);
         stopped.restart();
-        hosts("345").stream().filter(host -> host != follower).forEach(host -> {
-            for (SimHost other : hosts("12")) {
-                host.staleNames.put(other.name, world.newAddress());
-                other.staleNames.put(host.name, world.newAddress());
-            }
-        });
+        hosts("345").stream().filter(host -> host != follower).forEach(host -> hosts("12").forEach(other -> cutOff(host, other)));
 
         writeAndHeal();
 
