@@ -80,7 +80,8 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
             // The site of the backup may have been promoted since. The leap of a promotion would repeat its zxids.
             StoppedServer.beginLaterEpoch(loaded.zookeeper(), timeMillis);
             if (applier.featureLevel() >= FeatureLevel.SECOND) {
-                // That site may have granted its first lock since. Only a cell of another ensemble follows the leap with its tokens.
+                // That site may have granted its first lock since. Only a cell of another ensemble follows the leap
+                // with its tokens.
                 Objects.requireNonNull(loaded.commands().locks()).onReplaced(applier.identity());
             }
         }

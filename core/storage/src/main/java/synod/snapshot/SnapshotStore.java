@@ -239,8 +239,10 @@ public final class SnapshotStore {
     private SnapshotInfo installed(SnapshotInfo info) {
         kept.removeIf(other -> other.slot() == info.slot());
         kept.add(info);
-        List<SnapshotInfo> replaced =
-                held.stream().distinct().filter(other -> takesOverReaders(info, other)).toList();
+        List<SnapshotInfo> replaced = held.stream()
+                .distinct()
+                .filter(other -> takesOverReaders(info, other))
+                .toList();
         held.replaceAll(other -> replaced.contains(other) ? info : other);
         kept.sort(Comparator.comparingLong(SnapshotInfo::slot).reversed());
         while (kept.size() > KEPT) {

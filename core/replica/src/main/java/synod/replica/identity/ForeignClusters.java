@@ -109,7 +109,8 @@ final class ForeignClusters {
 
     /** Returns the foreign voters at the last review. */
     List<NodeId> voters() {
-        return Stream.of(foreign, removed.foreign(), reported.foreign()).flatMap(List::stream)
+        return Stream.of(foreign, removed.foreign(), reported.foreign())
+                .flatMap(List::stream)
                 .distinct()
                 .sorted()
                 .toList();
@@ -125,7 +126,8 @@ final class ForeignClusters {
 
     /** Returns the foreign voters that this server has reached itself, and that have had the time to yield. */
     List<NodeId> reached() {
-        return Stream.concat(rival == Rival.LASTING ? foreign.stream() : Stream.empty(), removed.foreign().stream()).toList();
+        return Stream.concat(rival == Rival.LASTING ? foreign.stream() : Stream.empty(), removed.foreign().stream())
+                .toList();
     }
 
     /** Returns the last answers of the foreign voters to which this server can yield. */

@@ -97,7 +97,9 @@ public record RecoveryPreview(
                 highest,
                 node.front().state().shipping().mirrorsToAwait(),
                 node.featureLevel() < FeatureLevel.FIFTH,
-                Math.max(facts.loss().sessionMillisLeft(facts.now()), node.status().snapshotRunning() ? SNAPSHOT_POLL_MILLIS : 0),
+                Math.max(
+                        facts.loss().sessionMillisLeft(facts.now()),
+                        node.status().snapshotRunning() ? SNAPSHOT_POLL_MILLIS : 0),
                 obstacleOf(facts, members, copies),
                 Integer.toHexString(stake.hashCode()));
     }

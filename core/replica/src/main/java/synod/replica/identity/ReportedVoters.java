@@ -47,9 +47,12 @@ final class ReportedVoters {
 
     void review(long now, PaxosReplica node, LinkTable links) {
         // The sender may have reached a copy of a voter that works with this server.
-        heardAt.entrySet().removeIf(report -> now - report.getValue() >= QuorumLoss.FRESH_NANOS || links.isConnected(report.getKey()));
+        heardAt.entrySet()
+                .removeIf(report ->
+                        now - report.getValue() >= QuorumLoss.FRESH_NANOS || links.isConnected(report.getKey()));
         boolean isStopped = !heardAt.isEmpty()
-                && !file.membership().isQuorum(voter -> node.membership().indexOf(voter) >= 0 && !heardAt.containsKey(voter));
+                && !file.membership()
+                        .isQuorum(voter -> node.membership().indexOf(voter) >= 0 && !heardAt.containsKey(voter));
         foreign = isStopped ? List.copyOf(heardAt.keySet()) : List.of();
     }
 

@@ -150,7 +150,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
             return "the code is wrong, or the copies have changed since the preview: run the command again";
         } else if (preview.waitMillis() > 0) {
             if (loss.onFenced(loop.now()) && test(node -> node.appliedSlot() > 0)) {
-                // The recovery reads the files. They may have been damaged since the start, and the memory ends with the node.
+                // The recovery reads the files. They may have been damaged since the start, and the memory ends with
+                // the node.
                 host.input("snapshot wanted", PaxosReplica::onSnapshotWanted);
             }
             return "clients may rely on their sessions for another " + preview.waitMillis() + " ms: try again then";

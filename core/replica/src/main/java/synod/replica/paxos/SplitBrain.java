@@ -108,7 +108,9 @@ final class SplitBrain {
         }
         boolean hasSameList = listAlike(from, voter);
         if (hasSameList || log.membership().indexOf(voter) >= 0) {
-            seen.put(voter, new Seen(new LogMatching.OtherQuorum(voter, true, report.lacksChange()), now + EVIDENCE_NANOS));
+            seen.put(
+                    voter,
+                    new Seen(new LogMatching.OtherQuorum(voter, true, report.lacksChange()), now + EVIDENCE_NANOS));
             // The sender may reach too few servers to see that this side is the quorum.
             if (!(report.lacksChange() && report.hasCommonList() && hasSameList && isQuorumOfOwnList(now))) {
                 stoppedUntil = now + EVIDENCE_NANOS;

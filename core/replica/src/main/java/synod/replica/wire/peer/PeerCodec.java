@@ -354,7 +354,8 @@ public final class PeerCodec {
     }
 
     private static PeerMessage decodeOvertaken(ByteReader in) throws MalformedBytesException {
-        return new PeerMessage.Overtaken(Fields.readNode(in), Fields.readNatural(in), Fields.readFlag(in), Fields.readFlag(in));
+        return new PeerMessage.Overtaken(
+                Fields.readNode(in), Fields.readNatural(in), Fields.readFlag(in), Fields.readFlag(in));
     }
 
     private static PeerMessage.Touches decodeTouches(ByteReader in) throws MalformedBytesException {

@@ -28,7 +28,10 @@ public final class UnverifiedMessages {
                     its.health());
         }
         if (!(message instanceof PeerMessage.Paxos paxos)) {
-            return message instanceof PeerMessage.SnapshotChunk || message instanceof PeerMessage.CopyReport || message instanceof PeerMessage.Overtaken || message instanceof PeerMessage.ForeignVoter
+            return message instanceof PeerMessage.SnapshotChunk
+                            || message instanceof PeerMessage.CopyReport
+                            || message instanceof PeerMessage.Overtaken
+                            || message instanceof PeerMessage.ForeignVoter
                     ? null
                     : message;
         }

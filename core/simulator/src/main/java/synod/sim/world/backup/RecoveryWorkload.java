@@ -211,7 +211,10 @@ public final class RecoveryWorkload implements Workload {
         file.rule().accept(ledger.in(state));
         // A mirror or a fenced source has no zxids of its own until it takes writes, by a seed or by a command.
         if (state.shipping().isFrozen()) {
-            requireUnseen(file, EnsembleSeed.plantWritable(file.open(), name, new MemoryDisk()).zxid());
+            requireUnseen(
+                    file,
+                    EnsembleSeed.plantWritable(file.open(), name, new MemoryDisk())
+                            .zxid());
             if (loaded.applier().featureLevel() >= FeatureLevel.SIXTH) {
                 world.count("recovered state made writable");
                 EnsembleSeed.endMirrorsAndFences(loaded);

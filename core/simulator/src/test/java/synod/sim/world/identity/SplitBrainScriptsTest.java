@@ -259,9 +259,12 @@ final class SplitBrainScriptsTest {
         world.await("the staging cluster", 60 * SECOND, staging::isHealthy);
         world.checker.checkEnd(staging);
         SimHost leader = leaderOf("12345");
-        List<SimHost> followers = cluster.hosts().stream().filter(host -> host != leader).toList();
+        List<SimHost> followers =
+                cluster.hosts().stream().filter(host -> host != leader).toList();
         SimHost misled = followers.get(0);
-        followers.subList(1, 4).forEach(host -> misled.staleNames.put(host.name, staging.host(host.number.value()).address));
+        followers
+                .subList(1, 4)
+                .forEach(host -> misled.staleNames.put(host.name, staging.host(host.number.value()).address));
         followers.get(1).stop(CrashStyle.KEPT);
 
         misled.restart();
@@ -457,7 +460,9 @@ final class SplitBrainScriptsTest {
                 .orElseThrow();
         cutOff(stopped, follower);
         stopped.restart();
-        hosts("345").stream().filter(host -> host != follower).forEach(host -> hosts("12").forEach(other -> cutOff(host, other)));
+        hosts("345").stream()
+                .filter(host -> host != follower)
+                .forEach(host -> hosts("12").forEach(other -> cutOff(host, other)));
 
         writeAndHeal();
 

@@ -57,9 +57,11 @@ final class LostPromotionTest {
     private void open(Site site, Opening opening) {
         switch (opening) {
             case PROMOTE -> {
-                long received = site.leader().status().mirrors().get(0).io().received().zxid();
+                long received =
+                        site.leader().status().mirrors().get(0).io().received().zxid();
                 pair.sites.checker.onLossAccepted(site);
-                assertThat(site.operate((tasks, then) -> tasks.promoteWithLoss(pair.source.name, received, false, then)))
+                assertThat(site.operate(
+                                (tasks, then) -> tasks.promoteWithLoss(pair.source.name, received, false, then)))
                         .isEmpty();
                 pair.sites.await("the promotion", () -> site.isIn(MirrorPhase.PROMOTED, pair.source));
             }
@@ -69,7 +71,8 @@ final class LostPromotionTest {
     }
 
     private Shown use(Site site) {
-        long first = pair.clientOf(site).write(persistent("/" + site.name + "-own")).zxid();
+        long first =
+                pair.clientOf(site).write(persistent("/" + site.name + "-own")).zxid();
         pair.sites.run(125 * SECOND);
         return new Shown(first, new ScriptedLockClient(site).acquire("/lock", 0));
     }
@@ -100,9 +103,11 @@ final class LostPromotionTest {
             @Override
             public void onCreated(World world) {
                 if (isWritable) {
-                    EnsembleSeed.plantWritable(file.open(name), name, world.nodes().get(0).disk());
+                    EnsembleSeed.plantWritable(
+                            file.open(name), name, world.nodes().get(0).disk());
                 } else {
-                    EnsembleSeed.plant(file.open(name), name, world.nodes().get(0).disk());
+                    EnsembleSeed.plant(
+                            file.open(name), name, world.nodes().get(0).disk());
                 }
             }
         };
