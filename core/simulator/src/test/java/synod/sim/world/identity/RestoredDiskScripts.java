@@ -136,7 +136,11 @@ final class RestoredDiskScripts extends IdentityScript {
         stale.forEach(host -> Mistakes.replaceData(host, backups.get(stale.indexOf(host))));
         cluster.hosts().forEach(this::write);
         world.pass(30 * SECOND);
-        SimHost leader = stale.get(1 - stale.indexOf(followers(stale).get(0)));
+        SimHost follower = followers(stale).get(0);
+        SimHost leader = stale.get(1 - stale.indexOf(follower));
+        // Otherwise the follower would meet the newer side, and tell its leader.
+        follower.staleNames.put(newer.name, world.newAddress());
+        newer.staleNames.put(follower.name, world.newAddress());
         Deployment other = world.deploy("b", 3);
         SimHost stray = other.host(leader.number.value());
         stray.files.lines = linesOf(newer, other.host(2), other.host(3));

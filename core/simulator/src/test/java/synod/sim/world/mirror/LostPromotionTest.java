@@ -39,7 +39,7 @@ final class LostPromotionTest {
         END_FENCE
     }
 
-    /** What the clients of a site have seen. */
+    /** The first zxid and the first grant that the clients of a site have seen. */
     private record Shown(long zxid, Grant grant) {}
 
     private final SitePair pair = new SitePair(1, 1);
