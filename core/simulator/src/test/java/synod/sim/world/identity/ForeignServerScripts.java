@@ -176,13 +176,15 @@ final class ForeignServerScripts extends IdentityScript {
         copy.hosts().forEach(SimHost::start);
         recoverFromFirst(original);
 
-        copy.hosts().forEach(host -> host.isIsolated = false);
-        copy.hosts().subList(1, 3).forEach(Mistakes::empty);
+        SimHost outranked = copy.host(2);
+        long replaced = outranked.ensembleId();
 
-        await("the quarantine", () -> copy.hosts().stream().anyMatch(host -> host.files.copies() > 0));
-        forbid(
-                "a server has rejoined its old timeline",
-                () -> copy.hosts().stream().anyMatch(host -> host.files.copies() > 1));
+        outranked.isIsolated = false;
+        identity(outranked).links().closeAll();
+        await("the quarantine", () -> outranked.files.copies() > 0);
+        copy.hosts().forEach(host -> host.isIsolated = false);
+
+        forbid("a server has rejoined its old timeline", () -> outranked.ensembleId() == replaced);
     }
 
     private void recoverFromFirst(Deployment cluster) {
