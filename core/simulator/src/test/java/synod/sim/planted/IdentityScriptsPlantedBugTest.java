@@ -24,6 +24,7 @@ final class IdentityScriptsPlantedBugTest {
                         ofRestoredDisks(),
                         ofForeignServers(),
                         ofCopies(),
+                        ofAddresses(),
                         ofDiagnoses(),
                         ofMessages(),
                         ofGivingUpData(),
@@ -170,6 +171,38 @@ final class IdentityScriptsPlantedBugTest {
                                 "own.mayBeAt(member.electionAddress())",
                                 "true")
                         .inScript("recoveryWithTheAddressesOfAClone"));
+    }
+
+    private static Stream<PlantedBug> ofAddresses() {
+        return Stream.of(
+                PlantedBug.of(
+                                "the first connection ends the search at the address in the file",
+                                "the health of b",
+                                "LinkTable",
+                                "link.listed = connection.isDialled() ? link.dialled : null;",
+                                "link.listed = null;")
+                        .inScript("emptyServersJoinAnUnseededClone"),
+                PlantedBug.of(
+                                "an empty server takes its file for the members",
+                                "the health of a",
+                                "LinkTable",
+                                " && admission.ensembleId() != 0",
+                                "")
+                        .inScript("emptyReplacementsAtNewAddresses"),
+                PlantedBug.of(
+                                "a server with a cluster forgets the address in its file",
+                                "the connection of the replacements",
+                                "LinkTable",
+                                "address.equals(link.listed) && ",
+                                "")
+                        .inScript("replacementsLoseTheirConnection"),
+                PlantedBug.of(
+                                "a server dials an address that the members have replaced",
+                                "is still dialled",
+                                "LinkTable",
+                                "link.isTaken() && (address == null",
+                                "false && (address == null")
+                        .inScript("formerMachineOfAVoterRestarts"));
     }
 
     private static Stream<PlantedBug> ofDiagnoses() {

@@ -212,6 +212,7 @@ public final class LinkTable {
         members.putAll(memberAddresses);
         links.forEach((peer, link) -> {
             link.moveTo(members.get(peer));
+            reviewListed(link);
             if (link.address == null && link.connection != null && link.connection.isUnverified()) {
                 // Without an address nothing could verify it, so it connects again as any server that is no member.
                 link.connection.dropLater();
@@ -231,6 +232,17 @@ public final class LinkTable {
             }
         });
         links.forEach((peer, link) -> link.isJoining = link.address != null && !memberAddresses.containsKey(peer));
+    }
+
+    /**
+     * Forgets the second address of a connected peer once the members have it, or have removed the peer. A later change could otherwise not
+     * take that address away. An empty server knows only its file, and may join members that have not adopted a move yet.
+     */
+    private void reviewListed(PeerLink link) {
+        HostPort address = link.address;
+        if (link.isTaken() && (address == null || (address.equals(link.listed) && admission.ensembleId() != 0))) {
+            link.listed = null;
+        }
     }
 
     /**
@@ -507,7 +519,8 @@ public final class LinkTable {
         link.isUnplaced = link.address == null;
         link.placedAt = link.address;
         if (link.isTaken()) {
-            link.listed = null;
+            link.listed = connection.isDialled() ? link.dialled : null;
+            reviewListed(link);
             if (!link.isUnplaced) {
                 link.place.onProved(said.incarnation());
             }

@@ -14,7 +14,10 @@ final class PeerLink {
     /** True if {@link #address} is only that of a request to add the peer. */
     boolean isJoining;
 
-    /** The address in the file at the start, until the first connection. The members may have missed an edit. */
+    /**
+     * The address in the file at the start, which is dialled too, because the members may have missed an edit. After a connection, only the
+     * server that has dialled it there keeps the address, until the members have it.
+     */
     @Nullable
     HostPort listed;
 

@@ -114,6 +114,22 @@ public final class IdentityHunt {
         return run(new AdviceScripts(seed, STRICT), AdviceScripts::replacedLogWithoutAQuorum);
     }
 
+    public static @Nullable String emptyServersJoinAnUnseededClone(long seed) {
+        return run(new AddressScripts(seed, ZOOKEEPER), AddressScripts::emptyServersJoinAnUnseededClone);
+    }
+
+    public static @Nullable String emptyReplacementsAtNewAddresses(long seed) {
+        return run(new AddressScripts(seed, STRICT), AddressScripts::emptyReplacementsAtNewAddresses);
+    }
+
+    public static @Nullable String replacementsLoseTheirConnection(long seed) {
+        return run(new AddressScripts(seed, STRICT), AddressScripts::replacementsLoseTheirConnection);
+    }
+
+    public static @Nullable String formerMachineOfAVoterRestarts(long seed) {
+        return run(new AddressScripts(seed, STRICT), AddressScripts::formerMachineOfAVoterRestarts);
+    }
+
     public static @Nullable String podLosesItsJournalAgainAndAgain(long seed) {
         return run(new QuarantineScripts(seed, STRICT), QuarantineScripts::podLosesItsJournalAgainAndAgain);
     }
