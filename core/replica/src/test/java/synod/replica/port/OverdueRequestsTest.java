@@ -41,14 +41,12 @@ final class OverdueRequestsTest {
         assertThat(passed).containsExactly(1L, 1L, 1L, 1L);
     }
 
-    private final class Client extends LimitedConnection {
-        private final long number;
+    private final class Client extends StubConnection {
         private final boolean closesAtOnce;
         private int sent;
 
         Client(long number, boolean closesAtOnce) {
-            super(new AddressMemory());
-            this.number = number;
+            super(number, new AddressMemory(), 2_000);
             this.closesAtOnce = closesAtOnce;
         }
 
@@ -58,41 +56,8 @@ final class OverdueRequestsTest {
         }
 
         @Override
-        public long number() {
-            return number;
-        }
-
-        @Override
-        public void waitForMemory(boolean waits) {}
-
-        @Override
-        public boolean isPausedByReplica() {
-            return false;
-        }
-
-        @Override
-        public boolean isWritable() {
-            return true;
-        }
-
-        @Override
-        public boolean isSessionless() {
-            return false;
-        }
-
-        @Override
-        public long timeoutMillis() {
-            return 2_000;
-        }
-
-        @Override
         public int outstanding() {
             return sent;
-        }
-
-        @Override
-        public long outstandingBytesAbove(int threshold) {
-            return 0;
         }
 
         @Override

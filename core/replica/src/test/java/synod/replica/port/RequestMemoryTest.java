@@ -27,7 +27,7 @@ final class RequestMemoryTest {
     }
 
     private Sender begin(AddressMemory address, int length) {
-        Sender sender = new Sender(address, length);
+        Sender sender = new Sender(senders.size(), address, length);
         senders.add(sender);
         memory.onRead(sender, length, 0);
         return sender;
@@ -139,59 +139,13 @@ final class RequestMemoryTest {
         assertThat(reported).containsExactly(delayed.number());
     }
 
-    private final class Sender extends LimitedConnection {
+    private static final class Sender extends StubConnection {
         final int length;
-        boolean waits;
         boolean isClosed;
 
-        Sender(AddressMemory address, int length) {
-            super(address);
+        Sender(long number, AddressMemory address, int length) {
+            super(number, address, 10_000);
             this.length = length;
-        }
-
-        @Override
-        public long number() {
-            return senders.indexOf(this);
-        }
-
-        @Override
-        public void waitForMemory(boolean waits) {
-            this.waits = waits;
-        }
-
-        @Override
-        public boolean isPausedByReplica() {
-            return false;
-        }
-
-        @Override
-        public boolean isWritable() {
-            return true;
-        }
-
-        @Override
-        public boolean isSessionless() {
-            return false;
-        }
-
-        @Override
-        public long timeoutMillis() {
-            return 10_000;
-        }
-
-        @Override
-        public int outstanding() {
-            return 0;
-        }
-
-        @Override
-        public long outstandingBytesAbove(int threshold) {
-            return 0;
-        }
-
-        @Override
-        public void closeNow() {
-            throw new AssertionError("closed");
         }
     }
 
