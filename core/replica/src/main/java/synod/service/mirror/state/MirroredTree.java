@@ -93,6 +93,17 @@ public final class MirroredTree {
         return hash[0] == chunk.hash();
     }
 
+    /**
+     * Returns true if the range of a chunk has the same hash here, and at most so many znodes. It stops after that number, because a
+     * short chunk can stand for any number of znodes that the source has deleted.
+     */
+    public boolean matchesWithin(TreeChunk chunk, int znodes) {
+        List<ZnodeRow> found = new ArrayList<>();
+        visit(chunk.range(), znodes + 1, found::add);
+        return found.size() <= znodes
+                && found.stream().mapToLong(row -> row.hash(filter.isWhole())).sum() == chunk.hash();
+    }
+
     /** Returns the reason why the rows of an entry cannot be applied, or null. Changes nothing. */
     @Nullable
     String misfit(List<ZnodeRow> entry) {

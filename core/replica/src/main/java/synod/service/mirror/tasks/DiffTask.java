@@ -17,6 +17,7 @@ final class DiffTask {
     private final MirrorState mirror;
     private final MirroredTree tree;
     private final IoTask io;
+    private final int chunkZnodes;
     private final Consumer<MirrorDiff> then;
     private final List<MirrorDiff.Difference> found = new ArrayList<>();
     private boolean isExact = true;
@@ -25,6 +26,7 @@ final class DiffTask {
         this.mirror = mirror;
         this.tree = new MirroredTree(context.zookeeper.tree(), mirror.config());
         this.io = io;
+        this.chunkZnodes = context.settings.chunkZnodes();
         this.then = then;
     }
 
@@ -41,7 +43,7 @@ final class DiffTask {
                 answer.hasRows() ? tree.firstPart(answer, answer.rows().size() + MirrorDiff.MAX_LISTED) : answer;
         if (chunk.hasRows()) {
             list(chunk);
-        } else if (!tree.matches(chunk)) {
+        } else if (!tree.matchesWithin(chunk, chunkZnodes)) {
             io.ask(chunk.range(), true, this::onChunk);
             return;
         }
