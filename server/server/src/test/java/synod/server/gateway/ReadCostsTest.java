@@ -2,11 +2,7 @@ package synod.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,15 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,18 +30,9 @@ import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
-import synod.client.Event;
-import synod.client.Servers;
-import synod.client.Transport;
-import synod.server.Features;
-import synod.server.Server;
-import synod.server.data.DataFolder;
 import synod.server.gateway.ServerWork.Cost;
-import synod.server.process.HostEnvironment;
 import synod.testkit.Await;
-import synod.testkit.Cluster;
 import synod.testkit.Wire;
-import synod.testkit.ZooCfg;
 
 /** Runs each reading endpoint and four-letter word at two sizes, and compares its growth with that in {@code read-costs.txt}. */
 @Tag("full")
@@ -56,6 +41,7 @@ final class ReadCostsTest {
     private static final Path TABLE = Path.of("src/test/resources/read-costs.txt");
     private static final Path ROUTES = Path.of("../../testing/integration/promises/routes.txt");
     private static final String PERIODIC = "periodic-tasks";
+    private static final String LINK = "/mirror";
 
     private static final int SMALL = 1_000;
     private static final int LARGE = 10 * SMALL;
@@ -92,6 +78,11 @@ final class ReadCostsTest {
             };
         }
 
+        /** Returns the factor by which the steps of one slice may grow. In the deep tree, the longer paths alone account for 1.5. */
+        double sliceFactor() {
+            return this == DEEP ? 1.75 : 1.5;
+        }
+
         /** Returns a path in a binary tree, whose root has the number 1. */
         private static String branch(int number) {
             return number == 1 ? "/a" : branch(number / 2) + "/" + number % 2;
@@ -102,17 +93,12 @@ final class ReadCostsTest {
         CONSTANT,
         PROPORTIONAL,
         SLICED,
-        WRITES,
-        UNMEASURED;
-
-        boolean isMeasured() {
-            return this != WRITES && this != UNMEASURED;
-        }
+        WRITES;
 
         /** The factors allow for the longer paths of a larger tree. */
-        boolean allows(Cost small, Cost large) {
+        boolean allows(Shape shape, Cost small, Cost large) {
             if (this == SLICED) {
-                return large.turnSteps() <= 1.5 * small.turnSteps() + SPARE_STEPS
+                return large.turnSteps() <= shape.sliceFactor() * small.turnSteps() + SPARE_STEPS
                         && large.turnBytes() <= 1.5 * small.turnBytes() + PAGE_LIST_BYTES;
             }
             long longer = this == PROPORTIONAL ? Math.max(0, large.answerBytes() - small.answerBytes()) : 0;
@@ -151,33 +137,22 @@ final class ReadCostsTest {
         }
     }
 
-    /** Starts the copy of the server that counts. */
-    public static final class Standalone implements ServerWork.Launcher {
-        @Override
-        public ServerWork.Started start(String configuration, Consumer<String> fatalErrors) throws IOException {
-            Server server = Server.start(
-                    Features.ALL.parser().parse(configuration, "test", new TreeMap<>(), DataFolder::readMyId),
-                    Features.ALL,
-                    (code, line, cause) -> fatalErrors.accept(line),
-                    HostEnvironment.real());
-            Await.until(server::isServing);
-            return new ServerWork.Started(server.clientPort(), server.adminPort(), server::close);
-        }
-    }
-
     @TempDir
     Path folder;
 
-    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
-    private ServerWork.Started server = new ServerWork.Started(0, 0, () -> {});
+    private CountedServer server;
     private long session;
     private long zxid;
     private String position = "";
 
+    @BeforeEach
+    void start() throws IOException, ReflectiveOperationException {
+        server = new CountedServer(folder.resolve("data"));
+    }
+
     @AfterEach
     void stop() {
-        server.stop().run();
-        assertThat(fatalErrors).isEmpty();
+        server.close();
     }
 
     private static List<Entry> table() throws IOException {
@@ -200,8 +175,7 @@ final class ReadCostsTest {
                 .as("the entries of " + TABLE)
                 .containsExactlyInAnyOrderElementsOf(promised);
 
-        start();
-        String refusal = get("/api/v1/tree/?op=unknown", null);
+        String refusal = server.get("/api/v1/tree/?op=unknown", null);
         assertThat(refusal).contains("op must be one of [");
         String operations = refusal.substring(refusal.indexOf('[') + 1, refusal.indexOf(']'));
         for (String operation : operations.split(", ", -1)) {
@@ -219,28 +193,29 @@ final class ReadCostsTest {
     @ParameterizedTest
     @EnumSource
     void costsGrowAsDeclared(Shape shape) throws Exception {
-        start();
-        try (Client client = connect()) {
+        try (CountedMirror mirror = new CountedMirror(server, folder.resolve("mirror"));
+                Client client = server.connect()) {
             session = client.sessionId();
             for (String path : List.of("/a", "/changed")) {
                 client.call(create(path, false));
             }
-            position = get("/changes?from=now", "id:").replaceFirst("(?s).*id: ([^/\\s]+).*", "$1");
+            position = server.get("/changes?from=now", "id:").replaceFirst("(?s).*id: ([^/\\s]+).*", "$1");
             // A list of one data watch must not cost as much as all watches.
             client.call(Call.data("/a", true));
             grow(client, shape, 0, SMALL);
             Map<Entry, Cost> small = new LinkedHashMap<>();
             for (Entry entry : table()) {
-                for (int run = 0; run < SMALL_RUNS && entry.in(shape).isMeasured(); run++) {
-                    small.merge(entry, measure(entry), Cost::least);
+                for (int run = 0; run < SMALL_RUNS && entry.in(shape) != Growth.WRITES; run++) {
+                    small.merge(entry, measure(entry, mirror), Cost::least);
                 }
             }
             grow(client, shape, SMALL, LARGE);
             List<String> violations = new ArrayList<>();
             for (Map.Entry<Entry, Cost> before : small.entrySet()) {
                 Growth growth = before.getKey().in(shape);
-                Cost large = measureUntilAllowed(before.getKey(), growth, before.getValue());
-                if (!growth.allows(before.getValue(), large)) {
+                Cost large =
+                        measureUntilAllowed(() -> measure(before.getKey(), mirror), shape, growth, before.getValue());
+                if (!growth.allows(shape, before.getValue(), large)) {
                     violations.add(before.getKey().request + " is not " + growth + ": " + before.getValue()
                             + " grows to " + large + "\n");
                 }
@@ -249,43 +224,50 @@ final class ReadCostsTest {
         }
     }
 
+    /** One chunk of the source then stands for all znodes of the mirror, as on a delayed mirror after a recursive delete. */
+    @Test
+    void diffIsSlicedAfterTheSourceHasDeletedItsZnodes() throws Exception {
+        try (CountedMirror mirror = new CountedMirror(server, folder.resolve("mirror"));
+                Client client = server.connect()) {
+            for (String path : List.of("/a", "/changed")) {
+                client.call(create(path, false));
+            }
+            Callable<Cost> diff = () -> mirror.server().work().of(() -> {
+                String answer = mirror.server().read(CountedMirror.DIFF, null);
+                assertThat(answer).contains("\"path\" : \"/a/n");
+                return answer.length();
+            });
+            leaveAtMirrorOnly(client, mirror, SMALL);
+            Cost small = diff.call().least(diff.call());
+            leaveAtMirrorOnly(client, mirror, LARGE);
+            Cost large = measureUntilAllowed(diff, Shape.WIDE, Growth.SLICED, small);
+            assertThat(Growth.SLICED.allows(Shape.WIDE, small, large))
+                    .as("%s grows to %s", small, large)
+                    .isTrue();
+        }
+    }
+
+    private void leaveAtMirrorOnly(Client client, CountedMirror mirror, int znodes) throws Exception {
+        grow(client, Shape.WIDE, 0, znodes);
+        mirror.catchUp();
+        List<Call<?>> deletes = IntStream.range(0, znodes)
+                .<Call<?>>mapToObj(i -> Call.delete("/a/n" + i, -1))
+                .toList();
+        assertThat(client.call(Call.multi(deletes))).allMatch(part -> part.error() == 0);
+    }
+
     /** Repeats a request, because background work can add to its cost. */
-    private Cost measureUntilAllowed(Entry entry, Growth growth, Cost small) {
+    private static Cost measureUntilAllowed(Callable<Cost> request, Shape shape, Growth growth, Cost small) {
         List<Cost> runs = new ArrayList<>();
         Await.until(() -> {
-            runs.add(measure(entry));
-            return runs.size() == MAX_LARGE_RUNS || growth.allows(small, least(runs));
+            runs.add(request.call());
+            return runs.size() == MAX_LARGE_RUNS || growth.allows(shape, small, least(runs));
         });
         return least(runs);
     }
 
     private static Cost least(List<Cost> runs) {
         return runs.stream().reduce(Cost::least).orElseThrow();
-    }
-
-    private void start() throws IOException, ReflectiveOperationException {
-        ZooCfg file = ZooCfg.member(folder.resolve("data"), 1)
-                .with(ZooCfg.serverLine(1), "standaloneEnabled=false", ZooCfg.SUPER_USER)
-                .with("4lw.commands.whitelist=*", "maxSessionTimeout=" + Cluster.SESSION_MILLIS)
-                .with("admin.rateLimiterIntervalInMS=0");
-        server = ServerWork.start(Standalone.class, file.text(), fatalErrors::add);
-        Await.text(() -> get("/health/ready", null), " 200 OK");
-    }
-
-    private Client connect() throws InterruptedException {
-        Client.Listener deaf = new Client.Listener() {
-            @Override
-            public void onEvent(Event event) {}
-
-            @Override
-            public void onState(Client.State state, String detail) {}
-        };
-        return Client.connect(
-                Servers.parse("127.0.0.1:" + server.clientPort()),
-                Transport.PLAIN,
-                Cluster.SESSION_MILLIS,
-                List.of(),
-                deaf);
     }
 
     private static Call<?> create(String path, boolean isEphemeral) {
@@ -313,13 +295,43 @@ final class ReadCostsTest {
             }
         }
         zxid = client.call(Call.set("/changed", new byte[1], -1)).mzxid();
-        ServerWork.runPeriodicTasks();
+        server.work().runPeriodicTasks();
+    }
+
+    private Cost measure(Entry entry, CountedMirror mirror) throws Exception {
+        return switch (entry.request) {
+            case LINK -> measureLink(mirror);
+            case CountedMirror.DIFF -> measureDiff(mirror);
+            default -> measure(entry);
+        };
+    }
+
+    /** Measures the source. The length of the answer is unknown, because only the mirror sees it. */
+    private Cost measureLink(CountedMirror mirror) throws Exception {
+        mirror.catchUp();
+        mirror.disconnect();
+        return server.work().of(() -> {
+            mirror.copyAndCompare();
+            return 0;
+        });
+    }
+
+    /** Measures the mirror. */
+    private static Cost measureDiff(CountedMirror mirror) throws Exception {
+        mirror.catchUp();
+        Cost cost = mirror.server().work().of(() -> {
+            String answer = mirror.server().read(CountedMirror.DIFF, null);
+            CountedMirror.assertEqual(answer);
+            return answer.length();
+        });
+        mirror.disconnect();
+        return cost;
     }
 
     private Cost measure(Entry entry) throws Exception {
-        return ServerWork.of(() -> {
+        return server.work().of(() -> {
             if (entry.request.equals(PERIODIC)) {
-                ServerWork.runPeriodicTasks();
+                server.work().runPeriodicTasks();
                 return 0;
             }
             if (!entry.request.startsWith("/")) {
@@ -329,12 +341,7 @@ final class ReadCostsTest {
                     .replace("SESSION", "0x" + Long.toHexString(session))
                     .replace("POSITION", position)
                     .replace("ZXID", "0x" + Long.toHexString(zxid));
-            String answer = get(path, entry.until);
-            // A refusal is cheap at each size.
-            String end = answer.substring(Math.max(0, answer.length() - 300));
-            assertThat(answer.lines().findFirst()).as("%s: %s", path, end).hasValue("HTTP/1.1 200 OK");
-            assertThat(end).as(path).doesNotContainPattern("\"error\" ?: ?\"");
-            return answer.length();
+            return server.read(path, entry.until).length();
         });
     }
 
@@ -353,25 +360,6 @@ final class ReadCostsTest {
                     .as(word)
                     .doesNotContain("not executed", "not currently serving", "Try again");
             return answer;
-        }
-    }
-
-    /** @param until a text in the last line to read of an endless stream */
-    private String get(String path, @Nullable String until) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.adminPort());
-                Wire wire = new Wire(socket)) {
-            wire.sendRaw(("GET " + path + " HTTP/1.1\r\nHost: here\r\nAuthorization: digest super:test\r\n\r\n")
-                    .getBytes(StandardCharsets.US_ASCII));
-            if (until == null) {
-                return wire.rest();
-            }
-            BufferedReader in =
-                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-            StringBuilder answer = new StringBuilder();
-            for (String line = ""; !line.contains(until); answer.append(line).append('\n')) {
-                line = Objects.requireNonNull(in.readLine(), () -> path + " has ended early: " + answer);
-            }
-            return answer.toString();
         }
     }
 }

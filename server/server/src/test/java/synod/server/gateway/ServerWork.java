@@ -22,7 +22,8 @@ import synod.testkit.CountingLoader;
  * Counts the work of one server in this process, whether or not its code reports that work to a meter. A step is a call or a round of a
  * loop in the code of Synod. The allocated bytes also show the loops of the JDK, such as the copy of a list.
  *
- * <p>A turn is all that the event loop does between two looks at its sockets.
+ * <p>A turn is all that the event loop does between two looks at its sockets. Two servers can run at once. Each event loop has its own
+ * counts, but all other threads share one.
  */
 public final class ServerWork {
     /** Starts a server. Needs a public constructor, because it runs in the class loader that counts. */
@@ -34,7 +35,7 @@ public final class ServerWork {
     public record Started(int clientPort, int adminPort, Runnable stop) {}
 
     /**
-     * @param steps the steps of all threads
+     * @param steps the steps of the event loop, and of all threads that are no event loop
      * @param bytes the bytes that the event loop has allocated
      * @param turnSteps the most steps in one turn
      * @param turnBytes the most bytes in one turn
@@ -67,28 +68,33 @@ public final class ServerWork {
     private static final LongAdder OTHER_STEPS = new LongAdder();
     private static final List<Map.Entry<SingleThreadIoEventLoop, Runnable>> PERIODIC = new CopyOnWriteArrayList<>();
 
-    private static volatile @Nullable SingleThreadIoEventLoop loop;
+    // The two newest servers. A ThreadLocal would double the run time, because each step looks up its server.
+    private static volatile ServerWork newest = new ServerWork();
+    private static volatile ServerWork previous = new ServerWork();
+
     private static volatile boolean isMeasuring;
 
+    private volatile @Nullable Thread thread;
+    private volatile @Nullable SingleThreadIoEventLoop loop;
+
     // For the event loop only.
-    private static long loopSteps;
-    private static long stepsBeforeTurn = -1;
-    private static long bytesBeforeTurn;
-    private static Cost ofLoop = new Cost(0, 0, 0, 0, 0);
+    private long loopSteps;
+    private long stepsBeforeTurn = -1;
+    private long bytesBeforeTurn;
+    private Cost ofLoop = new Cost(0, 0, 0, 0, 0);
 
-    private ServerWork() {}
-
-    /** Starts the server to measure. The previous one must have stopped. */
-    static Started start(Class<? extends Launcher> launcher, String configuration, Consumer<String> fatalErrors)
+    /** Starts the server whose work this object counts. Of the earlier servers, only the last one may still run. */
+    Started start(Class<? extends Launcher> launcher, String configuration, Consumer<String> fatalErrors)
             throws IOException, ReflectiveOperationException {
-        PERIODIC.clear();
-        stepsBeforeTurn = -1;
+        PERIODIC.removeIf(task -> task.getKey().isShuttingDown());
+        previous = newest;
+        newest = this;
         return ((Launcher) LOADER.loadClass(launcher.getName()).getConstructor().newInstance())
                 .start(configuration, fatalErrors);
     }
 
-    /** Measures a request, which returns the length of its answer. The periodic tasks of the server pause meanwhile. */
-    static Cost of(Callable<Integer> request) throws Exception {
+    /** Measures a request, which returns the length of its answer. The periodic tasks of all servers pause meanwhile. */
+    Cost of(Callable<Integer> request) throws Exception {
         isMeasuring = true;
         try {
             takeCostOfLoop();
@@ -103,7 +109,7 @@ public final class ServerWork {
     }
 
     /** Runs each periodic task of the event loop once. They prepare the answers of some endpoints, such as the metrics. */
-    static void runPeriodicTasks() {
+    void runPeriodicTasks() {
         for (Map.Entry<SingleThreadIoEventLoop, Runnable> task : PERIODIC) {
             if (task.getKey().equals(loop)) {
                 CompletableFuture.runAsync(task.getValue(), task.getKey()).join();
@@ -111,7 +117,7 @@ public final class ServerWork {
         }
     }
 
-    private static Cost takeCostOfLoop() {
+    private Cost takeCostOfLoop() {
         return CompletableFuture.supplyAsync(
                         () -> {
                             endTurn();
@@ -125,22 +131,44 @@ public final class ServerWork {
 
     /** The changed classes call this. */
     public static void step() {
-        if (!Thread.currentThread().getName().equals(LOOP_THREAD)) {
+        ServerWork own = own();
+        if (own == null) {
             OTHER_STEPS.increment();
-            return;
+        } else {
+            own.stepOnLoop();
         }
+    }
+
+    /** Returns the server whose event loop is the calling thread, or null. */
+    private static @Nullable ServerWork own() {
+        Thread caller = Thread.currentThread();
+        ServerWork last = newest;
+        if (caller.equals(last.thread)) {
+            return last;
+        }
+        if (caller.equals(previous.thread)) {
+            return previous;
+        }
+        if (last.thread == null && caller.getName().equals(LOOP_THREAD)) {
+            last.thread = caller;
+            return last;
+        }
+        return null;
+    }
+
+    private void stepOnLoop() {
         if (stepsBeforeTurn < 0 && ThreadExecutorMap.currentExecutor() instanceof SingleThreadIoEventLoop own) {
             stepsBeforeTurn = loopSteps;
             bytesBeforeTurn = THREADS.getCurrentThreadAllocatedBytes();
             loop = own;
             if (!own.isShuttingDown()) {
-                own.executeAfterEventLoopIteration(ServerWork::endTurn);
+                own.executeAfterEventLoopIteration(this::endTurn);
             }
         }
         loopSteps++;
     }
 
-    private static void endTurn() {
+    private void endTurn() {
         if (stepsBeforeTurn >= 0) {
             long steps = loopSteps - stepsBeforeTurn;
             long bytes = THREADS.getCurrentThreadAllocatedBytes() - bytesBeforeTurn;
@@ -154,9 +182,10 @@ public final class ServerWork {
         }
     }
 
-    /** Replaces the clock of the classes that end a slice by time, so that a slice is the same on each machine. */
+    /** Replaces the clock of the classes that end a slice by time, so that a slice is the same on each machine. It is 0 off the loop. */
     public static long nanoTime() {
-        return loopSteps * STEP_NANOS;
+        ServerWork own = own();
+        return own == null ? 0 : own.loopSteps * STEP_NANOS;
     }
 
     /** Replaces the method of the event loop, so that no periodic task adds to the cost of a request. */
