@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -127,6 +128,23 @@ final class SessionLeasesTest {
             writer.set("/lock", "", -1);
         }
         ensemble.run(100);
+    }
+
+    /** A server whose reports each start a round bridges these outages in every phase. Routine reports must not shorten them. */
+    @ParameterizedTest
+    @CsvSource({"12000, 5500", "40000, 9750"})
+    void anOutageThatEndsJustInTimeDisconnectsNobody(int timeout, int outageMillis) {
+        TestClient waiting = TestClient.connect(ensemble, follower, timeout);
+        for (int phase = 0; phase < 200; phase += 20) {
+            waiting.ping();
+            ensemble.run(1_000 + phase);
+            loseReports(true);
+            waiting.ping();
+            ensemble.run(outageMillis);
+            assertThat(waiting.closed).as("in phase %d", phase).isFalse();
+            loseReports(false);
+            ensemble.run(300);
+        }
     }
 
     @Test

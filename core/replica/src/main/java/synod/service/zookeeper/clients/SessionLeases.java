@@ -37,6 +37,9 @@ public final class SessionLeases {
 
     private long reportedAt;
 
+    /** The last search for clients to send away. */
+    private long checkedAt;
+
     /** The state has everything that was chosen before this time. */
     private long caughtUpAt;
 
@@ -69,6 +72,7 @@ public final class SessionLeases {
         this.expiry = expiry;
         this.released = released;
         this.reportedAt = server.now;
+        this.checkedAt = server.now;
         this.caughtUpAt = server.now;
         this.confirmedAt = server.now;
         this.progressAt = server.now;
@@ -154,7 +158,10 @@ public final class SessionLeases {
     }
 
     void onTick() {
-        if (server.now < deadline()) {
+        if (server.now < reportDeadline()) {
+            if (server.now >= checkDeadline()) {
+                sendAway();
+            }
             return;
         }
         while (open.size() > 2 && server.now - open.getFirst().sentAt > server.settings.maxAgeNanos()) {
@@ -162,6 +169,10 @@ public final class SessionLeases {
             if (server.isServing()) {
                 noteLag();
             }
+        }
+        if (isTooFarBehindForSome()) {
+            // If the leader lags behind its quorum, no server takes these clients, so their silence is not their fault.
+            expiry.postpone(server.now - reportedAt, this::isTooFarBehindFor);
         }
         sendAway();
         if (!open.isEmpty() && server.now - open.getFirst().sentAt >= times.graceNanos()) {
@@ -171,26 +182,33 @@ public final class SessionLeases {
     }
 
     private void sendAway() {
-        if (!isTooFarBehindFor(server.settings.minSessionTimeoutMillis())) {
-            return;
-        }
-        // If the leader lags behind its quorum, no server takes these clients, so their silence is not their fault.
-        expiry.postpone(server.now - reportedAt, this::isTooFarBehindFor);
-        boolean hasClosed = clients.closeIf(this::mustLeave, CloseReason.NOT_SERVING);
-        if (hasClosed) {
+        checkedAt = server.now;
+        if (isTooFarBehindForSome() && clients.closeIf(this::mustLeave, CloseReason.NOT_SERVING)) {
             noteLag();
         }
     }
 
+    private boolean isTooFarBehindForSome() {
+        return isTooFarBehindFor(server.settings.minSessionTimeoutMillis());
+    }
+
     /** An idle client may stay until the state is too old, as long as this server makes progress and the leader confirms its reports. */
     private boolean mustLeave(ClientState connection) {
-        boolean mayStay = connection.outstanding() == 0
-                && server.now - Math.min(confirmedAt, progressAt) < times.sendAwayNanos(connection.timeoutMillis)
-                && server.now - caughtUpAt < server.settings.maxAgeNanos();
+        boolean isIdle = connection.outstanding() == 0;
+        long since = isIdle ? Math.max(caughtUpAt, Math.min(confirmedAt, progressAt)) : caughtUpAt;
+        boolean mayStay = server.now - since < times.sendAwayNanos(connection.timeoutMillis) && server.now < tooOldAt();
         return connection.session != 0
                 && !connection.isReadOnly
                 && isTooFarBehindFor(connection.timeoutMillis)
                 && !mayStay;
+    }
+
+    /**
+     * Returns the time at which the state is too old to keep any client. The port holds back all output from the maximum age on. Clients
+     * stay a moment longer, because a routine report has spent a part of that age on waiting for a heartbeat.
+     */
+    private long tooOldAt() {
+        return caughtUpAt + server.settings.maxAgeNanos() + times.reportNanos() / 2;
     }
 
     /** Tells the operator why clients are closed or refused, once until this server has caught up. */
@@ -250,6 +268,16 @@ public final class SessionLeases {
     }
 
     long deadline() {
+        return Math.min(reportDeadline(), checkDeadline());
+    }
+
+    /** Frequent checks let each client stay as long as its timeout allows, so an outage that ends just in time disconnects nobody. */
+    private long checkDeadline() {
+        long firstAt = caughtUpAt + times.sendAwayNanos(server.settings.minSessionTimeoutMillis());
+        return checkedAt >= tooOldAt() ? Long.MAX_VALUE : Math.max(firstAt, checkedAt + times.checkNanos());
+    }
+
+    private long reportDeadline() {
         boolean isFree = open.isEmpty() || open.getLast().isConfirmed || open.getLast().mayWait;
         return routineNanos > 0 || (isUrgent && isFree) ? server.now : reportedAt + times.reportNanos();
     }

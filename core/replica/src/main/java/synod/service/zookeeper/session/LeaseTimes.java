@@ -15,6 +15,11 @@ public record LeaseTimes(long tickNanos) {
         return Math.max(tickNanos / 8, Math.min(tickNanos * 3 / 8, 125 * MILLISECOND));
     }
 
+    /** Returns the interval at which a lagging server looks for clients to send away. */
+    public long checkNanos() {
+        return reportNanos() / 8;
+    }
+
     /** Returns the time that a leader waits in addition to each timeout. */
     public long graceNanos() {
         return tickNanos / 2;
@@ -45,6 +50,6 @@ public record LeaseTimes(long tickNanos) {
      * third of the timeout older, and it needs a quarter to find another server.
      */
     public long sendAwayNanos(int timeoutMillis) {
-        return timeoutMillis * MILLISECOND * 5 / 12 + graceNanos() - reportNanos();
+        return timeoutMillis * MILLISECOND * 5 / 12 + graceNanos() - checkNanos();
     }
 }

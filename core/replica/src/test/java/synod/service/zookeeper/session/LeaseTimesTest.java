@@ -28,7 +28,7 @@ final class LeaseTimesTest {
 
     @Test
     void disconnectedClientHasAQuarterOfItsTimeoutLeft() {
-        long sincePing = 4_000 * MILLISECOND + times.sendAwayNanos(12_000) + times.reportNanos();
+        long sincePing = 4_000 * MILLISECOND + times.sendAwayNanos(12_000) + times.checkNanos();
         assertThat(12_000 * MILLISECOND + times.graceNanos() - sincePing).isEqualTo(3_000 * MILLISECOND);
     }
 
