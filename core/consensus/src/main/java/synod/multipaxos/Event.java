@@ -38,8 +38,6 @@ public sealed interface Event {
 
         void onLinkDown(long now, LinkDown event, Effects<Message, Record, Value> out);
 
-        void onUnreachable(long now, Unreachable event, Effects<Message, Record, Value> out);
-
         void onLinkUp(long now, LinkUp event, Effects<Message, Record, Value> out);
 
         void onReceiving(long now, Receiving event, Effects<Message, Record, Value> out);
@@ -179,14 +177,6 @@ public sealed interface Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onLinkDown(now, this, out);
-        }
-    }
-
-    /** An attempt to connect to a peer has failed. */
-    record Unreachable(NodeId peer) implements Event {
-        @Override
-        public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
-            handler.onUnreachable(now, this, out);
         }
     }
 

@@ -45,13 +45,10 @@ final class FailureDetector {
     /** Time at which this node asks for another leader. */
     private long deadline;
 
-    /** The time that other voters have before this one, after the last broken connection to a leader. */
-    private long turnNanos;
+    /** The longest time that the leader gets to restore a broken connection, and the end of the time that it has now. */
+    private long graceNanos;
 
-    /** The deadline that this broken connection has set, which includes the time for a new one. */
-    private long reconnectedBy;
-
-    private int failedDials;
+    private long graceUntil = Long.MIN_VALUE;
 
     /** True if the deadline was already moved for another candidate since the last message of a leader. */
     private boolean hasDelayed;
@@ -180,6 +177,7 @@ final class FailureDetector {
         adaptTimeout(now, leaderBallot);
         lastHeard = now;
         isLinkDown = false;
+        graceUntil = Long.MIN_VALUE;
         candidate = null;
         expiredCampaigns = 0;
         hasDelayed = false;
@@ -250,9 +248,13 @@ final class FailureDetector {
         }
     }
 
+    void onHeartbeat(Message.Heartbeat heartbeat) {
+        graceNanos = heartbeat.graceNanos() > 0 ? heartbeat.graceNanos() : heartbeat.askedLeaseNanos(settings);
+    }
+
     /**
-     * Handles a broken connection. If it was the leader's, this node asks for another leader soon. It first leaves time for a new
-     * connection, because a firewall or a proxy may have ended the old one.
+     * Handles a broken connection. If it was the leader's, this node asks for another leader soon. The election itself waits for the grace
+     * period, because a firewall or a proxy may have ended the connection.
      *
      * @param place the number of voters that should ask before this one
      */
@@ -265,25 +267,20 @@ final class FailureDetector {
         }
         if (peer.equals(leader)) {
             isLinkDown = true;
+            // This is the range that a leader lease leaves, so a broken connection has the same effect in all read
+            // modes.
+            long brokenAt = Math.min(now, lastHeard + settings.idleHeartbeatNanos());
+            graceUntil = brokenAt + graceNanos - random.below(settings.heartbeatNanos());
             long timeout = settings.electionTimeoutNanos();
-            // A round includes an fsync, which a new connection does not need.
-            long roundTripNanos = Math.min(rounds.nanos(), timeout / 3);
-            failedDials = 0;
-            turnNanos = priorityDelayNanos + place * (timeout / 8 + roundTripNanos);
-            reconnectedBy =
-                    now + turnNanos + Math.max(settings.heartbeatNanos() * 3 / 2, timeout / 12) + roundTripNanos;
-            deadline = Math.min(deadline, reconnectedBy);
+            // The question of one voter reaches the next within half a round.
+            long turnNanos = timeout / 8 + Math.min(rounds.nanos(), timeout) / 2;
+            deadline = Math.min(deadline, now + priorityDelayNanos + timeout / 12 + place * turnNanos);
         }
     }
 
-    /**
-     * Handles a failed attempt to connect. The second one ends the wait for a new connection to the leader, unless something else has moved
-     * the deadline since. The first one may have met a proxy in its restart.
-     */
-    void onUnreachable(long now, NodeId peer) {
-        if (peer.equals(leader) && isLinkDown && ++failedDials > 1 && deadline == reconnectedBy) {
-            deadline = Math.min(deadline, now + turnNanos);
-        }
+    /** Returns the time for which an election should still wait for a new connection to the leader. */
+    long graceLeftNanos(long now) {
+        return now < graceUntil ? graceUntil - now : 0;
     }
 
     /**
@@ -296,7 +293,8 @@ final class FailureDetector {
 
     /**
      * Notes that this node has agreed to a pre-vote, and returns how long the asker should wait. Two askers may be near this node and far
-     * from each other. The later one must hear of the first before its election, or it would depose the first.
+     * from each other. The later one must hear of the first before its election, or it would depose the first. If this node has asked too,
+     * the asker already waits for the answers of its rivals, and would take more time for a lease.
      */
     long onAgreed(long now, Ballot asked) {
         if (agreed.equals(Ballot.ZERO)) {
@@ -305,7 +303,8 @@ final class FailureDetector {
             firstAskerHeardBy = now + Math.min(rounds.nanos(), settings.electionTimeoutNanos());
         }
         agreed = asked.isAbove(agreed) ? asked : agreed;
-        return asked.node() == firstAsker ? 0 : Math.max(0, firstAskerHeardBy - now);
+        boolean isNeedless = asked.node() == firstAsker || hasSuspected;
+        return Math.max(graceLeftNanos(now), isNeedless ? 0 : firstAskerHeardBy - now);
     }
 
     /** Delays the own election once, because this node has agreed to elect another voter. Returns false the second time. */

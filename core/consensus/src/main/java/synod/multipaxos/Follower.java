@@ -137,8 +137,7 @@ final class Follower {
         }
         boolean isVoting = votingStatus.votesFor(message.ballot());
         if (isVoting) {
-            boolean isFull = message.leaseNanos() == Message.Heartbeat.FULL_LEASE;
-            acceptor.holdLease(message.ballot(), now, isFull ? settings.leaseNanos() : message.leaseNanos());
+            acceptor.holdLease(message.ballot(), now, message.askedLeaseNanos(settings));
         }
         // Safe before the disk: the message says that this node has promised no higher ballot, and will promise none
         // during the lease. A crash does not break the second part, because a restarted replica waits for the duration

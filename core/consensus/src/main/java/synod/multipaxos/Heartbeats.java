@@ -93,7 +93,8 @@ final class Heartbeats {
         boolean isIdle = confirmedRound == round && awaitedRound <= round && !sent.asksForLease(now);
         round++;
         proposedBytes = 0;
-        long leaseNanos = sent.add(now, confirmedRound == 0 ? settings.leaseNanos() : confirmedAt - confirmedSentAt);
+        long roundTripNanos = confirmedRound == 0 ? settings.leaseNanos() : confirmedAt - confirmedSentAt;
+        long leaseNanos = sent.add(now, roundTripNanos);
         dueAt = now + (isIdle ? settings.idleHeartbeatNanos() : settings.heartbeatNanos());
         if (!isReleased) {
             // This node grants the lease too, from the time of sending.
@@ -101,9 +102,10 @@ final class Heartbeats {
         }
         List<NodeId> heard = heard(now);
         long lease = leaseNanos < settings.leaseNanos() ? leaseNanos : Message.Heartbeat.FULL_LEASE;
+        long grace = sent.graceNanos(roundTripNanos);
         for (NodeId peer : members.others()) {
             // Safe before the disk: the ballot has been durable since before phase 1, and chosen slots stay chosen.
-            out.sendAhead(peer, new Message.Heartbeat(ballot, round, learner.watermarkFor(peer), heard, lease));
+            out.sendAhead(peer, new Message.Heartbeat(ballot, round, learner.watermarkFor(peer), heard, lease, grace));
         }
         count(now, out);
     }

@@ -304,8 +304,10 @@ public sealed interface Message {
      * @param heard the members that have sent the leader a message recently. A follower that is missing here receives
      *     messages from the leader, but the leader receives none from it
      * @param leaseNanos the lease that the leader asks for, {@link #FULL_LEASE} or {@link #NO_LEASE}
+     * @param graceNanos the longest time that an election should wait for this leader after its connection breaks. It follows the round trip,
+     *     which only the leader measures. Below feature level 6 it is 0, which stands for the length of the lease
      */
-    record Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard, long leaseNanos)
+    record Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard, long leaseNanos, long graceNanos)
             implements Message {
         /** Stands for {@link PaxosSettings#leaseNanos}. */
         public static final long FULL_LEASE = 0;
@@ -315,12 +317,16 @@ public sealed interface Message {
 
         /** Creates a heartbeat that asks for the full lease. */
         public Heartbeat(Ballot ballot, long round, long chosenUpTo, List<NodeId> heard) {
-            this(ballot, round, chosenUpTo, heard, FULL_LEASE);
+            this(ballot, round, chosenUpTo, heard, FULL_LEASE, 0);
         }
 
         /** Copies the list. */
         public Heartbeat {
             heard = List.copyOf(heard);
+        }
+
+        long askedLeaseNanos(PaxosSettings settings) {
+            return leaseNanos == FULL_LEASE ? settings.leaseNanos() : leaseNanos;
         }
 
         @Override

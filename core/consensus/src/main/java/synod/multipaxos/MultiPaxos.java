@@ -659,11 +659,6 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     }
 
     @Override
-    public void onUnreachable(long now, Event.Unreachable event, Effects<Message, Record, Value> out) {
-        detector.onUnreachable(now, event.peer());
-    }
-
-    @Override
     public void onLinkUp(long now, Event.LinkUp event, Effects<Message, Record, Value> out) {
         votingStatus.onReached(event.peer());
         onLink(event.peer(), true);
@@ -813,6 +808,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onHeartbeat(long now, NodeId from, Message.Heartbeat message, Effects<Message, Record, Value> out) {
         if (follow(now, from, message.ballot(), out)) {
+            detector.onHeartbeat(message);
             follower.onHeartbeat(now, from, message, out);
         }
     }

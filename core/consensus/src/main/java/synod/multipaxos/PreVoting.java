@@ -103,8 +103,8 @@ final class PreVoting {
         }
     }
 
-    /** Returns the time until this node may promise its own ballot. */
+    /** Returns the time until this node may start an election. */
     private long waitNanos(long now) {
-        return acceptor.waitNanos(now, members.self(), Ballot.ZERO);
+        return Math.max(detector.graceLeftNanos(now), acceptor.waitNanos(now, members.self(), Ballot.ZERO));
     }
 }

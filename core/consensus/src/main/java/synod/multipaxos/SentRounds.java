@@ -58,15 +58,22 @@ final class SentRounds {
         if (mayShorten && last > 0) {
             // A voter that has answered this round may have missed the earlier one, for which it counts too.
             long restOfLast = leaseNanos[index(last)] - (now - sentAt[index(last)]);
-            long wanted = asksForLease(now)
-                    ? settings.heartbeatNanos() * 3 / 2 + 2 * roundTripNanos
-                    : Message.Heartbeat.NO_LEASE;
+            long wanted = asksForLease(now) ? shortLeaseNanos(roundTripNanos) : Message.Heartbeat.NO_LEASE;
             nanos = Math.min(nanos, Math.max(restOfLast, wanted));
         }
         last++;
         sentAt[index(last)] = now;
         leaseNanos[index(last)] = nanos;
         return nanos;
+    }
+
+    private long shortLeaseNanos(long roundTripNanos) {
+        return Math.min(settings.leaseNanos(), settings.heartbeatNanos() * 3 / 2 + 2 * roundTripNanos);
+    }
+
+    /** Returns the grace period for broken connections that a round announces. */
+    long graceNanos(long roundTripNanos) {
+        return mayOmit ? shortLeaseNanos(roundTripNanos) : 0;
     }
 
     /** Returns true if the times of a round that was sent are still known. */

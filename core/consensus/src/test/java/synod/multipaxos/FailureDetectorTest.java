@@ -2,6 +2,7 @@ package synod.multipaxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +57,17 @@ final class FailureDetectorTest {
     }
 
     @Test
+    void aVoterThatHasAskedItselfDelaysNoRival() {
+        long round = TIMEOUT / 2;
+        hear(FIRST);
+        detector.onLog(0, 1, 0);
+        detector.onLog(round, 1, 1);
+        detector.onSilence(round, out);
+        detector.onAgreed(round, new Ballot(2, 2));
+        assertThat(detector.onAgreed(round + 5, new Ballot(2, 3))).isZero();
+    }
+
+    @Test
     void aWrongSuspicionDoublesTheTimeoutUpToALimit() {
         hear(FIRST);
         assertThat(timeouts()).isEqualTo(1);
@@ -97,7 +109,7 @@ final class FailureDetectorTest {
         assertThat(usual.isLeaderMissing(4 * TIMEOUT, NodeId.of(2))).isFalse();
 
         usual.onLinkDown(0, LEADER, 0);
-        assertThat(usual.deadline()).isEqualTo(TIMEOUT / 4);
+        assertThat(usual.deadline()).isEqualTo(TIMEOUT / 12);
         assertThat(usual.isLeaderMissing(0, NodeId.of(2))).isTrue();
     }
 
@@ -203,27 +215,34 @@ final class FailureDetectorTest {
     }
 
     @Test
-    void theSecondFailedAttemptToConnectEndsTheWaitButKeepsTheOrder() {
-        hear(FIRST);
+    void votersAskInTurnButAllLeaveTheLeaderItsGracePeriod() {
+        hearGrace(0, TIMEOUT / 2);
         detector.onLinkDown(now, LEADER, 2);
-        detector.onUnreachable(now, NodeId.of(3));
-        detector.onUnreachable(now, LEADER);
-        assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 2);
-        now += TIMEOUT / 10;
-        detector.onUnreachable(now, LEADER);
-        assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 4);
+        assertThat(detector.deadline() - now).isEqualTo(TIMEOUT / 3);
+        assertThat(detector.onAgreed(now, new Ballot(9, 3)))
+                .isEqualTo(detector.graceLeftNanos(now))
+                .isBetween(TIMEOUT / 2 - SETTINGS.heartbeatNanos(), TIMEOUT / 2);
+        hear(FIRST);
+        assertThat(detector.graceLeftNanos(now)).isZero();
     }
 
     @Test
-    void failedAttemptsToConnectDisturbNeitherAnElectionNorAWorkingConnection() {
-        hear(FIRST);
-        detector.onUnreachable(now, LEADER);
-        detector.onUnreachable(now, LEADER);
-        assertThat(detector.deadline() - now).isGreaterThanOrEqualTo(TIMEOUT);
+    void theLeaseOfAnEarlierReleaseIsItsGracePeriod() {
+        hearGrace(TIMEOUT / 2, 0);
         detector.onLinkDown(now, LEADER, 0);
-        detector.onOtherCandidate(now, 0);
-        detector.onUnreachable(now, LEADER);
-        detector.onUnreachable(now, LEADER);
-        assertThat(detector.deadline() - now).isGreaterThanOrEqualTo(TIMEOUT);
+        assertThat(detector.graceLeftNanos(now)).isBetween(TIMEOUT / 2 - SETTINGS.heartbeatNanos(), TIMEOUT / 2);
+    }
+
+    @Test
+    void aConnectionThatBreaksAfterASilenceGetsNoGracePeriod() {
+        hearGrace(0, TIMEOUT / 2);
+        now += TIMEOUT;
+        detector.onLinkDown(now, LEADER, 0);
+        assertThat(detector.graceLeftNanos(now)).isZero();
+    }
+
+    private void hearGrace(long leaseNanos, long graceNanos) {
+        hear(FIRST);
+        detector.onHeartbeat(new Message.Heartbeat(FIRST, 1, 0, List.of(), leaseNanos, graceNanos));
     }
 }

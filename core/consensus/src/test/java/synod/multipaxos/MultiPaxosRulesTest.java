@@ -247,7 +247,7 @@ class MultiPaxosRulesTest {
     void leaseKeptAsLongAsTheLeaderHasAsked() {
         TestReplica replica = TestReplica.voter();
         long end = replica.now + 80 * TestReplica.MILLISECOND;
-        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 0, List.of(), 80 * TestReplica.MILLISECOND));
+        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 0, List.of(), 80 * TestReplica.MILLISECOND, 0));
         Message prepare = new Message.Prepare(ballot(2, 3), 1, Ballot.ZERO);
         assertThat(replica.at(end - 1).receive(3, prepare)).isEmpty();
         assertThat(messages(Message.Promise.class, replica.at(end).receive(3, prepare)))

@@ -344,11 +344,6 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     }
 
     @Override
-    public void onUnreachable(NodeId peer) {
-        host.onUnreachable(peer);
-    }
-
-    @Override
     public void onLinkUp(NodeId peer, LevelRange supported) {
         foreign.onLinkUp(peer, ensembleId());
         host.onLinkUp(peer, supported);

@@ -169,11 +169,6 @@ public final class PaxosReplica implements Node {
         peers.onLinkDown(now, peer);
     }
 
-    /** An attempt to connect to a peer has failed. */
-    public void onUnreachable(NodeId peer) {
-        log.step(now, new Event.Unreachable(peer));
-    }
-
     @Override
     public boolean advanceTimers() {
         if (!log.takeHeartbeat()) {

@@ -21,7 +21,6 @@ public final class SimNetwork implements Peers {
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long RELINK_NANOS = MILLISECOND;
-    private static final long REDIAL_NANOS = 8 * MILLISECOND;
     private static final long SECOND = 1_000 * MILLISECOND;
 
     /** The time between two reads of the parts of a long message. */
@@ -191,21 +190,7 @@ public final class SimNetwork implements Peers {
             sockets.clear();
             if (other != server && !isSilent && !isUnnoticed) {
                 linkDown(server.id, other.id);
-                redial(other, server, 1);
             }
-        }
-    }
-
-    /** Lets the server with the higher number notice that a process has ended, as its first attempts to connect again do. */
-    private void redial(SimServer from, SimServer to, int attempt) {
-        if (from.id.compareTo(to.id) > 0 && attempt <= 2) {
-            timeline.after(
-                    attempt * REDIAL_NANOS + 2 * path(from.id, to.id).condition.delayNanos(), () -> {
-                        if (!to.isUp()) {
-                            from.input(replica -> replica.onUnreachable(to.id));
-                            redial(from, to, attempt + 1);
-                        }
-                    });
         }
     }
 

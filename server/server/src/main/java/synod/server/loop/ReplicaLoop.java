@@ -101,11 +101,6 @@ final class ReplicaLoop extends NodeLoop<PaxosReplica> implements ServerIdentity
     }
 
     @Override
-    public void onUnreachable(NodeId peer) {
-        take("unreachable", peer.value(), node -> node.onUnreachable(peer));
-    }
-
-    @Override
     public void onPeerMessage(NodeId from, PeerMessage message) {
         PaxosReplica node = node();
         if (node == null) {

@@ -16,9 +16,6 @@ public interface LinkEvents {
     /** Reports that the connection to the peer is closed. */
     void onLinkDown(NodeId peer);
 
-    /** Reports that nothing has answered an attempt to connect to the peer. */
-    default void onUnreachable(NodeId peer) {}
-
     /** Reports that a part of a long message has arrived. */
     void onPeerBytes(NodeId from);
 

@@ -372,9 +372,6 @@ public final class LinkTable {
         link.place.onDialFailed();
         link.isDialling = false;
         owner.onDialFailed(peer);
-        if (!hasAnswered && link.connection == null) {
-            owner.onUnreachable(peer);
-        }
         PeerChannel other = link.connection;
         PeerHello said = other == null ? null : other.admitted();
         if (other != null && said != null && other.isUnverified()) {

@@ -50,6 +50,9 @@ final class PaxosCodec {
     /** Only for peers that support feature level 6. One byte says whether the sender is in doubt, and a promise follows. */
     private static final int PROMISE_OF_OLD_COPY = 27;
 
+    /** Since feature level 6. */
+    private static final int HEARTBEAT_WITH_GRACE = 28;
+
     /** Minimum size of an entry: slot, ballot, and the kind of the value. */
     private static final int SMALLEST_ENTRY = 8 + 9 + 1;
 
@@ -114,14 +117,18 @@ final class PaxosCodec {
     }
 
     private static void write(Message.Heartbeat heartbeat, ByteWriter out) {
-        boolean hasLease = heartbeat.leaseNanos() != Message.Heartbeat.FULL_LEASE;
-        out.writeByte(hasLease ? HEARTBEAT_WITH_LEASE : HEARTBEAT);
+        boolean hasGrace = heartbeat.graceNanos() != 0;
+        boolean hasLease = hasGrace || heartbeat.leaseNanos() != Message.Heartbeat.FULL_LEASE;
+        out.writeByte(hasGrace ? HEARTBEAT_WITH_GRACE : hasLease ? HEARTBEAT_WITH_LEASE : HEARTBEAT);
         Fields.writeBallot(heartbeat.ballot(), out);
         out.writeLong(heartbeat.round());
         out.writeLong(heartbeat.chosenUpTo());
         Fields.writeNodes(heartbeat.heard(), out);
         if (hasLease) {
             out.writeLong(heartbeat.leaseNanos());
+        }
+        if (hasGrace) {
+            out.writeLong(heartbeat.graceNanos());
         }
     }
 
@@ -264,8 +271,9 @@ final class PaxosCodec {
             case ACCEPT -> decodeAccept(in);
             case ACCEPTED -> decodeAccepted(in);
             case REFUSED -> new Message.Refused(Fields.readBallot(in), Fields.readBallot(in));
-            case HEARTBEAT -> decodeHeartbeat(in, false);
-            case HEARTBEAT_WITH_LEASE -> decodeHeartbeat(in, true);
+            case HEARTBEAT -> decodeHeartbeat(in, false, false);
+            case HEARTBEAT_WITH_LEASE -> decodeHeartbeat(in, true, false);
+            case HEARTBEAT_WITH_GRACE -> decodeHeartbeat(in, true, true);
             case HEARTBEAT_ACK ->
                 new Message.HeartbeatAck(
                         Fields.readBallot(in),
@@ -342,13 +350,15 @@ final class PaxosCodec {
         return new Message.Accept(ballot, firstSlot, values, Fields.readSlot(in));
     }
 
-    private static Message decodeHeartbeat(ByteReader in, boolean hasLease) throws MalformedBytesException {
+    private static Message decodeHeartbeat(ByteReader in, boolean hasLease, boolean hasGrace)
+            throws MalformedBytesException {
         return new Message.Heartbeat(
                 Fields.readBallot(in),
                 Fields.readNatural(in),
                 Fields.readSlot(in),
                 Fields.readNodes(in),
-                hasLease ? Fields.readNatural(in) : Message.Heartbeat.FULL_LEASE);
+                hasLease ? Fields.readNatural(in) : Message.Heartbeat.FULL_LEASE,
+                hasGrace ? Fields.readNatural(in) : 0);
     }
 
     private static Message.Accepted decodeAccepted(ByteReader in) throws MalformedBytesException {

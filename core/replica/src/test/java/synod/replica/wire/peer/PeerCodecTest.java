@@ -170,7 +170,11 @@ class PeerCodecTest {
         messages.add(new Message.Promise(ballot(), from, entries(from, false), next, slot(), numbers()).ofOldCopy());
         messages.add(new Message.Refused(ballot(), ballot()));
         messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of()));
-        messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of(), 75_000_000));
+        messages.add(new Message.Heartbeat(ballot(), slot(), slot(), List.of(), 75_000_000, 0));
+        messages.add(
+                new Message.Heartbeat(ballot(), slot(), slot(), List.of(), Message.Heartbeat.NO_LEASE, 75_000_000));
+        messages.add(
+                new Message.Heartbeat(ballot(), slot(), slot(), List.of(), Message.Heartbeat.FULL_LEASE, 200_000_000));
         messages.add(new Message.HeartbeatAck(ballot(), slot(), slot(), numbers()));
         messages.add(new Message.Chosen(ballot(), slot()));
         messages.add(new Message.TimeoutNow(ballot(), slot()));

@@ -340,11 +340,6 @@ final class NodeRun implements ServerOwner, Peers, ServerIdentity.Host {
     }
 
     @Override
-    public void onUnreachable(NodeId peer) {
-        input("unreachable", node -> node.onUnreachable(peer));
-    }
-
-    @Override
     public void onPeerBytes(NodeId from) {
         input("receiving", node -> node.onPeerBytes(from));
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import synod.sim.host.LinkCondition;
 import synod.sim.host.SimServer;
 import synod.sim.world.World;
@@ -43,32 +42,27 @@ final class BrokenLinksTest {
         return world.nodes().stream().filter(SimServer::isLeading).findFirst().orElseThrow();
     }
 
-    /** Only a server with a higher number dials at once, so nobody learns early that the highest one has ended. */
     @ParameterizedTest
-    @CsvSource({"1, 2, 45", "4, 5, 45", "5, 1, 100"})
-    void theNextVoterReplacesACrashedLeaderInOneElection(int crashed, int next, int millis) {
+    @CsvSource({"1, 2", "4, 5", "5, 1"})
+    void theNextVoterReplacesACrashedLeaderInOneElection(int crashed, int next) {
         World world = ledBy(crashed, 0);
         int elections = world.countOf("election");
         leader(world).keepDown(true);
         leader(world).crashHere();
-        world.runUntil(world.now() + millis * MILLISECOND);
+        world.runUntil(world.now() + 90 * MILLISECOND);
         assertThat(leader(world)).isSameAs(world.nodes().get(next - 1));
         world.runUntil(world.now() + 5 * SECOND);
         assertThat(world.countOf("election")).isEqualTo(elections + 1);
     }
 
+    /** The outages are as long as the shortest rest of a leader lease. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 10, 40, 100})
-    void connectionsThatReturnAfterTheirHandshakesCauseNoElection(int roundTripMillis) {
+    @CsvSource({"0, 24", "10, 44", "40, 104", "100, 149"})
+    void connectionsThatReturnWithinTheGracePeriodCauseNoElection(int roundTripMillis, int outageMillis) {
         World world = ledBy(2, roundTripMillis);
         int elections = world.countOf("election");
         for (int i = 0; i < 20; i++) {
-            world.network().isolate(leader(world).id, (70 + roundTripMillis * 3L / 2) * MILLISECOND);
-            world.runUntil(world.now() + 8 * MILLISECOND);
-            // One refused attempt is no proof of a crash.
-            world.nodes()
-                    .get(2)
-                    .input(replica -> replica.onUnreachable(world.nodes().get(1).id));
+            world.network().isolate(leader(world).id, outageMillis * MILLISECOND);
             world.runUntil(world.now() + 1_017 * MILLISECOND);
         }
         assertThat(world.countOf("election")).isEqualTo(elections);
