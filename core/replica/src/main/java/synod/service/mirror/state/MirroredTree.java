@@ -83,7 +83,9 @@ public final class MirroredTree {
 
     private @Nullable Bytes next(Bytes path) {
         Bytes next = rows.next(config.toLocal(path), filter.covers(path) || filter.leadsTo(path));
-        return next == null ? null : config.toSource(next);
+        Bytes atSource = next == null ? null : config.toSource(next);
+        // The ancestors of the subtrees can have any number of local children.
+        return atSource == null ? null : filter.skipToIncluded(atSource);
     }
 
     /** Returns true if the range of a chunk has the same hash here. */

@@ -81,6 +81,18 @@ public record PathFilter(
         return includes.stream().anyMatch(included -> Paths.contains(path, included));
     }
 
+    /** Returns the first path of an included subtree that is not before a path, or null. */
+    @Nullable
+    Bytes skipToIncluded(Bytes path) {
+        if (longest(includes, path) > 0) {
+            return path;
+        }
+        return includes.stream()
+                .filter(included -> Paths.compare(included, path) > 0)
+                .min(Paths::compare)
+                .orElse(null);
+    }
+
     /** Returns true if the longest match for a path is an included one. */
     public boolean includes(Bytes path) {
         return longest(includes, path) > longest(excludes, path);
