@@ -132,7 +132,7 @@ final class SessionLeasesTest {
 
     /** A server whose reports each start a round bridges these outages in every phase. Routine reports must not shorten them. */
     @ParameterizedTest
-    @CsvSource({"12000, 5500", "40000, 9750"})
+    @CsvSource({"10000, 4750", "40000, 9750"})
     void anOutageThatEndsJustInTimeDisconnectsNobody(int timeout, int outageMillis) {
         TestClient waiting = TestClient.connect(ensemble, follower, timeout);
         for (int phase = 0; phase < 200; phase += 20) {
