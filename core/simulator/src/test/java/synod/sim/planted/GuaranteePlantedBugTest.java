@@ -168,11 +168,12 @@ final class GuaranteePlantedBugTest {
                         "syncs.getFirst().zxid <= applied",
                         "true"),
                 bug(
-                        "a leader asks no quorum",
-                        Guarantee.CONNECTED_HOLDER,
-                        "PingRounds",
-                        "answered.getOrDefault(server, 0L) >= round",
-                        "true"));
+                                "a leader asks no quorum",
+                                Guarantee.CONNECTED_HOLDER,
+                                "PingRounds",
+                                "answered.getOrDefault(server, 0L) >= round",
+                                "true")
+                        .inScript("electionBesideACutOffLeader"));
     }
 
     private static List<PlantedBug> ofLocks() {

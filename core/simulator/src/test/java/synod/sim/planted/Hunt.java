@@ -404,6 +404,10 @@ public final class Hunt {
 
     // Scripts that mutants name with inScript.
 
+    public static @Nullable String electionBesideACutOffLeader(long seed) {
+        return ClientScripts.electionBesideACutOffLeader(seed);
+    }
+
     public static @Nullable String snapshotUnderMultis(long seed) {
         return PaceScripts.snapshotUnderMultis(seed);
     }

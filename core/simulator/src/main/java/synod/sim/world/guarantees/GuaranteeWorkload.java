@@ -79,14 +79,21 @@ public final class GuaranteeWorkload implements Workload, Episodes.Listener {
 
     /** Runs with only some of the episodes and without the admin, which shortens the search for a known bug. */
     public static WorldResult run(
-            long seed, int nodes, @Nullable Consumer<String> trace, Timers timers, Predicate<FaultEpisode> wanted) {
+            long seed,
+            int nodes,
+            @Nullable Consumer<String> trace,
+            Timers timers,
+            Predicate<FaultEpisode> wanted,
+            Workload... more) {
         GuaranteeWorkload clients = new GuaranteeWorkload(seed, timers.tickNanos(), timers, wanted);
         clients.hasAdmin = false;
-        return clients.runAlone(seed, nodes, trace, timers);
+        return clients.runAlone(seed, nodes, trace, timers, more);
     }
 
-    private WorldResult runAlone(long seed, int nodes, @Nullable Consumer<String> trace, Timers timers) {
+    private WorldResult runAlone(
+            long seed, int nodes, @Nullable Consumer<String> trace, Timers timers, Workload... more) {
         List<Workload> workloads = new ArrayList<>(List.of(timers, new Episodes(seed, timers.tickNanos(), this), this));
+        workloads.addAll(List.of(more));
         if (timers.hasLocks()) {
             workloads.add(new LockWorkload(seed, 2, 2));
         }

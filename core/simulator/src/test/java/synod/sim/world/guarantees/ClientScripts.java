@@ -3,9 +3,11 @@ package synod.sim.world.guarantees;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import synod.check.FaultEpisode;
 import synod.kernel.Note;
 import synod.replica.port.RequestMemory;
 import synod.service.zookeeper.ClientNote;
@@ -83,6 +85,36 @@ public final class ClientScripts {
             world.network().heal();
             world.runUntil(world.now() + 10 * SECOND);
         });
+    }
+
+    /** The followers restart when their ZAB leader is cut off. So they elect another one long before it gives up. */
+    public static @Nullable String electionBesideACutOffLeader(long seed) {
+        Workload restarts = new Workload() {
+            @Override
+            public void onFormed(World world) {
+                restartFollowersAfterACut(world);
+            }
+        };
+        return GuaranteeWorkload.run(
+                        seed,
+                        3,
+                        null,
+                        new Timers(2_000, 0, true, false, false),
+                        episode -> episode.atLeader() && episode.kinds().equals(Set.of(FaultEpisode.Kind.CUT)),
+                        restarts)
+                .failure();
+    }
+
+    private static void restartFollowersAfterACut(World world) {
+        for (SimServer cutOff : world.nodes()) {
+            List<SimServer> others =
+                    world.nodes().stream().filter(node -> node != cutOff).toList();
+            if (others.stream().noneMatch(other -> world.network().connects(cutOff.id, other.id))) {
+                others.forEach(SimServer::crashHere);
+                return;
+            }
+        }
+        world.timeline().after(100 * MILLISECOND, () -> restartFollowersAfterACut(world));
     }
 
     /** Opens a session whose client never pings. */
