@@ -33,6 +33,7 @@ import synod.sim.world.mirror.MirrorWorld;
 import synod.sim.world.mirror.SiteLockWorld;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;
+import synod.sim.world.rollback.RollbackScripts;
 import synod.sim.world.rollback.Rollbacks;
 import synod.sim.world.upgrade.MixedLevelWorld;
 import synod.sim.world.zookeeper.PaceScripts;
@@ -406,6 +407,10 @@ public final class Hunt {
 
     public static @Nullable String electionBesideACutOffLeader(long seed) {
         return ClientScripts.electionBesideACutOffLeader(seed);
+    }
+
+    public static @Nullable String sameElectionAfterARestore(long seed) {
+        return RollbackScripts.sameElectionAfterARestore(seed);
     }
 
     public static @Nullable String snapshotUnderMultis(long seed) {

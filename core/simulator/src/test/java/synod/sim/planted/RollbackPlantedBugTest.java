@@ -24,7 +24,12 @@ final class RollbackPlantedBugTest {
                         "SlotRange.append(superseded, slot);",
                         "commands = 0;"),
                 PlantedBug.of(
-                        "a restored disk repeats its ballots", "ML10", "LogMatching", "TickRandom.mixed(coin)", "0"),
+                                "a restored disk repeats its ballots",
+                                "fork:",
+                                "LogMatching",
+                                "TickRandom.mixed(coin)",
+                                "0")
+                        .inScript("sameElectionAfterARestore"),
                 PlantedBug.of(
                         "a server yields without a quorum",
                         "have no working quorum",
