@@ -19,6 +19,7 @@ import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.peer.PeerHello;
+import synod.replica.wire.peer.PeerMessage;
 
 /**
  * Keeps several clusters from serving under the same server lines. A voter in the file of this server is <i>foreign</i> if it answers at its
@@ -125,9 +126,24 @@ final class ForeignClusters {
     }
 
     /** Returns the foreign voters that this server has reached itself, and that have had the time to yield. */
-    List<NodeId> reached() {
-        return Stream.concat(rival == Rival.LASTING ? foreign.stream() : Stream.empty(), removed.foreign().stream())
+    List<PeerMessage.ForeignVoter> reached(PaxosReplica node) {
+        return Stream.concat(
+                        ofForeign()
+                                .filter(seen -> rival == Rival.LASTING)
+                                .map(seen -> new PeerMessage.ForeignVoter(
+                                        seen.from(), removed.isThisList(seen.servedList, seen.from(), node))),
+                        removed.foreign().stream().map(voter -> new PeerMessage.ForeignVoter(voter, true)))
                 .toList();
+    }
+
+    /**
+     * A report counts only where a contact would. The sender may trust its file because it was edited, while this server knows that
+     * the addresses of removed voters can have other owners.
+     */
+    void onReport(long now, NodeId from, PeerMessage.ForeignVoter report, PaxosReplica node) {
+        if (isFileCurrent(node) || (report.hasSameList() && node.lineOf(report.voter()) == null)) {
+            reported.onReport(now, from, report.voter(), node);
+        }
     }
 
     /** Returns the last answers of the foreign voters to which this server can yield. */

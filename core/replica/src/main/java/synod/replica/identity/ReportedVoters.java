@@ -57,12 +57,12 @@ final class ReportedVoters {
     }
 
     /** Tells the peers of the voters for which this server has stopped. They must be its own contacts, or a stop would never end. */
-    void send(long now, List<NodeId> reached, LinkTable links) {
+    void send(long now, List<PeerMessage.ForeignVoter> reached, LinkTable links) {
         if (!reached.isEmpty() && now - sentAt >= REPORT_NANOS) {
             sentAt = now;
             links.forEachLinked((peer, levels) -> {
                 if (levels.supports(FeatureLevel.SIXTH)) {
-                    reached.forEach(voter -> links.sendNow(peer, new PeerMessage.ForeignVoter(voter)));
+                    reached.forEach(report -> links.sendNow(peer, report));
                 }
             });
         }

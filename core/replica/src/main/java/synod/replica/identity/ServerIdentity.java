@@ -228,7 +228,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
             return;
         }
         if (state == IdentityState.FOREIGN) {
-            foreign.reported().send(loop.now(), foreign.reached(), links);
+            foreign.reported().send(loop.now(), foreign.reached(node), links);
         }
         if (NewTimeline.awaitsVoters(node)) {
             host.input("promote voters", NewTimeline::promoteVoters);
@@ -373,7 +373,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         if (node != null && message instanceof PeerMessage.CopyReport report) {
             loss.onReport(loop.now(), from, report, node);
         } else if (node != null && message instanceof PeerMessage.ForeignVoter report) {
-            foreign.reported().onReport(loop.now(), from, report.voter(), node);
+            foreign.onReport(loop.now(), from, report, node);
             planReview();
         }
     }

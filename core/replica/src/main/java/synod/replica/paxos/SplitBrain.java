@@ -107,7 +107,7 @@ final class SplitBrain {
             return;
         }
         boolean hasSameList = listAlike(from, voter);
-        if (hasSameList || log.membership().indexOf(voter) >= 0) {
+        if (hasSameList || (log.membership().indexOf(voter) >= 0 && !listsElsewhere(from, voter))) {
             seen.put(
                     voter,
                     new Seen(new LogMatching.OtherQuorum(voter, true, report.lacksChange()), now + EVIDENCE_NANOS));
@@ -134,6 +134,13 @@ final class SplitBrain {
                 && theirs != null
                 && own.voters().equals(theirs.voters())
                 && isSameAddress(own.find(voter), theirs.find(voter));
+    }
+
+    /** Returns true if the file of a member leads it to a voter at an address that the members do not have. */
+    private boolean listsElsewhere(NodeId member, NodeId voter) {
+        ServerList theirs = members.listedBy(member);
+        ServerLine named = theirs == null ? null : theirs.find(voter);
+        return named != null && !isSameAddress(named, members.servers().find(voter));
     }
 
     boolean isStopped(long now) {

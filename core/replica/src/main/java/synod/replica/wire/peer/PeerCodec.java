@@ -152,6 +152,7 @@ public final class PeerCodec {
     private static void write(PeerMessage.ForeignVoter report, ByteWriter out) {
         out.writeByte(FOREIGN_VOTER);
         Fields.writeNode(report.voter(), out);
+        out.writeBoolean(report.hasSameList());
     }
 
     private static void write(PeerMessage.CopyReport report, ByteWriter out) {
@@ -325,7 +326,7 @@ public final class PeerCodec {
                         Fields.readFlag(in),
                         Fields.readFlag(in));
             case OVERTAKEN -> decodeOvertaken(in);
-            case FOREIGN_VOTER -> new PeerMessage.ForeignVoter(Fields.readNode(in));
+            case FOREIGN_VOTER -> new PeerMessage.ForeignVoter(Fields.readNode(in), Fields.readFlag(in));
             case LEADER_MISSED -> new PeerMessage.LeaderMissed();
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();

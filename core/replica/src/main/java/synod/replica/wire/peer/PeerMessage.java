@@ -437,8 +437,10 @@ public sealed interface PeerMessage {
     /**
      * Says that the sender has stopped, because a voter of its file belongs to another ensemble. It is repeated while that lasts. Only for a
      * peer that supports the sixth feature level.
+     *
+     * @param hasSameList true if that ensemble serves under the member list of the sender
      */
-    record ForeignVoter(NodeId voter) implements PeerMessage {
+    record ForeignVoter(NodeId voter, boolean hasSameList) implements PeerMessage {
         @Override
         public Kind kind() {
             return Kind.FOREIGN_VOTER;

@@ -209,7 +209,7 @@ class PeerCodecTest {
         all.add(new PeerMessage.LeaderMissed());
         all.add(new PeerMessage.CopyReport(7, 9, true, false, true));
         all.add(new PeerMessage.Overtaken(NodeId.of(3), 7, true, false));
-        all.add(new PeerMessage.ForeignVoter(NodeId.of(3)));
+        all.add(new PeerMessage.ForeignVoter(NodeId.of(3), true));
         all.add(new PeerMessage.FinishUpgrade());
         all.add(new PeerMessage.SilentSessions(
                 slot(), List.of(new PeerMessage.SilentSessions.Silence(random.nextLong(), random.nextLong(), slot()))));

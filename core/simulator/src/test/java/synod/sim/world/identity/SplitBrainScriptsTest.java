@@ -272,6 +272,25 @@ final class SplitBrainScriptsTest {
         assertThat(world.passUntil(30 * SECOND, () -> !leader.isServing())).isFalse();
     }
 
+    /** The edit makes the member trust its file again, so it takes the new owners of the removed addresses for its voters. */
+    @Test
+    void memberWithAnEditedFileStopsOnlyItselfForAnUnrelatedCluster() {
+        start(MemberPolicy.STRICT, 6, "123456");
+        change("4", "456");
+        formSecondCluster("123", false, true);
+        world.pass(20 * SECOND);
+        assertThat(cluster.hosts()).allMatch(SimHost::isServing);
+        SimHost leader = leaderOf("456");
+        SimHost edited = cluster.host(leader == cluster.host(4) ? 5 : 4);
+
+        // The lines of the last start differ from those in the file.
+        edited.files.data.members = linesOf("12456").text();
+        edited.restart();
+
+        assertThat(world.passUntil(30 * SECOND, () -> !leader.isServing())).isFalse();
+        assertThat(cluster.hosts()).filteredOn(host -> !host.isServing()).containsExactly(edited);
+    }
+
     private Deployment separateStrays(MemberPolicy policy, String majority, String minority) {
         start(policy, majority.length() + minority.length(), majority);
         Deployment strays = new Deployment("a", hosts(minority));
@@ -483,6 +502,30 @@ final class SplitBrainScriptsTest {
         writeAndHeal();
 
         assertThat(cluster.hosts()).filteredOn(SimHost::isServing).isEqualTo(hosts("1234"));
+    }
+
+    /** Server 1 is down, and a copy of it with a membership change of its own runs at an address that only one follower lists. */
+    @Test
+    void memberThatListsAVoterAtTheAddressOfACopyStopsOnlyItself() {
+        separate("123", "123", "1", "23", "123");
+        SimHost leader = leaderOf("23");
+        SimHost misled = cluster.host(leader == cluster.host(2) ? 3 : 2);
+        cluster.host(1).stop(CrashStyle.KEPT);
+        SimHost copy = world.deploy("b", 3).host(1);
+        copy.isClone = true;
+        copy.files.lines = Deployment.linesOf(List.of(copy, cluster.host(2), cluster.host(3)));
+        SimDirectory data = cluster.host(1).files.data.copy();
+        data.members = copy.files.lines.text();
+        Mistakes.replaceData(copy, data);
+        misled.files.lines = copy.files.lines;
+        misled.restart();
+        world.pass(10 * SECOND);
+        hosts("23").forEach(host -> host.isIsolated = false);
+
+        world.pass(30 * SECOND);
+
+        assertThat(misled.status().state()).isEqualTo(IdentityStatus.State.DIVERGED);
+        assertThat(hosts("23")).filteredOn(SimHost::isServing).containsExactly(leader);
     }
 
     @Test
