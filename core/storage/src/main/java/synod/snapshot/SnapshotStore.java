@@ -123,7 +123,7 @@ public final class SnapshotStore {
         return List.copyOf(kept);
     }
 
-    /** Returns descriptions of the damaged files, for the operator. The files are deleted after the next commit. */
+    /** Returns descriptions of the damaged files, for the operator. A file is deleted when a good one reaches its slot. */
     public List<String> damaged() {
         return List.copyOf(damaged);
     }
@@ -234,7 +234,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Adds a new durable snapshot. Keeps the newest two of different slots and those that are held. Deletes the others.
+     * Adds a new durable snapshot. Keeps the newest two of different slots, those that are held, and two damaged ones of later
+     * slots. Deletes the others.
      */
     private SnapshotInfo installed(SnapshotInfo info) {
         kept.removeIf(other -> other.slot() == info.slot());
@@ -255,6 +256,12 @@ public final class SnapshotStore {
         for (SnapshotInfo inUse : held) {
             names.add(nameOf(inUse).toString());
         }
+        // A later file is damaged or unreadable, and may have the only copy of its last slots.
+        disk.list().stream()
+                .filter(name -> SnapshotFile.slotOf(name) > kept.get(0).slot())
+                .sorted(Comparator.comparingLong(SnapshotFile::slotOf).reversed())
+                .limit(KEPT)
+                .forEach(names::add);
         for (String name : disk.list()) {
             if (SnapshotFormat.Name.parse(name) != null && !names.contains(name)) {
                 disk.retire(name, disk.exists(SnapshotFormat.RETIRED) ? null : SnapshotFormat.RETIRED);

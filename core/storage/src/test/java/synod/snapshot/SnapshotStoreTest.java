@@ -197,6 +197,38 @@ class SnapshotStoreTest {
         assertThat(disk.list()).doesNotContain(nameOf(newer));
     }
 
+    /** The file may have the only copy of the later slots, and the disk may be able to read it again. */
+    @Test
+    void keepsADamagedFileUntilAGoodOneReachesItsSlot() {
+        SnapshotStore store = SnapshotStore.open(disk);
+        take(store, 10, 100, four);
+        SnapshotInfo newer = take(store, 20, 200, four);
+        harm(newer, 900);
+        SnapshotStore reopened = SnapshotStore.open(disk);
+
+        for (int slot = 10; slot < 20; slot += 3) {
+            take(reopened, slot, 200 + slot, four);
+            assertThat(disk.list()).contains(nameOf(newer));
+        }
+        take(reopened, 20, 300, four);
+
+        assertThat(disk.list()).doesNotContain(nameOf(newer));
+    }
+
+    @Test
+    void keepsOnlyTheNewestTwoDamagedFiles() {
+        List<String> names = new ArrayList<>();
+        for (int slot : List.of(100, 90, 80)) {
+            SnapshotInfo info = take(SnapshotStore.open(disk), slot, slot, four);
+            harm(info, 900);
+            names.add(nameOf(info));
+        }
+
+        take(SnapshotStore.open(disk), 10, 200, four);
+
+        assertThat(disk.list()).containsAll(names.subList(0, 2)).doesNotContain(names.get(2));
+    }
+
     @Test
     void forgetsWhatWasNotCommitted() {
         SnapshotStore store = SnapshotStore.open(disk);
