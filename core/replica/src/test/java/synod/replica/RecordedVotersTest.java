@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.journal.Disk;
+import synod.journal.DiskFile;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
@@ -20,6 +23,7 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.Detachment;
 import synod.replica.paxos.ReplicaStart;
 import synod.replica.snapshot.SnapshotNote;
+import synod.snapshot.SnapshotFile;
 
 /** Tests that a server refuses to start if its settings and its disk name different voters. */
 class RecordedVotersTest {
@@ -110,6 +114,44 @@ class RecordedVotersTest {
         TestClient next = TestClient.connect(alone, alone.node(3), 4_000);
         assertThat(next.get("/n49", false).body()).isEqualTo(withStat);
         assertThat(next.create("/next", "", 0).error()).isZero();
+    }
+
+    private void detach() {
+        StoppedServer before = StoppedServer.read(SELF, node.disk, node.disk, JournalSettings.tiny(), Bytes.EMPTY);
+        try (Detachment detachment = Detachment.open(node.disk, JournalSettings.tiny(), SELF)) {
+            detachment.detach(before, node.disk);
+        }
+    }
+
+    /** The voter had fetched the snapshot, so its journal ends before it. */
+    @Test
+    void aVoterThatIsBehindItsDamagedSnapshotIsDetachedOnlyWithoutThatFile() {
+        node.crash();
+        ensemble.run(5_000);
+        Ensemble.Node leader = ensemble.leader();
+        assertThat(TestClient.connect(ensemble, leader, 4_000)
+                        .create("/later", "", 0)
+                        .error())
+                .isZero();
+        leader.replica().onSnapshotWanted();
+        ensemble.run(500);
+        String name = leader.disk.list().stream()
+                .max(Comparator.comparingLong(SnapshotFile::slotOf))
+                .orElseThrow();
+        try (DiskFile file = node.disk.open(name)) {
+            file.write(0, ByteBuffer.wrap(leader.disk.bytes(name), 0, leader.disk.bytes(name).length / 2));
+        }
+
+        assertThatThrownBy(this::detach)
+                .isInstanceOf(UnusableStateException.class)
+                .hasMessageContainingAll(name, "move that file out");
+        assertThatThrownBy(() -> open(node.disk, node.disk, Membership.ofVoters(3)))
+                .isInstanceOf(OtherVotersException.class);
+
+        node.disk.delete(name);
+        detach();
+
+        assertThatCode(() -> open(node.disk, node.disk, Membership.ofVoters(3))).doesNotThrowAnyException();
     }
 
     @Test
