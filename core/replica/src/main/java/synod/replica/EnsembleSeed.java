@@ -57,7 +57,15 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
      * @throws synod.journal.DiskFailureException if a disk fails, or is full
      */
     public static EnsembleSeed plant(DiskFile from, String name, Disk to) {
-        EnsembleSeed seed = check(from, name);
+        LoadedSnapshot loaded = LoadedSnapshot.read(from, name);
+        ShippingState shipping = loaded.zookeeper().shipping();
+        if (shipping.isFrozen() && !loaded.isSeed() && loaded.applier().featureLevel() >= FeatureLevel.SIXTH) {
+            // The site of the backup may have been promoted since. The result of a recovery owes its leap already.
+            shipping.postponeLeap();
+            NewState.write(loaded.applier(), SnapshotStore.open(to));
+            return of(loaded);
+        }
+        EnsembleSeed seed = of(loaded);
         Writer writer = SnapshotStore.open(to)
                 .begin(SnapshotInfo.of(seed.slot, 1, new SnapshotHeader(null, Bytes.EMPTY).encode()));
         FormatOneSnapshot.read(from, name, writer::write);
@@ -78,7 +86,7 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
         long timeMillis = endMirrorsAndFences(loaded);
         if (wasFrozen) {
             // The site of the backup may have been promoted since. The leap of a promotion would repeat its zxids.
-            StoppedServer.beginLaterEpoch(loaded.zookeeper(), timeMillis);
+            StoppedServer.beginLaterEpoch(loaded.zookeeper(), applier.featureLevel(), timeMillis);
             if (applier.featureLevel() >= FeatureLevel.SECOND) {
                 // That site may have granted its first lock since. Only a cell of another ensemble follows the leap
                 // with its tokens.

@@ -18,8 +18,9 @@ import synod.snapshot.SnapshotInfo;
  *
  * @param applier the state of all services
  * @param commands the state machine of ZooKeeper in it
+ * @param isSeed true if a tool has written the file as the first state of a new ensemble, false for a snapshot or backup of a server
  */
-public record LoadedSnapshot(LogApplier applier, ZooKeeperCommands commands) {
+public record LoadedSnapshot(LogApplier applier, ZooKeeperCommands commands, boolean isSeed) {
     /** The state does not depend on ZooKeeper's tickTime. */
     private static final int TICK_MILLIS = 2_000;
 
@@ -39,7 +40,7 @@ public record LoadedSnapshot(LogApplier applier, ZooKeeperCommands commands) {
         StateLoader loader = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         loader.begin(info);
         FormatOneSnapshot.read(from, name, loader::block);
-        return new LoadedSnapshot(loader.finish(), services.commands());
+        return new LoadedSnapshot(loader.finish(), services.commands(), loader.isSeed());
     }
 
     /** Returns the znodes and sessions. */

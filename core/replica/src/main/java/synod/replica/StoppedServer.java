@@ -334,7 +334,7 @@ public final class StoppedServer implements DiskReader {
         // A whole mirror or a fenced source continues with the zxids of another ensemble, and would go back from its
         // own. So it leaps when it becomes writable.
         if (!zookeeper().shipping().isFrozen()) {
-            beginLaterEpoch(zookeeper(), lastMillis());
+            beginLaterEpoch(zookeeper(), recovered.featureLevel(), lastMillis());
         } else {
             zookeeper().shipping().postponeLeap();
         }
@@ -345,8 +345,8 @@ public final class StoppedServer implements DiskReader {
      * Makes the next zxid higher than all that clients can have seen. The lost servers may have elected many leaders, and each
      * of them began an epoch.
      */
-    static void beginLaterEpoch(ZooKeeperState zookeeper, long timeMillis) {
-        long zxid = Leaps.afterRecovery(zookeeper.zxid());
+    static void beginLaterEpoch(ZooKeeperState zookeeper, int featureLevel, long timeMillis) {
+        long zxid = Leaps.afterRecovery(zookeeper.zxid(), featureLevel);
         Txn nothing = new Txn.Failed(zxid, timeMillis, ErrorCode.RUNTIME_INCONSISTENCY);
         new OrderedTransactions(new ZooKeeperCommands(zookeeper))
                 .apply(new OrderedTransaction(0, 0, zxid, timeMillis, OpCode.ERROR, 0, nothing));

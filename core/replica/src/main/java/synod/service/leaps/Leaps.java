@@ -1,5 +1,7 @@
 package synod.service.leaps;
 
+import synod.kernel.FeatureLevel;
+
 /**
  * All leaps of zxids, fencing tokens and fence versions. An ensemble that takes the place of another one must begin above everything that the
  * other one may have shown to clients. The log repeats these results on each replay, so they must not change.
@@ -20,6 +22,12 @@ public final class Leaps {
 
     /** The lost servers may have seen a thousand elections, and a switch to another site and back. */
     private static final long RECOVERY_EPOCHS = 1_000 + 2 * PROMOTION_EPOCHS;
+
+    /**
+     * From feature level 6 on, each of the two sites may have been recovered while it was read-only. Its promotion then includes the leap
+     * that it owes, and that of its lock service.
+     */
+    private static final long RECOVERY_WITH_OWED_EPOCHS = RECOVERY_EPOCHS + 2 * (RECOVERY_EPOCHS + RESTORE_EPOCHS);
 
     /** Each leap raises these upper bits of the zxid. They become the upper bits of all tokens. */
     private static final int TERM_SHIFT = 47;
@@ -42,7 +50,12 @@ public final class Leaps {
     }
 
     /** Returns the first zxid after a forced recovery. */
-    public static long afterRecovery(long zxid) {
+    public static long afterRecovery(long zxid, int featureLevel) {
+        return leap(zxid, featureLevel >= FeatureLevel.SIXTH ? RECOVERY_WITH_OWED_EPOCHS : RECOVERY_EPOCHS);
+    }
+
+    /** Returns the zxid after a leap that a recovery of read-only data has postponed. It cannot also cover other leaps of its kind. */
+    public static long afterOwedLeap(long zxid) {
         return leap(zxid, RECOVERY_EPOCHS);
     }
 

@@ -81,7 +81,7 @@ final class OperationsPlantedBugTest {
                                 "a recovery stays in its epoch",
                                 "continues at zxid",
                                 "StoppedServer",
-                                "        beginLaterEpoch(zookeeper(), lastMillis());\n",
+                                "        beginLaterEpoch(zookeeper(), recovered.featureLevel(), lastMillis());\n",
                                 ""))),
                 new BugList(
                         "recoveredWrites",

@@ -187,7 +187,7 @@ final class ChangeRecorder implements TransactionListener {
         if (turn.featureLevel() >= FeatureLevel.SIXTH) {
             // As if the recoveries had followed this promotion. So they do not count for its rank, which is leapZxid.
             for (long owed = state.takeOwedLeaps(); owed > 0; owed--) {
-                leapTo(Leaps.afterRecovery(host.zxid()), timeMillis);
+                leapTo(Leaps.afterOwedLeap(host.zxid()), timeMillis);
             }
         }
         for (long owner : host.tree().ephemeralOwners()) {

@@ -11,9 +11,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
+import synod.kernel.Membership;
 import synod.replica.EnsembleSeed;
 import synod.replica.StoppedServer;
 import synod.replica.log.LogApplier;
@@ -77,19 +79,29 @@ final class LostPromotionTest {
         return new Shown(first, new ScriptedLockClient(site).acquire("/lock", 0));
     }
 
-    private MemoryDisk save(Site site, Function<StoppedServer, LogApplier> state) {
+    private StoppedServer read(Site site) {
         pair.sites.run(SECOND);
         SimServer node = site.leader().node;
         SimDisk disk = node.disk().copy(bound -> 0);
+        return StoppedServer.read(node.id, disk, disk, JournalSettings.tiny(), Bytes.EMPTY);
+    }
+
+    private MemoryDisk save(Site site, Function<StoppedServer, LogApplier> state) {
         MemoryDisk file = new MemoryDisk();
-        NewState.write(
-                state.apply(StoppedServer.read(node.id, disk, disk, JournalSettings.tiny(), Bytes.EMPTY)),
-                SnapshotStore.open(file));
+        NewState.write(state.apply(read(site)), SnapshotStore.open(file));
+        return file;
+    }
+
+    /** Unlike the result of a recovery, a backup names the members of its ensemble. */
+    private MemoryDisk backUp(Site site) {
+        StoppedServer stopped = read(site);
+        MemoryDisk file = new MemoryDisk();
+        NewState.write(stopped.apply(stopped.undecidedWithoutGap()), Membership.ofVoters(1), SnapshotStore.open(file));
         return file;
     }
 
     private MemoryDisk recover(Site site) {
-        return save(site, stopped -> stopped.recoverWithoutSessions(stopped.lastAccepted(), true, 1));
+        return save(site, stopped -> stopped.recoverWithoutSessions(stopped.lastAccepted(), false, 1));
     }
 
     private Site seed(MemoryDisk file, boolean isWritable) {
@@ -124,11 +136,53 @@ final class LostPromotionTest {
     @EnumSource
     void writableSeedContinuesAboveIt(Opening opening) {
         Site site = frozenFor(opening);
-        MemoryDisk backup = save(site, stopped -> stopped.apply(stopped.undecidedWithoutGap()));
+        MemoryDisk backup = backUp(site);
         open(site, opening);
         Shown lost = use(site);
 
         assertAbove(lost, use(seed(backup, true)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readOnlySeedContinuesAboveItOnceItIsWritable(Opening opening) {
+        Site site = frozenFor(opening);
+        MemoryDisk backup = backUp(site);
+        open(site, opening);
+        Shown lost = use(site);
+
+        Site next = seed(backup, false);
+        open(next, opening);
+
+        assertAbove(lost, use(next));
+    }
+
+    private void switchOver(Site from, Site to) {
+        pair.sites.awaitEqual(from, to);
+        assertThat(to.operate((tasks, then) -> tasks.promote(from.name, then))).isEmpty();
+        pair.sites.await("the switch", () -> to.isIn(MirrorPhase.FINISHED, from));
+    }
+
+    /** The mirror owes a leap, and so does the source if it is recovered while it is fenced. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recoveryContinuesAboveASwitchAndBackWithOwedLeaps(boolean doesSourceOwe) {
+        pair.create("/a");
+        pair.follow(WHOLE);
+        MemoryDisk survivor = recover(pair.source);
+        Site mirror = seed(recover(pair.mirror), false);
+        switchOver(pair.source, mirror);
+        use(mirror);
+        Site source = doesSourceOwe ? seed(recover(pair.source), false) : pair.source;
+        pair.follow(source, mirror, mirror.config(WHOLE, "/", 0, false));
+        switchOver(mirror, source);
+        Shown lost = use(source);
+        long last = pair.clientOf(source).write(persistent("/last")).zxid();
+
+        Shown next = use(seed(survivor, false));
+
+        assertThat(next.zxid).isGreaterThan(last);
+        assertAbove(lost, next);
     }
 
     @ParameterizedTest
