@@ -121,6 +121,22 @@ final class QuarantineTest {
         assertRefuses(paths.quarantine(), "no-repair forbids");
     }
 
+    @Test
+    void snapshotOfARecoveryMayTakeSpaceThatItsPreviewHasDemanded() throws IOException {
+        Files.write(paths.snapshots().resolve("file"), new byte[1 << 20]);
+        long free = 0;
+        while (withFree(free).objection() != null) {
+            free += 1 << 18;
+        }
+
+        assertThat(withFree(free - (1 << 20)).objectionAfterConsent()).isNull();
+        assertThat(withFree(free - (3 << 20)).objectionAfterConsent()).contains("Free some space");
+    }
+
+    private Quarantine withFree(long bytes) {
+        return new Quarantine(new FileVolumes(paths, path -> bytes));
+    }
+
     /** Adds a copy with a sparse file of 30 % of the volume. */
     private void addLargeCopy(String directory) throws IOException {
         Path file = Files.createDirectories(home.resolve(directory)).resolve("large");

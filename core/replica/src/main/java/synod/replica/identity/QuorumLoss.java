@@ -158,6 +158,10 @@ final class QuorumLoss {
         return fencedAt != before;
     }
 
+    void endConsent() {
+        fencedAt = NEVER;
+    }
+
     private long fencedSince(long now) {
         boolean isCurrent = fencedAt != NEVER && (now - fencedAt) / 1_000_000 < outageMillis + CONSENT_MILLIS;
         return isCurrent ? fencedAt : now;

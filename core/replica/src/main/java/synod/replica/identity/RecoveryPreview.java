@@ -31,6 +31,7 @@ import synod.replica.wire.peer.PeerMessage;
  * @param finishesUpgrade true if the recovery raises the feature level, which rules out a downgrade to a release before 0.3.0
  * @param waitMillis the recovery must not begin before this time has passed. It counts from the first consent, and lasts until the
  *     snapshot which that consent begins is saved
+ * @param awaitsSnapshot true if that wait is only for the snapshot
  * @param obstacle the reason why it cannot begin even then, with the next step; null if there is none
  * @param code confirms this preview. It changes with everything that could increase the loss
  */
@@ -42,6 +43,7 @@ public record RecoveryPreview(
         List<String> mirrors,
         boolean finishesUpgrade,
         long waitMillis,
+        boolean awaitsSnapshot,
         @Nullable String obstacle,
         String code) {
 
@@ -89,6 +91,8 @@ public record RecoveryPreview(
                 + members.text()
                 + highest
                 + atRisk.stream().map(copy -> copy.server + ":" + copy.lastSlot).toList();
+        long sessionMillis = facts.loss().sessionMillisLeft(facts.now());
+        boolean awaitsSnapshot = sessionMillis == 0 && node.status().snapshotRunning();
 
         return new RecoveryPreview(
                 members,
@@ -97,9 +101,8 @@ public record RecoveryPreview(
                 highest,
                 node.front().state().shipping().mirrorsToAwait(),
                 node.featureLevel() < FeatureLevel.FIFTH,
-                Math.max(
-                        facts.loss().sessionMillisLeft(facts.now()),
-                        node.status().snapshotRunning() ? SNAPSHOT_POLL_MILLIS : 0),
+                awaitsSnapshot ? SNAPSHOT_POLL_MILLIS : sessionMillis,
+                awaitsSnapshot,
                 obstacleOf(facts, members, copies),
                 Integer.toHexString(stake.hashCode()));
     }

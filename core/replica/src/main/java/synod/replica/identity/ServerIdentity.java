@@ -27,6 +27,7 @@ import synod.replica.identity.links.StartHistory;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.paxos.PaxosReplica;
+import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.peer.PeerHello;
 import synod.replica.wire.peer.PeerMessage;
@@ -65,6 +66,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
     private IdentityState state;
     private PeerHello.Standing standing = new PeerHello.Standing(ClusterId.UNKNOWN, true, false);
     private boolean isReviewPlanned;
+    private boolean wasSnapshotAbandoned;
 
     /** Records a start, and waits for the disk. The links have a scheduler of their own, because their lines go to another log. */
     public ServerIdentity(
@@ -154,7 +156,13 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
                 // the node.
                 host.input("snapshot wanted", PaxosReplica::onSnapshotWanted);
             }
-            return "clients may rely on their sessions for another " + preview.waitMillis() + " ms: try again then";
+            return preview.awaitsSnapshot()
+                    ? "the server is saving a snapshot: try again in " + preview.waitMillis() + " ms"
+                    : "clients may rely on their sessions for another " + preview.waitMillis() + " ms: try again then";
+        } else if (wasSnapshotAbandoned) {
+            // The next consent begins another one.
+            loss.endConsent();
+            return "the disk had no room for a snapshot of the data in memory. Free some space, keep this server running, and run the command again";
         }
         return stopFor(new StartStep.Recover(
                         preview.members(),
@@ -190,6 +198,8 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
         if (note instanceof ReplicaNote.Serving) {
             // The quorum may be gone again before the next review.
             loss.onOwnQuorum();
+        } else if (note instanceof SnapshotNote.SnapshotSaved || note instanceof SnapshotNote.SnapshotAbandoned) {
+            wasSnapshotAbandoned = note instanceof SnapshotNote.SnapshotAbandoned;
         } else if (note instanceof ConsensusNote.LeaderChanged
                 || note instanceof ConsensusNote.MembershipChanged
                 || note instanceof LineageNote.Diverged

@@ -241,7 +241,7 @@ public final class Startup {
 
     private StartStep recover(StartStep.Recover recovery, DataDirectory data) {
         try {
-            failedRecovery = new Quarantine(data.volumes()).objection();
+            failedRecovery = new Quarantine(data.volumes()).objectionAfterConsent();
             if (failedRecovery == null) {
                 NewTimeline next = new NewTimeline(data.self(), data.read(), recovery, coins.getAsLong() | 1);
                 move(

@@ -324,7 +324,7 @@ final class IdentityScriptsPlantedBugTest {
                                 "a quarantine ignores a full disk",
                                 "despite an obstacle",
                                 "Quarantine",
-                                "space.freeBytes() < space.neededBytes()",
+                                "space.freeBytes() + savedSnapshots * space.snapshotBytes() < space.neededBytes()",
                                 "false")
                         .inScript("journalLossOnAFullDisk"));
     }

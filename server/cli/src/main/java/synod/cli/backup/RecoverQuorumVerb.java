@@ -183,14 +183,20 @@ final class RecoverQuorumVerb implements Callable<Integer> {
             throw refusal("the code is not that of this preview. Read it, and use --apply " + preview.shown("consent"));
         }
         long timeline = preview.number("timeline");
+        boolean awaitedSnapshot = false;
         // The first consent starts the wait for the sessions.
         for (JsonPart answer = consent(client, code, out); answer.has("code"); answer = consent(client, code, out)) {
             if (!answer.has("waitMillis")) {
                 throw refusal(answer.shown("error"));
             }
-            out.printf(
-                    "Waiting %d s, until no client relies on its session. Ctrl-C cancels the recovery.%n",
-                    answer.number("waitMillis") / 1_000 + 1);
+            if (!answer.flag("awaitsSnapshot")) {
+                out.printf(
+                        "Waiting %d s, until no client relies on its session. Ctrl-C cancels the recovery.%n",
+                        answer.number("waitMillis") / 1_000 + 1);
+            } else if (!awaitedSnapshot) {
+                out.println("Waiting until the server has saved a snapshot. Ctrl-C cancels the recovery.");
+            }
+            awaitedSnapshot = answer.flag("awaitsSnapshot");
             Thread.sleep(answer.number("waitMillis") + POLL_MILLIS);
         }
         JsonPart recovered = awaitQuorum(client, timeline, out);

@@ -24,14 +24,17 @@ final class RecoverQuorumVerbTest {
     private static final String RECOVERED = "\"state\":\"voting\",\"timeline\":2";
 
     private final Queue<String> answers = new ConcurrentLinkedQueue<>();
+    private final Queue<String> refusals = new ConcurrentLinkedQueue<>();
     private final HttpServer port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     RecoverQuorumVerbTest() throws IOException {
         port.createContext("/api/v1/recovery", exchange -> {
-            String fields = exchange.getRequestMethod().equals("GET") ? answers.remove() : "\"error\":null";
+            boolean isGet = exchange.getRequestMethod().equals("GET");
+            String refusal = isGet ? null : refusals.poll();
+            String fields = isGet ? answers.remove() : refusal == null ? "\"error\":null" : refusal;
             byte[] body = ("{" + fields + "}").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("content-type", "application/json");
-            exchange.sendResponseHeaders(200, body.length);
+            exchange.sendResponseHeaders(refusal == null ? 200 : 409, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
         });
@@ -85,6 +88,15 @@ final class RecoverQuorumVerbTest {
         assertThat(run("", STUCK + ",\"copies\":[{\"server\":2,\"condition\":\"contained\",\"lastSlot\":7}]"))
                 .contains("A contained copy has no write");
         assertThat(run("", STUCK)).doesNotContain("contained");
+    }
+
+    @Test
+    void applyNamesTheWaitForTheSnapshotOnce() {
+        String early = "\"error\":\"early\",\"code\":\"refused\",\"waitMillis\":1,\"awaitsSnapshot\":";
+        refusals.addAll(List.of(early + false, early + true, early + true));
+        assertThat(run(" --apply c0de", STUCK, RECOVERED))
+                .containsOnlyOnce("until no client relies")
+                .containsOnlyOnce("until the server has saved a snapshot");
     }
 
     @Test

@@ -15,6 +15,7 @@ import synod.replica.Node;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.RecoveryPreview;
 import synod.replica.identity.ServerIdentity;
+import synod.replica.identity.data.Quarantine;
 import synod.replica.wire.peer.ClusterId;
 import synod.server.data.DataPaths;
 import synod.server.http.AcceptedTokens;
@@ -63,15 +64,15 @@ final class RecoveryRoutes {
 
     private void preview(AdminRequest request, Consumer<AdminAnswer> then) {
         context.background().execute(() -> {
-            String ofFiles = objectionOfFiles();
+            String ofFiles = objectionOfFiles(false);
             context.sockets().loop().execute(() -> describe(ofFiles, then));
         });
     }
 
-    private @Nullable String objectionOfFiles() {
+    private @Nullable String objectionOfFiles(boolean hasConsent) {
         try {
-            String objection =
-                    DataPaths.of(context.configuration()).quarantine().objection();
+            Quarantine quarantine = DataPaths.of(context.configuration()).quarantine();
+            String objection = hasConsent ? quarantine.objectionAfterConsent() : quarantine.objection();
             return objection == null
                     ? null
                     : objection + ". The offline recovery has no such condition: see synod recover --help";
@@ -135,11 +136,20 @@ final class RecoveryRoutes {
         return fields;
     }
 
+    /** The recovery checks the files too, but only after the node has stopped. */
     private void recover(AdminRequest request, Consumer<AdminAnswer> then) {
-        ServerIdentity identity = unsupported() == null ? node.identity() : null;
         String code = request.arguments().getOrDefault("consent", "");
+        context.background().execute(() -> {
+            String ofFiles = objectionOfFiles(true);
+            context.sockets().loop().execute(() -> consent(code, ofFiles, then));
+        });
+    }
+
+    private void consent(String code, @Nullable String ofFiles, Consumer<AdminAnswer> then) {
+        String objection = unsupported() == null ? ofFiles : unsupported();
+        ServerIdentity identity = objection == null ? node.identity() : null;
         RecoveryPreview preview = identity == null ? null : identity.previewRecovery();
-        String refusal = identity == null ? unsupported() : identity.recover(code);
+        String refusal = identity == null ? objection : identity.recover(code);
         if (refusal == null) {
             then.accept(AdminAnswer.of(Map.of()));
             return;
@@ -149,7 +159,13 @@ final class RecoveryRoutes {
                 && preview.isConfirmedBy(code)
                 && preview.waitMillis() > 0;
         Map<String, Object> fields = preview != null && isEarly
-                ? Map.of("code", "refused", "waitMillis", preview.waitMillis())
+                ? Map.of(
+                        "code",
+                        "refused",
+                        "waitMillis",
+                        preview.waitMillis(),
+                        "awaitsSnapshot",
+                        preview.awaitsSnapshot())
                 : Map.of("code", "refused");
         then.accept(new AdminAnswer(HttpURLConnection.HTTP_CONFLICT, fields, refusal));
     }

@@ -88,11 +88,13 @@ public record FileVolumes(DataPaths paths, ToLongFunction<Path> freeBytes) imple
             Volume volume =
                     new Volume(store.getTotalSpace(), free, 0, isShared || place.isInLogDir(), !place.isInLogDir());
             if (volume.isKnown()) {
+                long snapshot = volume.hasSnapshots() ? DiskSpace.largestFile(paths.snapshots()) : 0;
                 known.add(new Space(
                         place,
                         store.getTotalSpace(),
                         free,
-                        volume.neededBytes(DiskSpace.largestFile(paths.snapshots())),
+                        volume.neededBytes(snapshot),
+                        snapshot,
                         quarantinedBytes(isShared ? List.of(Place.DATA_DIR, Place.LOG_DIR) : List.of(place))));
             }
         }

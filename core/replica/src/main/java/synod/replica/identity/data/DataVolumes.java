@@ -10,9 +10,16 @@ public interface DataVolumes {
      * The use of one file system.
      *
      * @param neededBytes the room for a second copy of the data
+     * @param snapshotBytes the part of that room which one snapshot takes
      * @param quarantinedBytes the size of the quarantined copies on it
      */
-    record Space(Place directory, long totalBytes, long freeBytes, long neededBytes, long quarantinedBytes) {}
+    record Space(
+            Place directory,
+            long totalBytes,
+            long freeBytes,
+            long neededBytes,
+            long snapshotBytes,
+            long quarantinedBytes) {}
 
     /** Returns the absolute path, for messages. */
     String nameOf(Place place);

@@ -49,14 +49,27 @@ public record Quarantine(DataVolumes volumes) {
 
     /** Returns the reason why the server must not replace its data by empty data, or an {@link #obstacle}; otherwise null. */
     public @Nullable String objection() throws IOException {
+        return objection(0);
+    }
+
+    /** Returns the {@link #objection} to a recovery after the consent, whose snapshot may take a part of the space that the preview has demanded. */
+    public @Nullable String objectionAfterConsent() throws IOException {
+        return objection(1);
+    }
+
+    private @Nullable String objection(int savedSnapshots) throws IOException {
         return new QuarantineVeto(volumes).read() == null && volumes.hasZooKeeperData()
                 ? "an empty server does not start next to the files of ZooKeeper in "
                         + volumes.nameOf(DATA_DIR.child("version-2"))
-                : obstacle();
+                : obstacle(savedSnapshots);
     }
 
     /** Returns the reason why the data may not or cannot be moved, or why new data would not fit next to it; otherwise null. */
     public @Nullable String obstacle() throws IOException {
+        return obstacle(0);
+    }
+
+    private @Nullable String obstacle(int savedSnapshots) throws IOException {
         String veto = new QuarantineVeto(volumes).read();
         if (veto != null) {
             return veto;
@@ -67,10 +80,10 @@ public record Quarantine(DataVolumes volumes) {
                         + " is a link or a volume of its own, so the new data would be on another disk";
             }
         }
-        return lackOfSpace();
+        return lackOfSpace(savedSnapshots);
     }
 
-    private @Nullable String lackOfSpace() throws IOException {
+    private @Nullable String lackOfSpace(int savedSnapshots) throws IOException {
         List<DataVolumes.Space> known = volumes.space();
         boolean addsCopy = !roots().isEmpty();
         if (addsCopy && known.isEmpty() && copies() >= MAX_UNMEASURED_COPIES) {
@@ -83,7 +96,7 @@ public record Quarantine(DataVolumes volumes) {
                         + " MiB, and may take only half the volume of " + volumes.nameOf(space.directory())
                         + ". Archive some of them on another disk";
             }
-            if (space.freeBytes() < space.neededBytes()) {
+            if (space.freeBytes() + savedSnapshots * space.snapshotBytes() < space.neededBytes()) {
                 return volumes.nameOf(space.directory()) + " has " + (space.freeBytes() >> 20)
                         + " MiB free, and the new data needs " + ((space.neededBytes() >> 20) + 1)
                         + " MiB. Free some space";

@@ -43,10 +43,14 @@ final class SimVolumes implements DataVolumes {
 
     private record Change(Place place, @Nullable Entry before) {}
 
+    static final long SNAPSHOT_BYTES = 1 << 18;
+
     private static final Place VETO = Place.ROOT.child("no-repair");
 
     @Nullable
     Obstacle obstacle;
+
+    long freeBytes = 1 << 30;
 
     /** True if the server has no {@code dataLogDir}. */
     boolean isShared;
@@ -211,7 +215,12 @@ final class SimVolumes implements DataVolumes {
     @Override
     public List<Space> space() {
         return List.of(new Space(
-                Place.DATA_DIR, 1L << 31, obstacle == Obstacle.FULL_DISK ? 0 : 1 << 30, 1 << 20, files.copies() << 20));
+                Place.DATA_DIR,
+                1L << 31,
+                obstacle == Obstacle.FULL_DISK ? 0 : freeBytes,
+                4 * SNAPSHOT_BYTES,
+                SNAPSHOT_BYTES,
+                files.copies() << 20));
     }
 
     @Override

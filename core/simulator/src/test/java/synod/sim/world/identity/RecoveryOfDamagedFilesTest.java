@@ -3,8 +3,11 @@ package synod.sim.world.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,10 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.replica.Services;
 import synod.replica.StoppedServer;
 import synod.replica.identity.RecoveryPreview;
+import synod.replica.identity.data.Quarantine;
 import synod.replica.log.UnusableStateException;
 import synod.replica.members.MemberPolicy;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
+import synod.sim.disk.SimDisk;
 import synod.snapshot.SnapshotFile;
 
 /** The preview of a recovery describes the memory of the survivor, and the recovery reads its disk. */
@@ -115,6 +120,55 @@ final class RecoveryOfDamagedFilesTest extends IdentityScript {
         } else {
             assertThat(preview().obstacle()).isEqualTo(RecoveryPreview.NO_DATA);
         }
+    }
+
+    /** Returns the refusal of one consent, or "null". */
+    private String consent() {
+        List<String> answers = new ArrayList<>();
+        Objects.requireNonNull(survivor.run)
+                .server
+                .toNode(node -> answers.add(
+                        String.valueOf(identity(survivor).recover(preview().code()))));
+        await("the answer", () -> !answers.isEmpty());
+        return answers.get(0);
+    }
+
+    @Test
+    void survivorKeepsRunningUntilItsDiskHasRoomForTheSnapshot() {
+        cluster.hosts().subList(0, 2).forEach(host -> host.stop(CrashStyle.KEPT));
+        await("the preview", () -> preview().obstacle() == null);
+        int before = znodes();
+        damageSnapshots();
+        SimDisk disk = survivor.files.data.disk;
+        disk.capacity(0);
+        consent();
+        await("the end of the wait", () -> preview().waitMillis() == 0);
+
+        assertThat(consent()).contains("snapshot", "Free some space");
+
+        disk.capacity(Long.MAX_VALUE);
+        assertThat(consent()).contains("sessions");
+        recover(survivor);
+        cluster.hosts().subList(0, 2).forEach(Mistakes::empty);
+        await("the new timeline", cluster::isHealthy);
+        assertThat(znodes()).isEqualTo(before);
+    }
+
+    @Test
+    void snapshotMayTakeSpaceThatThePreviewHasDemanded() throws IOException {
+        loseQuorum();
+        SimVolumes volumes = survivor.files.volumes;
+        volumes.freeBytes = volumes.space().get(0).neededBytes();
+        assertThat(new Quarantine(volumes).objection()).isNull();
+        consent();
+        volumes.freeBytes -= SimVolumes.SNAPSHOT_BYTES;
+        await("the end of the wait", () -> preview().waitMillis() == 0);
+
+        consent();
+        world.pass(5 * SECOND);
+
+        assertThat(identity(survivor).failedRecovery()).isNull();
+        assertThat(identity(survivor).cluster().isRecovered()).isTrue();
     }
 
     /** With writes, the journal has slots after the snapshot. */
