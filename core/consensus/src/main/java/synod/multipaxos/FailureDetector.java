@@ -174,6 +174,10 @@ final class FailureDetector {
 
     /** Handles a message of a leader. Its ballot is not below the promise, nor below that of an earlier leader. */
     void onLeader(long now, NodeId from, Ballot leaderBallot, Effects<Message, Record, Value> out) {
+        if (now < graceUntil && leaderBallot.equals(ballot) && !agreed.equals(Ballot.ZERO)) {
+            // The asker still waits for the grace period. Safe before the disk: a refusal promises nothing.
+            out.sendAhead(NodeId.of(agreed.node()), new Message.Refused(agreed, leaderBallot));
+        }
         adaptTimeout(now, leaderBallot);
         lastHeard = now;
         isLinkDown = false;

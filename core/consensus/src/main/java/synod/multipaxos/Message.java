@@ -282,7 +282,7 @@ public sealed interface Message {
      * proposer skip the ballots that would be refused too.
      *
      * @param ballot the refused ballot
-     * @param higher the higher ballot
+     * @param higher the higher ballot. A voter that takes back its answer to a {@link PreVote} names the leader that has returned instead
      */
     record Refused(Ballot ballot, Ballot higher) implements Message {
         @Override

@@ -721,7 +721,9 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     @Override
     public void onRefused(long now, NodeId from, Message.Refused message, Effects<Message, Record, Value> out) {
         Ballot current = currentBallot();
-        if (!message.ballot().equals(current) || !message.higher().isAbove(current)) {
+        boolean isTakenBack = preVoting.isOpen() && message.higher().isBelow(current);
+        if (!message.ballot().equals(current)
+                || !(isTakenBack || message.higher().isAbove(current))) {
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
             return;
         }

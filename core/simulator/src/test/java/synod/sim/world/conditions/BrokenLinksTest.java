@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.sim.host.LinkCondition;
@@ -53,6 +54,19 @@ final class BrokenLinksTest {
         assertThat(leader(world)).isSameAs(world.nodes().get(next - 1));
         world.runUntil(world.now() + 5 * SECOND);
         assertThat(world.countOf("election")).isEqualTo(elections + 1);
+    }
+
+    @Test
+    void aLeaderThatRegainsAQuorumWithinTheGracePeriodStays() {
+        World world = ledBy(2, 10);
+        int elections = world.countOf("election");
+        for (int i = 0; i < 20; i++) {
+            // The first voter to ask has got its answers by then, and has no link itself.
+            world.network().isolate(leader(world).id, 35 * MILLISECOND);
+            world.network().interrupt(leader(world).id, world.nodes().get(2).id, 150 * MILLISECOND, false);
+            world.runUntil(world.now() + 1_017 * MILLISECOND);
+        }
+        assertThat(world.countOf("election")).isEqualTo(elections);
     }
 
     /** The outages are as long as the shortest rest of a leader lease. */
