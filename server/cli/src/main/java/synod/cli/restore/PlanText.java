@@ -32,6 +32,16 @@ final class PlanText {
         }
     }
 
+    /** Warns in a preview if the changes do not fit into the memory. A server of an earlier release does not report that. */
+    static void warnOfMemory(VerbContext context, String command, JsonPart plan) {
+        long missing = plan.at("missingBytes").number(0);
+        if (missing > 0) {
+            context.warn("the " + command + " may stop partway at the memory limit: it adds about "
+                    + HumanText.size(plan.number("addedBytes")) + ", which is " + HumanText.size(missing)
+                    + " more than is free. Delete other data or raise -Xmx first");
+        }
+    }
+
     /** Returns a text such as {@code " (2 create, 1 set)"}. */
     static String counts(JsonPart plan) {
         return plan.at("counts").map().entrySet().stream()

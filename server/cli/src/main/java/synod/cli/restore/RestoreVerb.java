@@ -207,6 +207,9 @@ public final class RestoreVerb implements Callable<Integer> {
         if (plan.flag("deletesRoot")) {
             context.err().line("synod: " + HumanText.inline(root) + " did not exist then, so the restore deletes it");
         }
+        if (!consent.isGiven()) {
+            PlanText.warnOfMemory(context, "restore", plan);
+        }
         String counts = PlanText.counts(plan);
         // A time ago would name a later moment in the next command.
         context.err()

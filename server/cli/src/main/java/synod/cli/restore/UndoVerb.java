@@ -150,6 +150,9 @@ public final class UndoVerb implements Callable<Integer> {
         JsonPart plan = answer.accepted().fields();
         print(root, plan);
         explain(plan);
+        if (!consent.isGiven()) {
+            PlanText.warnOfMemory(context, "undo", plan);
+        }
         context.err().line(result(plan));
         if (isOpenEnded && !plan.is("limitedBy", "start")) {
             context.warn("earlier changes stay, because " + answer.reach());

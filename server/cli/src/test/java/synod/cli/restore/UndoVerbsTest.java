@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import synod.cli.LocalServers;
 import synod.cli.backup.SeedVerb;
@@ -57,6 +59,7 @@ import synod.testkit.ZooCfg;
 @Timeout(300)
 final class UndoVerbsTest {
     private static final String SUPER = "digest:super:test";
+    private static final int LARGE_VALUES = 15;
     private static final List<AccessRule> READ_ONLY = List.of(new AccessRule(1, "world", "anyone"));
 
     @TempDir
@@ -420,6 +423,45 @@ final class UndoVerbsTest {
         assertThat(send(client, Call.count("/a"))).isEqualTo(3);
         assertThat(run(server, SUPER, UndoVerb::new, range + " --by ip: --apply"))
                 .contains(" is undone (1 create)");
+    }
+
+    /** Writes three quarters of a memory limit of 4 MiB below a new znode, and returns the last zxid. */
+    private static long fill(Client client, String parent) throws InterruptedException {
+        create(client, parent, "");
+        for (int i = 0; i < LARGE_VALUES; i++) {
+            create(client, parent + "/" + i, "x".repeat(200_000));
+        }
+        return send(client, Call.exists(parent, false)).pzxid();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void previewsWarnIfTheDataDoesNotFitIntoTheMemory(boolean deletes) throws Exception {
+        Server server = alone("one", "synod.memory.dataMiB=4");
+        Client client = context(server, SUPER).client();
+        long full = fill(client, "/a");
+        for (int i = 0; i < LARGE_VALUES; i++) {
+            if (deletes) {
+                send(client, Call.delete("/a/" + i, -1));
+            } else {
+                send(client, Call.set("/a/" + i, new byte[0], -1));
+            }
+        }
+        String undo = "/a --change " + JsonText.hex(full + 1) + ".." + JsonText.hex(full + LARGE_VALUES);
+        String restore = "/a --at " + JsonText.hex(full);
+        assertThat(run(server, SUPER, UndoVerb::new, undo)).doesNotContain("memory");
+        assertThat(run(server, SUPER, RestoreVerb::new, restore)).doesNotContain("memory");
+
+        long before = send(client, Call.exists("/a", false)).czxid();
+        fill(client, "/b");
+
+        assertThat(run(server, SUPER, UndoVerb::new, undo)).contains("the undo may stop partway", "about 3.");
+        assertThat(run(server, SUPER, RestoreVerb::new, restore)).contains("the restore may stop partway", "about 3.");
+        assertThat(run(1, server, SUPER, UndoVerb::new, (undo + " --apply").split(" ", -1)))
+                .contains("The undo has stopped after");
+        assertThat(run(server, SUPER, RestoreVerb::new, "/b --at " + JsonText.hex(before)))
+                .as("a restore that frees memory")
+                .doesNotContain("memory");
     }
 
     @Test

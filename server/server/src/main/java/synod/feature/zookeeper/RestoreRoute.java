@@ -122,6 +122,7 @@ final class RestoreRoute {
                     answer.with("splits", json(rewind.actionAt(moment.value, moment.isGiven)));
                 }
                 RestoreSummary summary = rewind.plan(limit);
+                run.describeMemory(summary, answer);
                 RestoreRuns.describe(summary, answer.with("deletesRoot", rewind.deletesRoot()), "totalKept", "kept");
                 return run.isPreview()
                         ? null

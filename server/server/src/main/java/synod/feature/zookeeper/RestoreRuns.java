@@ -198,6 +198,13 @@ final class RestoreRuns {
             return !job.call.request().method().equals("POST");
         }
 
+        /** Adds the memory that a plan needs, and the part of it that is not free. Call it before the writes. */
+        void describeMemory(RestoreSummary summary, JsonObject answer) {
+            long room = access.onLoop(state -> state.memory().roomForRestore());
+            long added = summary.addedBytes();
+            answer.with("addedBytes", added).with("missingBytes", added > room ? added - room : 0);
+        }
+
         /** Returns all changes so far. */
         HistoryView view() {
             return access.view(tree -> {});
@@ -242,7 +249,7 @@ final class RestoreRuns {
         String code = String.valueOf(refusal.fields().get("code"));
         String advice = switch (code) {
             case "changed", "sequence", "no_auth", "too_large" -> "";
-            case "quota_exceeded" -> ": raise the quota or the heap, or delete other data, and then repeat it";
+            case "quota_exceeded" -> ": delete other data, or raise the heap or the quota, and then repeat it";
             case "cancelled" -> ": repeat it for the rest, or undo its line in synod history";
             default -> RACES.contains(code) ? ": another client writes there, so preview it again" : ": repeat it";
         };

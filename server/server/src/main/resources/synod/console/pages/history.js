@@ -1,7 +1,7 @@
 // The changes of a znode or a subtree, and the ways to take them back.
 import {h, useEffect, useMemo, useState} from '../core/view.js';
 import {call, historyPath, post, restorePath, treePath, undoPath} from '../core/api.js';
-import {plural} from '../core/format.js';
+import {bytes, plural} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
 import {useRole} from '../core/roles.js';
 import {go, href} from '../core/route.js';
@@ -92,6 +92,9 @@ const Conflicts = ({plan: {totalConflicts, conflicts}}) => totalConflicts > 0 &&
 const outcomeOf = ({total, totalConflicts}) => total === 0 ? 'Nothing was undone.'
     : `${totalConflicts > 0 ? 'Partly undone' : 'Undone'} with ${plural(total, 'change')}.`;
 
+const MissingMemory = ({plan: {addedBytes, missingBytes}}) => missingBytes > 0 && h(Notice, {level: 'warning'},
+    `This may stop partway at the memory limit: it adds about ${bytes(addedBytes)}, which is ${bytes(missingBytes)} more than is free. Delete other data or raise -Xmx first.`);
+
 const Caveats = ({plan: {authors = [], changedAcls = [], totalSkipped}}) => [
     authors.map(({identities, address}) => h('p', `Made by ${[...identities, address].filter(Boolean).join(', ') || 'an unknown client'}.`)),
     changedAcls.map(path => h(Notice, {key: path, level: 'warning'}, `Znodes come back below ${path}, whose ACL has changed and may no longer protect them.`)),
@@ -149,6 +152,7 @@ function UndoDialog({path, changes, session, onDone, onClose}) {
         h(Steps, {plan}),
         h(Conflicts, {plan}),
         h(Caveats, {plan}),
+        h(MissingMemory, {plan}),
     ]);
 }
 
@@ -190,6 +194,7 @@ function RestoreDialog({path, onDone, onClose}) {
         plan?.isBehind && h(Behind),
         plan?.splits && h(Notice, {level: 'warning'}, `This time is inside an action of one client. To undo all of it, enter ${plan.splits.zxid}.`),
         plan?.deletesRoot && h(Notice, {level: 'warning'}, `${path} did not exist then, so the restore deletes it.`),
+        plan && h(MissingMemory, {plan}),
         plan && h(Steps, {plan}),
         plan?.kept.map(kept => h(Notice, {key: kept.path, level: 'warning'}, `${kept.path} stays: ${kept.reason}.`)));
 }

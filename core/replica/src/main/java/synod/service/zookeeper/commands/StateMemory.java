@@ -144,6 +144,12 @@ public final class StateMemory implements DataRoom {
         return dataBytes() + (isSecondLevel ? 0 : sessionBytes()) < limitBytes();
     }
 
+    /** Returns the memory that is left for a restore or an undo. They may use the reserve from the third feature level on. */
+    public long roomForRestore() {
+        long limitBytes = isSecondLevel ? forData(limitBytes()) : limitBytes() - sessionBytes();
+        return Math.max(0, limitBytes - dataBytes());
+    }
+
     @Override
     public boolean admitsLocks() {
         return admitsData() || isWithinLockReserve(limitBytes(), 1);

@@ -44,6 +44,7 @@ public final class RestoreSummary {
     private final FirstItems<Line> lines;
     private final FirstItems<KeptZnode> kept;
     private final FirstItems<String> changedAcls;
+    private long addedBytes;
 
     RestoreSummary(int limit, int keptLimit) {
         lines = new FirstItems<>(limit, Comparator.comparing(Line::action), Line::path);
@@ -67,6 +68,15 @@ public final class RestoreSummary {
 
     void add(KeptZnode znode) {
         kept.add(znode);
+    }
+
+    void addBytes(long bytes) {
+        addedBytes += bytes;
+    }
+
+    /** Returns an estimate of the memory that the planned changes add, without ACLs. It is negative if they free memory. */
+    public long addedBytes() {
+        return addedBytes;
     }
 
     void addChangedAcl(String path) {

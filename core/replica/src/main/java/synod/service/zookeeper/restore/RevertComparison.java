@@ -300,6 +300,13 @@ final class RevertComparison {
     private void step(Stage stage, Action action, Frame frame, SavedZnode znode) {
         String path = Paths.text(frame.trail.path);
         summary.add(action, path);
+        summary.addBytes(
+                switch (action) {
+                    case CREATE -> znode.memoryBytes(path, frame.newChildren > 0);
+                    case DELETE -> -znode.memoryBytes(path, frame.lostChildren > 0);
+                    case SET -> znode.growthFrom(SavedZnode.of(Objects.requireNonNull(frame.row)), path);
+                    case OPEN, SEQUENCE, ACL, CLOSE -> 0;
+                });
         int unit = action == Action.SET ? frame.unit : AtomicUnits.NONE;
         if (action == Action.CREATE || action == Action.DELETE) {
             unit = frame.writtenIn();

@@ -331,6 +331,11 @@ public final class Rewind implements AutoCloseable {
         }
 
         @Override
+        public void onGrowth(long bytes) {
+            summary.addBytes(bytes);
+        }
+
+        @Override
         public void onKept(KeptZnode kept) {
             summary.add(kept);
         }

@@ -12,6 +12,7 @@ import synod.kernel.MalformedBytesException;
 import synod.service.zookeeper.history.ChangeFormat;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.ZnodeRow;
+import synod.service.zookeeper.tree.storage.TreeMemory;
 import synod.tree.Acl;
 import synod.tree.Lifetime;
 import synod.tree.Paths;
@@ -57,6 +58,18 @@ public record SavedZnode(@Nullable Bytes data, List<Acl> acl, long lifetime, int
             bytes += ENTRY_BYTES + (id == null ? 0 : id.length());
         }
         return bytes;
+    }
+
+    /** Returns its memory in the tree, without its ACL. */
+    long memoryBytes(String path, boolean hasChildren) {
+        return TreeMemory.ofZnode(Paths.of(path), length(), lifetime != Lifetime.STAYS, hasChildren);
+    }
+
+    /** Returns the memory that its data needs in addition to that of the present znode. */
+    long growthFrom(SavedZnode present, String path) {
+        Bytes name = Paths.of(path);
+        return TreeMemory.ofZnode(name, length(), false, false)
+                - TreeMemory.ofZnode(name, present.length(), false, false);
     }
 
     void write(ByteWriter out) {

@@ -62,6 +62,9 @@ final class SubtreeComparison {
         /** The counter of a znode should have this number before its children are created. A quota has room for a mark then. */
         default void onEarlyMark(String path, int number) {}
 
+        /** A step adds this much memory to the tree, or frees it if the number is negative. */
+        default void onGrowth(long bytes) {}
+
         void onKept(KeptZnode kept);
 
         /** The access list of this znode forbids a step, and the client cannot open it. */
@@ -161,6 +164,7 @@ final class SubtreeComparison {
             } else {
                 open(path, present, needs);
                 sink.onStep(Stage.DELETE, new RestoreStep(Action.DELETE, path, present), isLate);
+                sink.onGrowth(-present.memoryBytes(path, frame.losesChild));
                 parent.losesChild = true;
                 present = null;
                 needs = 0;
@@ -171,8 +175,10 @@ final class SubtreeComparison {
             needs |= (frame.newChildren > 0 ? Acl.CREATE : 0) | raise(frame, saved, present);
             if (present == null) {
                 parent.newChildren++;
+                sink.onGrowth(saved.memoryBytes(path, frame.newChildren > 0));
                 create(frame.pair, saved, needs);
             } else {
+                sink.onGrowth(saved.growthFrom(present, path));
                 update(frame.pair, saved, present, needs);
             }
         }
