@@ -237,8 +237,13 @@ public final class UndoVerb implements Callable<Integer> {
             String without = conflicts == 0 ? "" : " and leave " + HumanText.count(conflicts, "conflict", "conflicts");
             return Consent.howToApply(PlanText.counts(plan) + without, pinnedOptions(plan));
         }
-        boolean isWhole = conflicts + plan.at("totalSkipped").number(0) == 0;
-        return "synod: " + range(plan) + (isWhole ? " is undone" : " is partly undone") + PlanText.counts(plan) + stay;
+        long skipped = plan.at("totalSkipped").number(0);
+        if (conflicts == 0 && skipped > 0) {
+            return "synod: the selected changes in " + range(plan) + " are undone" + PlanText.counts(plan) + "; "
+                    + HumanText.count(skipped, "other change stays", "other changes stay");
+        }
+        return "synod: " + range(plan) + (conflicts == 0 ? " is undone" : " is partly undone") + PlanText.counts(plan)
+                + stay;
     }
 
     /** Returns the options that select the previewed changes, and no later ones. */

@@ -416,8 +416,9 @@ final class UndoVerbsTest {
         for (String line : List.of(range, range + " --apply")) {
             assertThat(run(server, SUPER, UndoVerb::new, line))
                     .contains("delete /a/bob by digest:bob", "3 changes in this range are not selected", "--by ip:")
-                    .doesNotContain(" is undone");
+                    .doesNotContain(" is undone", "partly");
         }
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("are undone (1 create); 3 other changes stay");
         String preview = run(server, SUPER, UndoVerb::new, "/a --by ann --since 1h");
         run(server, SUPER, UndoVerb::new, "/a " + found(preview, "use (.*--apply)"));
         assertThat(send(client, Call.count("/a"))).isEqualTo(3);
