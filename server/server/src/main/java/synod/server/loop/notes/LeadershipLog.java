@@ -24,6 +24,9 @@ final class LeadershipLog {
     private static final Logger log = LoggerFactory.getLogger("synod");
     private static final long REMINDER_NANOS = 60_000_000_000L;
 
+    /** Durations are logged in tenths of a second. */
+    private static final long SHORTEST_SHOWN_NANOS = 100_000_000;
+
     private final NodeId self;
     private final boolean isAlone;
     private final Supplier<List<NodeId>> disconnectedVoters;
@@ -124,8 +127,15 @@ final class LeadershipLog {
     }
 
     private void onNotServing(ReplicaNote.NotServing notServing, long now) {
-        if (!isAlone) {
-            beginOutage(notServing.nanos(), now);
+        if (isAlone) {
+            return;
+        }
+        beginOutage(notServing.nanos(), now);
+        if (notServing.nanos() < SHORTEST_SHOWN_NANOS) {
+            // With ZAB, each election begins so. Open connections are no sign of a fault then.
+            boolean hasCause = isWithdrawn || !disconnectedVoters.get().isEmpty();
+            log.warn("no leader: clients are disconnected until one is elected{}", hasCause ? ". " + nextStep() : "");
+        } else {
             log.warn(
                     "no leader for {}: clients cannot write, and are disconnected before their sessions end. {}",
                     Seconds.text(notServing.nanos()),
@@ -186,7 +196,7 @@ final class LeadershipLog {
         NodeId known = status.leader();
         if (wait == OperatorLog.Wait.ADDITION && known == null) {
             log.info(
-                    "not serving clients yet: the other servers do not list this one. Add it with bin/synod member add or reconfig."
+                    "not serving clients yet: the other servers do not list this one. Add it with synod member add or reconfig."
                             + " With {} on all servers, it serves without a vote before that",
                     MemberPolicy.ZOOKEEPER_LINE);
         } else if (status.ensembleId() == 0 && wait == OperatorLog.Wait.SWITCHED_ENSEMBLE) {
@@ -229,8 +239,8 @@ final class LeadershipLog {
                 ", ", missing.stream().map(id -> Integer.toString(id.value())).toList());
         if (lacksDroppedVoters) {
             return "Edited server lines cannot remove most voters, and these are not connected: " + numbers
-                    + ". Start them with their former lines, and run bin/synod member remove. If they are gone, stop this server and run"
-                    + " bin/synod detach";
+                    + ". Start them with their former lines, and run synod member remove. If they are gone, stop this server and run"
+                    + " synod detach";
         }
         return missing.size() == 1
                 ? "Server " + numbers + " is not connected: start it, or check the network"

@@ -190,6 +190,22 @@ final class OperatorLogTest {
     }
 
     @Test
+    void outageThatBeginsWithTheLossOfTheLeaderHasNoDuration() {
+        log.onNote(new ReplicaNote.Serving(ONE), 0);
+        lines();
+        log.onNote(new ReplicaNote.NotServing(0), SECOND_NANOS);
+        log.onNote(new ReplicaNote.Serving(TWO), 2 * SECOND_NANOS);
+        disconnected = List.of(TWO);
+        log.onNote(new ReplicaNote.NotServing(SECOND_NANOS / 100), 3 * SECOND_NANOS);
+        assertThat(lines())
+                .containsExactly(
+                        "WARN no leader: clients are disconnected until one is elected",
+                        "INFO outage over after 1.0 s: serving clients again, server 2 leads",
+                        "WARN no leader: clients are disconnected until one is elected. Server 2 is not connected:"
+                                + " start it, or check the network");
+    }
+
+    @Test
     void logsOnceThatLeaderReceivesNothing() {
         follow(ONE, FIRST, 0);
         log.onNote(new ReplicaNote.Serving(ONE), 0);
