@@ -62,9 +62,9 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
                 .toList();
     }
 
-    /** Returns true if no step of an upgrade is left. */
+    /** Returns true if no step of an upgrade to the release of this command is left. */
     boolean isFinished() {
-        return common != null && common <= level && older().isEmpty();
+        return common != null && common <= level && older().isEmpty() && level >= FeatureLevel.SUPPORTED.highest();
     }
 
     private static String numbers(List<Server> some) {

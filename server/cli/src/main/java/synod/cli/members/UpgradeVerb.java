@@ -182,6 +182,9 @@ public final class UpgradeVerb {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
             out().println("The ensemble has feature level " + next + " now.");
+            if (!status.isFinished()) {
+                spec.commandLine().getErr().println("synod: " + status.summary());
+            }
             return 0;
         });
     }

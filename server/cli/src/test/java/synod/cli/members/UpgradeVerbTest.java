@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import synod.kernel.FeatureLevel;
 
 /** The server of these tests raises the level with the second request to finish. */
 class UpgradeVerbTest {
@@ -28,6 +29,7 @@ class UpgradeVerbTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private final List<String> authorizations = new ArrayList<>();
+    private String first = NEWER;
     private String second = NEWER;
     private String common = "2";
     private int level = 1;
@@ -44,7 +46,7 @@ class UpgradeVerbTest {
                 level = authorizations.size();
             }
             String body = "{ \"feature_level\" : " + level + ", \"common_level\" : " + common
-                    + ", \"members\" : [ { \"id\" : 1, " + NEWER + " }, { \"id\" : 2, " + second
+                    + ", \"members\" : [ { \"id\" : 1, " + first + " }, { \"id\" : 2, " + second
                     + " } ], \"command\" : \"upgrade\", \"error\" : null }";
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, bytes.length);
@@ -111,7 +113,10 @@ class UpgradeVerbTest {
 
     @Test
     void finishCanBeRepeated() {
-        level = 2;
+        level = FeatureLevel.SUPPORTED.highest();
+        common = Integer.toString(level);
+        first = "\"lowest_level\" : 1, \"highest_level\" : " + level;
+        second = first;
         assertThat(run("finish")).isZero();
         assertThat(out.toString()).contains("This is the highest level that all servers support.");
         assertThat(authorizations).isEmpty();
@@ -120,8 +125,17 @@ class UpgradeVerbTest {
     @Test
     void finishBeforeAnyUpgradeSaysThatTheServersAreOlderThanTheCommand() {
         level = 2;
-        assertThat(run("finish")).isZero();
+        assertThat(run("finish")).isEqualTo(1);
         assertThat(out.toString()).contains("install it on the servers first");
+        assertThat(run("status")).isZero();
+    }
+
+    @Test
+    void finishThatRaisesTheLevelNamesAServerWithAnOlderRelease() {
+        first = "\"lowest_level\" : 1, \"highest_level\" : 3";
+        assertThat(run("finish")).isZero();
+        assertThat(out.toString()).contains("feature level 2 now");
+        assertThat(err.toString()).contains("An older release still runs on server 2.");
     }
 
     @Test
