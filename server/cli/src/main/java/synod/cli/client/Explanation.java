@@ -93,7 +93,7 @@ public final class Explanation {
             case UNIMPLEMENTED ->
                 "the server does not support this operation, or it is disabled (a time to live needs"
                         + " zookeeper.extendedTypesEnabled=true)";
-            case QUOTA_EXCEEDED -> overQuota(client.servers().chroot(), path);
+            case QUOTA_EXCEEDED -> overLimit(refused.path());
             case SESSION_EXPIRED, UNKNOWN_SESSION ->
                 "the session has expired; its ephemeral znodes and watches are deleted";
             case MARSHALLING_ERROR -> marshalling(refused.path());
@@ -252,8 +252,23 @@ public final class Explanation {
         }
     }
 
-    static String overQuota(String chroot, String path) {
-        return "the write to " + path + " exceeds a quota; see synod quota list " + chroot + path
-                + HumanText.OR_FULL_DATA;
+    /** Servers send the same error for a quota and for a memory limit, so the likely cause comes first. */
+    private String overLimit(String path) throws InterruptedException {
+        String chroot = client.servers().chroot();
+        String shown = HumanText.inline(path);
+        String refusal = "the server refused " + verb + (path.isEmpty() ? "" : " of " + shown);
+        String quotas = ("synod quota list " + chroot + shown).strip();
+        // A chroot hides the znodes of quotas.
+        boolean isCertain = chroot.isEmpty() && path.startsWith("/");
+        String names = path + "/";
+        for (int end = names.indexOf('/', 1); isCertain && end > 1; end = names.indexOf('/', end + 1)) {
+            Lookup limits = look("/zookeeper/quota" + names.substring(0, end) + "/zookeeper_limits");
+            if (limits.stat() != null) {
+                return refusal + ", because it exceeds a quota; see " + quotas + HumanText.OR_FULL_DATA;
+            }
+            isCertain = limits.isCertain();
+        }
+        return refusal + ", because a memory limit is reached; synod doctor shows it and the fix"
+                + (isCertain ? "" : ". Or it exceeds a quota; see " + quotas);
     }
 }

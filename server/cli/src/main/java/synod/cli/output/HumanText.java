@@ -13,8 +13,8 @@ import synod.tree.Stat;
 
 /** Formats sizes, times and bytes for people. */
 public final class HumanText {
-    /** Ends each message about a quota, because servers answer with the same code when their data is full. */
-    public static final String OR_FULL_DATA = ". Or the data of the ensemble is full; synod doctor shows that";
+    /** Ends each message about a quota, because servers answer with the same code at their memory limit. */
+    public static final String OR_FULL_DATA = ". Or the memory limit is reached; synod doctor shows that";
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);

@@ -27,10 +27,4 @@ class LimitErrorsTest {
         assertThat(Explanation.ofLimit("set", error(ErrorCode.NO_AUTH, "/synod/limitsOfMine")))
                 .isNull();
     }
-
-    @Test
-    void refusalForAQuotaAlsoNamesFullData() {
-        assertThat(Explanation.overQuota("/app", "/a"))
-                .contains("synod quota list /app/a", "data of the ensemble is full", "synod doctor");
-    }
 }

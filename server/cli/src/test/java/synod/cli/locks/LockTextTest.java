@@ -108,7 +108,7 @@ class LockTextTest {
     @Test
     void refusalForAQuotaAlsoNamesFullData() {
         assertThat(LockText.refusal(LockServiceException.Reason.OVER_QUOTA, "text"))
-                .startsWith("text. Or the data of the ensemble is full")
+                .startsWith("text. Or the memory limit is reached")
                 .contains("synod doctor");
         assertThat(LockText.refusal(LockServiceException.Reason.BUSY, "text")).isEqualTo("text");
     }
