@@ -223,6 +223,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
 
     private JsonPart awaitQuorum(AdminClient client, long oldTimeline, PrintWriter out) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        RecoveryProgress progress = new RecoveryProgress(out, System.nanoTime());
         String last;
         List<String> awaited = List.of();
         do {
@@ -232,6 +233,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                 now = client.api(ROUTE, Map.of());
             } catch (AdminException restarting) {
                 last = String.valueOf(restarting.getMessage());
+                progress.onNoAnswer(System.nanoTime());
                 continue;
             }
             if ((now.is("state", "voting") || now.is("state", "observing")) && now.number("timeline") > oldTimeline) {
@@ -250,6 +252,9 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                 throw new AdminException(AdminException.FAILED, "the recovery has failed: " + now.shown("lastFailure"));
             }
             last = now.shown("reason");
+            if (awaited.isEmpty()) {
+                progress.onState(now.shown("state"), last, System.nanoTime());
+            }
         } while (System.nanoTime() - deadline < 0);
         if (!awaited.isEmpty()) {
             throw new AdminException(

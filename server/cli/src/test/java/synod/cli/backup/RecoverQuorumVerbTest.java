@@ -100,6 +100,16 @@ final class RecoverQuorumVerbTest {
     }
 
     @Test
+    void applyShowsEachStateOnceWithoutItsRemedy() {
+        String loading = "\"state\":\"loading\",\"reason\":\"this server loads its data\"";
+        String copying = "\"state\":\"bootstrapping\",\"reason\":\"server 2 copies the data. Check its log\"";
+        assertThat(run(" --apply c0de", STUCK, loading, loading, copying, RECOVERED))
+                .containsOnlyOnce("this server loads its data")
+                .containsSubsequence("loads its data", "server 2 copies the data", "Done.")
+                .doesNotContain("Check its log");
+    }
+
+    @Test
     void applyNamesTheAwaitedMirrorsOnce() {
         String waiting = RECOVERED + ",\"awaitedMirrors\":[\"east@1\"]";
         assertThat(run(" --apply c0de", STUCK, waiting, waiting, RECOVERED))
