@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.Bytes;
+import synod.kernel.MemoryBudget;
+import synod.kernel.MemoryShare;
 
 /** Requests next to long ones that arrive slowly. */
 final class RequestMemoryTest {
@@ -59,6 +61,30 @@ final class RequestMemoryTest {
         }
 
         assertThat(begin(shared, length).waits).isFalse();
+    }
+
+    /** The figures of the page about limits. All uploads come from the address of the request, which is the worst case. */
+    @ParameterizedTest
+    @CsvSource({"64, 1, 200000, true", "256, 1, 1048576, false", "1024, 8, 1048576, false"})
+    void theHeapDecidesIfALongRequestWaitsBehindUploads(long heapMiB, int uploads, int length, boolean waits) {
+        long limit = new MemoryBudget(heapMiB << 20, heapMiB << 20).bytes(MemoryShare.REQUESTS) / 3;
+        memory = new RequestMemory(RequestMemory.Sizes.of(limit, (int) (2 * limit)), new Host());
+        AddressMemory shared = new AddressMemory();
+        for (int i = 0; i < uploads; i++) {
+            begin(shared, MAX_FRAME);
+        }
+
+        assertThat(begin(shared, length).waits).isEqualTo(waits);
+    }
+
+    /** With a higher threshold for overtaking, these uploads would use up the room of shorter requests. */
+    @Test
+    void shortRequestsOvertakeUploadsOfAQuarterOfTheLimit() {
+        for (int i = 0; i < 5; i++) {
+            begin(200_000);
+        }
+
+        assertThat(begin(20_000).waits).isFalse();
     }
 
     @Test
