@@ -779,7 +779,7 @@ final class MemberRequestsTest {
         node.crash();
 
         assertThatThrownBy(() -> Detachment.open(node.disk, JournalSettings.tiny(), node.id))
-                .hasMessageContaining("bin/synod recover");
+                .hasMessageContaining("synod recover");
     }
 
     /** Restarts a server whose members follow commands only, with an edited file. */

@@ -135,7 +135,7 @@ final class AdminAccessTest extends ServersTestCase {
         int port = serve("");
         assertThat(ask(port, "/commands/snapshot", "digest stranger:x"))
                 .startsWith("HTTP/1.1 403 ")
-                .contains("this login proves nothing. Use a token (bin/synod token) or the super user");
+                .contains("this login proves nothing. Use a token (synod token) or the super user");
         assertThat(status(ask(port, "/commands/snapshot", "ip"))).isEqualTo(403);
     }
 

@@ -182,7 +182,7 @@ final class MemberPolicyTest {
         site.get(0).keys.keySet().removeAll(List.of("server.2", "server.3"));
         site.get(0).keys.put("standaloneEnabled", false);
         site.get(0).start();
-        log.await("stop this server and run bin/synod detach");
+        log.await("stop this server and run synod detach");
     }
 
     @Test

@@ -41,7 +41,7 @@ final class OpenRootTest extends ApiTestCase {
         for (String path : List.of("/commands/mirror_log", "/commands/flow_steps?at_least=5")) {
             assertThat(raw(server, path, GUEST))
                     .startsWith("HTTP/1.1 403")
-                    .contains("needs a token with the role operator (bin/synod token) or the super user");
+                    .contains("needs a token with the role operator (synod token) or the super user");
         }
         assertThat(ask(server, GUEST, "GET sessions").status()).isEqualTo(403);
         assertThat(get(server, "/doctor")).contains("\"open-root\"", "one identity owns it");

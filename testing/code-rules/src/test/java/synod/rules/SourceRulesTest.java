@@ -32,6 +32,7 @@ class SourceRulesTest {
     private static final Pattern SLEEP = Pattern.compile("Thread\\.sl" + "eep|TimeUnit\\.\\w+\\.sl" + "eep");
 
     private static final Pattern OWN_WAIT = Pattern.compile("Thread\\.(onSpinWait|yield)|Awaitility\\.await");
+    private static final Pattern CHECKOUT_COMMAND = Pattern.compile("\".*(?<!/)bin/synod [a-z]");
     private static final Pattern OWN_PORT = Pattern.compile("new ServerSocket\\(0");
     private static final Pattern IMPORT = Pattern.compile("import (?:static )?(synod(?:\\.[a-z]\\w*)+)\\..*");
     private static final Pattern FULL_NAME = Pattern.compile("\\bsynod(?:\\.[a-z]\\w*)+\\.[A-Z]\\w+");
@@ -89,6 +90,18 @@ class SourceRulesTest {
     @Test
     void sourcesHaveNoOpenTasks() {
         assertThat(offendingLines(line -> UNFINISHED.matcher(line).find())).isEmpty();
+    }
+
+    /** A package installs the command on the path. Comments may name the script of a checkout. */
+    @Test
+    void messagesOfAServerNameTheInstalledCommand() {
+        assertThat(offending((path, lines) -> !isTest(path)
+                                && (path.startsWith(ROOT.resolve("server"))
+                                        || path.startsWith(ROOT.resolve("core/replica")))
+                        ? first(lines, CHECKOUT_COMMAND.asPredicate())
+                        : null))
+                .as("write synod instead of bin/synod")
+                .isEmpty();
     }
 
     @Test

@@ -8,6 +8,6 @@ public final class OtherVotersException extends RuntimeException {
     public OtherVotersException(String recorded) {
         super("this data directory belongs to the voters " + recorded
                 + ", but the configuration has no other server. Restore the server lines. To leave the others, first run"
-                + " bin/synod member remove for each of them. If they are lost, run bin/synod detach");
+                + " synod member remove for each of them. If they are lost, run synod detach");
     }
 }

@@ -71,7 +71,7 @@ public sealed interface MembersNote extends Note {
                 case OUTDATED -> "the members have changed since their last edit";
                 case NOT_FOLLOWED -> "with this reconfigEnabled or synod.membership, only commands change the members";
                 case TOO_MANY_LEAVE ->
-                    "the servers that stay are no quorum. Keep the others running, and remove them with a command. If they are gone, see bin/synod detach";
+                    "the servers that stay are no quorum. Keep the others running, and remove them with a command. If they are gone, see synod detach";
             };
             return LogLine.info(
                     "the server.N entries in the configuration differ from the members and have no effect: {}. synod member"
@@ -86,7 +86,7 @@ public sealed interface MembersNote extends Note {
         public LogLine logLine() {
             return LogLine.warn(
                     "the edited server lines make no new ensemble: this server has no vote, and depends on the voters {}. Keep"
-                            + " them running, and exchange them with bin/synod member replace",
+                            + " them running, and exchange them with synod member replace",
                     voters.stream().map(NodeId::value).toList());
         }
     }

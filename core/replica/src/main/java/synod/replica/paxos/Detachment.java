@@ -44,7 +44,7 @@ public final class Detachment implements AutoCloseable {
             journal.close();
             throw new UnusableStateException(
                     "nothing was changed: the members of this ensemble have changed since its first"
-                            + " start, so this directory cannot become standalone. Save its data with bin/synod recover");
+                            + " start, so this directory cannot become standalone. Save its data with synod recover");
         }
         boolean isVoter = identity.isVoting() && identity.diskIds().size() > 1;
         if (!isVoter || !opened.damage().isEmpty()) {

@@ -111,7 +111,7 @@ final class BackupCommands {
     /** Refuses every request, because one server cannot replace the data of the ensemble. */
     private void restore(AdminRequest request, Consumer<AdminAnswer> then) {
         log.warn("refused a request to restore a snapshot: a running ensemble keeps its data. To start a new ensemble"
-                + " from a snapshot, use bin/synod seed");
+                + " from a snapshot, use synod seed");
         then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
     }
 

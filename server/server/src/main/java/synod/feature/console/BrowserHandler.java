@@ -188,7 +188,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
         try {
             token = links.redeem(code, Instant.now());
         } catch (IOException e) {
-            log.warn("cannot use a link of bin/synod login ({}). Run it as the user of the server", e.toString());
+            log.warn("cannot use a link of synod login ({}). Run it as the user of the server", e.toString());
         }
         return token == null ? "unknown-link" : token;
     }

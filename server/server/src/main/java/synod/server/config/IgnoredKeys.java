@@ -164,7 +164,7 @@ final class IgnoredKeys {
                 Scope.PREFIXED,
                 "admin.restore.enabled",
                 "false",
-                "one server cannot replace the data of the ensemble; prepare new servers with bin/synod seed instead");
+                "one server cannot replace the data of the ensemble; prepare new servers with synod seed instead");
         noEffect(Scope.PREFIXED, "admin.httpVersion", "11", "Synod always uses HTTP/1.1");
         for (String key : List.of("numWorkerThreads", "maxQueueSize", "workerShutdownTimeoutMs")) {
             noEffect(Scope.FILE, "metricsProvider." + key, null, "Synod counts without extra threads");

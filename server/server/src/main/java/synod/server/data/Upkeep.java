@@ -137,7 +137,7 @@ public final class Upkeep implements AutoCloseable {
         areWritesStopped = node.health().areWritesStopped();
         if (areWritesStopped && !wereStopped) {
             log.warn(
-                    "writes and new sessions wait: too few voters can write. Free or repair the disks that bin/synod member list"
+                    "writes and new sessions wait: too few voters can write. Free or repair the disks that synod member list"
                             + " names, and start the missing voters");
         } else if (wereStopped && !areWritesStopped) {
             log.info("writes no longer wait for the disks of the voters");

@@ -211,7 +211,7 @@ public final class AdminCallers {
                         .matches()) {
             // This scheme has no secret, and a foreign page can point its own name at this server (DNS rebinding).
             String error = "Not authorized: a login by address needs the IP address of this server in the URL, not a"
-                    + " name. Or use a token (bin/synod token)";
+                    + " name. Or use a token (synod token)";
             return new Decision(refused(request, FORBIDDEN, error), request.address());
         }
         SessionlessCaller caller = SessionlessCaller.of(
@@ -231,7 +231,7 @@ public final class AdminCallers {
 
     /** Returns the refusal of an identity other than the super user; null if it may use the command. */
     private @Nullable AdminAnswer refusal(AdminRequest request, Need needed, SessionlessCaller caller, Tree tree) {
-        String advice = "a token with the role " + needed.role + " (bin/synod token) or the super user";
+        String advice = "a token with the role " + needed.role + " (synod token) or the super user";
         if (!needed.takesRootOwners) {
             return refused(
                     request,
@@ -244,7 +244,7 @@ public final class AdminCallers {
                     request,
                     FORBIDDEN,
                     "Not authorized: everyone has all permissions on the root znode, so this login proves nothing. Use a"
-                            + " token (bin/synod token) or the super user" + superHint(request));
+                            + " token (synod token) or the super user" + superHint(request));
         }
         if (!new SessionlessCaller(caller.identities(), false).ownsRoot(tree)) {
             return refused(request, FORBIDDEN, "Not authorized");

@@ -90,7 +90,7 @@ public final class AdminTokens {
 
     /** Returns the text of the file. */
     public String text() {
-        StringBuilder out = new StringBuilder("# Tokens for the admin port. Change this file with: bin/synod token\n");
+        StringBuilder out = new StringBuilder("# Tokens for the admin port. Change this file with: synod token\n");
         entries.forEach(entry -> out.append(entry.line()).append('\n'));
         return out.toString();
     }

@@ -27,7 +27,7 @@ public record PageRoute(String path, RouteRole role, String description, AdminPa
                 ? new AdminPage.Text(
                         UNAUTHORIZED,
                         "text/plain; charset=utf-8",
-                        "with synod.admin.open=health, this page needs a token (bin/synod token)\n")
+                        "with synod.admin.open=health, this page needs a token (synod token)\n")
                 : page.write(accept, authorization);
     }
 }

@@ -70,7 +70,7 @@ public final class TokenFile {
             text = latest;
             tokens = AdminTokens.parse(latest);
             for (String problem : tokens.problems()) {
-                log.warn("ignored a token: {} of {}. Create a new one with bin/synod token", problem, path);
+                log.warn("ignored a token: {} of {}. Create a new one with synod token", problem, path);
             }
         }
     }

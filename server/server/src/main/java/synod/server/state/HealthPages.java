@@ -141,12 +141,11 @@ public final class HealthPages {
         }
         if (latest.members().identity().state() == IdentityStatus.State.FOREIGN) {
             return new Problem(
-                    "other-ensemble",
-                    "the server lines name voters of another ensemble: see the log or bin/synod doctor");
+                    "other-ensemble", "the server lines name voters of another ensemble: see the log or synod doctor");
         }
         if (latest.members().isRemoved()) {
             return new Problem(
-                    "no-member", "this server was removed, or has not been added yet: see bin/synod member list");
+                    "no-member", "this server was removed, or has not been added yet: see synod member list");
         }
         if (isJoining(latest)) {
             boolean isCopying = latest.members().identity().state() == IdentityStatus.State.CATCHING_UP;
@@ -154,7 +153,7 @@ public final class HealthPages {
                     "joining",
                     isCopying
                             ? "this server copies its initial data"
-                            : "this server has no data yet. If it is new, add it with bin/synod member add");
+                            : "this server has no data yet. If it is new, add it with synod member add");
         }
         Status status = latest.status();
         if (status != null && !status.serving() && waitsForDisk.getAsBoolean()) {
@@ -185,7 +184,7 @@ public final class HealthPages {
         }
         Divergence divergence = latest.divergence();
         if (divergence != null && divergence.lacksQuorum()) {
-            return new Problem("diverged", divergence.cause() + ": see the log or bin/synod doctor");
+            return new Problem("diverged", divergence.cause() + ": see the log or synod doctor");
         }
         if (latest.members().identity().remedy() == IdentityStatus.Remedy.RECOVER) {
             return new Problem("no-quorum", "too many voters have lost their data");

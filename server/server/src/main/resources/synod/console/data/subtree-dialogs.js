@@ -152,7 +152,7 @@ export function ExportDialog({znode: {path}, onClose}) {
     return h(Dialog, {title: `Export ${path}`, submit: 'Download', canStop: true, action, onSubmit: save, onClose},
         h(Size, {answer: size, verb: 'exports'}),
         h('p.muted', 'The file has one line of JSON for each znode. Changes during the export may be missing. ',
-            /^\/(zookeeper|synod\/fences)\//.test(`${path}/`) ? 'These znodes belong to the servers, so bin/synod import refuses them.' : 'bin/synod import reads it.',
+            /^\/(zookeeper|synod\/fences)\//.test(`${path}/`) ? 'These znodes belong to the servers, so synod import refuses them.' : 'synod import reads it.',
             path === '/' && ' It leaves out /zookeeper and /synod, with the quotas and guards.'),
         h(Progress, {done, total: size.data?.znodes, text: `${count(done)} read.`}));
 }

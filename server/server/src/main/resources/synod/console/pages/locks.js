@@ -57,7 +57,7 @@ function Guards({match, after, isServiceUsed}) {
         ['Subtree', guard => h(PathLink, {path: guard.path}), 'main'],
         ['Only the holder of this lock may write', guard => h('a.mono', {href: href('locks', {match: guard.lock})}, guard.lock)],
     ];
-    const empty = match ? 'No matching guards.' : 'No subtree is guarded. To add a guard, run bin/synod guard add.';
+    const empty = match ? 'No matching guards.' : 'No subtree is guarded. To add a guard, run synod guard add.';
     return (isServiceUsed || answer.data?.guards.length > 0) && h(Card, {title: 'Guards'}, h(Loaded, {answer}, ({guards, next}) => [
         h(Table, {columns, empty, rows: guards.filter(guard => guard.path.includes(match) || guard.lock.includes(match))}),
         next != null && h('div.tools', h('a.button', {href: href('locks', {match, guardsAfter: next})}, 'More guards')),

@@ -65,7 +65,7 @@ export function MembersPage({query}) {
         }),
         members?.change_waits_for && h(Notice, {level: 'warning'}, `A change has been open for ${members.change_seconds} s. It waits for `,
             AWAITED[members.change_waits_for] ?? 'the decision of the present voters.'),
-        releases.size > 1 && h(Notice, 'The servers run different releases. Finish the upgrade with bin/synod upgrade.'),
+        releases.size > 1 && h(Notice, 'The servers run different releases. Finish the upgrade with synod upgrade.'),
         servers.filter(server => server.has_new_file).map(server => h(Notice, {level: 'warning'},
             `The zoo.cfg of server ${server.id} lists other servers. The members change when all voters have been restarted with the same list.`,
             h('pre.command', server.file.join('\n')))),

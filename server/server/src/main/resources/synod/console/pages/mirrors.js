@@ -45,9 +45,9 @@ function Mirror({mirror}) {
     return h(Card, {title: `Mirror ${mirror.name}`, tools: h(Badge, mirror.zookeeper && ['pausing', 'fencing'].includes(mirror.phase) ? 'switching' : mirror.phase)},
         mirror.zookeeper && mirror.phase !== 'following' && h(Notice, {level: 'warning'},
             'ZooKeeper is not fenced. To avoid split brain, block the client ports of all its servers, or stop them.'),
-        !mirror.zookeeper && mirror.phase === 'promoted' && h(Notice, {level: 'critical'}, 'This ensemble accepts writes, and the old source is not fenced. Stop it, or run bin/synod mirror fence there.'),
-        mirror.lastApplyError && h(Notice, {level: 'critical'}, sentence(mirror.lastApplyError), ' Run bin/synod mirror diff, then bin/synod mirror repair.'),
-        mirror.branchedAt && h(Notice, {level: 'critical'}, `The source has branched after ${mirror.branchedAt}. bin/synod mirror log lists the branch.`),
+        !mirror.zookeeper && mirror.phase === 'promoted' && h(Notice, {level: 'critical'}, 'This ensemble accepts writes, and the old source is not fenced. Stop it, or run synod mirror fence there.'),
+        mirror.lastApplyError && h(Notice, {level: 'critical'}, sentence(mirror.lastApplyError), ' Run synod mirror diff, then synod mirror repair.'),
+        mirror.branchedAt && h(Notice, {level: 'critical'}, `The source has branched after ${mirror.branchedAt}. synod mirror log lists the branch.`),
         !isPromoted && h(Path, {mirror}),
         h(Facts, {rows}));
 }
@@ -79,7 +79,7 @@ export function MirrorsPage() {
         status.mirrors.map(mirror => h(Mirror, {key: mirror.name, mirror})),
         status.mirrors.length > 0
             ? h(Chart, {title: 'Lag', format: millis, lines: [['Slowest mirror', 'mirrorLagMillis']]})
-            : h(Card, {title: 'This ensemble as a mirror'}, h(Empty, 'It follows no source. bin/synod mirror add starts a copy of another ensemble.')),
+            : h(Card, {title: 'This ensemble as a mirror'}, h(Empty, 'It follows no source. synod mirror add starts a copy of another ensemble.')),
         h(Source, {status}),
         h('div.tools', h(Reload, {answer})),
     ]);

@@ -19,7 +19,7 @@ function Doctor() {
         findings.map(finding => h(Notice, {level: finding.severity === 'error' ? 'critical' : 'warning'},
             h('strong', finding.problem), ` ${finding.reason} ${finding.advice}`,
             finding.fix.map(fix => h('p', `${FIXES[fix.action] ?? fix.action}: `, h('code', fix.text))))),
-        h('p.muted', `Checked: ${checked.join(', ')}. bin/synod doctor also tests the disk.`),
+        h('p.muted', `Checked: ${checked.join(', ')}. synod doctor also tests the disk.`),
     ]));
 }
 

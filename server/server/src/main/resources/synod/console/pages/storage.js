@@ -38,7 +38,7 @@ function BackupDialog({server, onClose}) {
         }
         const name = `synod-${response.headers.get('last_zxid')}.backup`;
         download(name, [await response.blob()]);
-        announce(`The backup is complete. Check the file with: bin/synod backup verify ${name}`);
+        announce(`The backup is complete. Check the file with: synod backup verify ${name}`);
         onClose();
     }
     return h(Dialog, {title: 'Take a backup', submit: 'Take and download', action, onSubmit: save, onClose},
@@ -128,7 +128,7 @@ export function StoragePage({query}) {
                 backups
                     ? h(Facts, {rows: [['Last backup', h(Time, {at: backups.lastMillis})], ['Failures', count(backups.failures)]]})
                     : h('p', 'Scheduled backups are disabled. Set synod.backup.dir to enable them.'),
-                h('p.muted', 'To check a downloaded backup, run bin/synod backup verify FILE.'))),
+                h('p.muted', 'To check a downloaded backup, run synod backup verify FILE.'))),
         backups && h(BackupList, {member: query.member, newest: backups.lastMillis}),
         h(Subtrees, {path: query.path?.startsWith('/') ? query.path : '/'}),
         isSaving && h(BackupDialog, {server, onClose: () => setSaving(false)}),

@@ -84,7 +84,7 @@ function Operations() {
         h(Card, {title: `Operations on server ${server.id}, last 5 s`, class: 'compact'}, h(Table, {columns, rows: OPERATIONS})),
         h(Card, {title: `Queues and refusals on server ${server.id}`}, h(Facts, {
             rows: [
-                ['Overload step', `${server.overloadStep}: ${STEPS[server.overloadStep] ?? 'see bin/synod overload'}`],
+                ['Overload step', `${server.overloadStep}: ${STEPS[server.overloadStep] ?? 'see synod overload'}`],
                 ['In progress', count(server.outstanding)],
                 ['Waiting', count(current?.waiting)],
                 ['Refused', rate(current?.refused)],

@@ -17,7 +17,7 @@ export function LoginPage({reason}) {
                 throw new Error('Enter a token, or a user and a password.');
             }
             await logIn(given).catch(error => {
-                throw error.status === 401 ? new Error('Invalid credentials. Check them, or run bin/synod login.') : error;
+                throw error.status === 401 ? new Error('Invalid credentials. Check them, or run synod login.') : error;
             });
         });
     };
@@ -26,7 +26,7 @@ export function LoginPage({reason}) {
         h('h1', 'Log in'),
         reason && h(Notice, {level: 'warning', role: 'alert'}, reason),
         h('p', 'Run this command on the server, and open the link that it prints:'),
-        h('pre.command', `bin/synod login --data-dir DIR --admin ${location.protocol === 'https:' ? location.origin : location.host}`),
+        h('pre.command', `synod login --data-dir DIR --admin ${location.protocol === 'https:' ? location.origin : location.host}`),
         h(Field, {label: 'Or enter a token', type: 'password', hint: 'From synod token issue. It gives you a role.', ...bind('token')}),
         !isSecureContext && h(Notice, {level: 'warning'}, 'This connection is not encrypted. Others on the network can read your token.'),
         // The server refuses a password without TLS, but then the network has already seen it.

@@ -230,7 +230,7 @@ final class ZooConfigTest {
             ssl.context.supplier.class=X | Synod does not load additional classes; use ssl.keyStore
             ssl.authProvider=mine        | Synod always uses the scheme x509
             emulate353TTLNodes=true      | Synod has no TTL znodes from ZooKeeper 3.5.3
-            admin.restore.enabled=true   | prepare new servers with bin/synod seed instead
+            admin.restore.enabled=true   | prepare new servers with synod seed instead
             admin.needClientAuth=true    | admin.needClientAuth has no effect without admin.forceHttps or admin.portUnification
             secureClientPort=2182        | clients cannot connect with TLS: secureClientPort has no effect without ssl.keyStore
             client.portUnification=true  | client.portUnification has no effect without ssl.keyStore.location
