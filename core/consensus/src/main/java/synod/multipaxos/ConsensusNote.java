@@ -244,12 +244,12 @@ public sealed interface ConsensusNote extends Note {
                 return LogLine.warn(
                                 "cannot form the ensemble: this server and the first voter start with different data or different"
                                         + " lists of voters. Give all voters the same server lines, and prepare all of them with"
-                                        + " bin/synod seed from the same file, or none")
+                                        + " synod seed from the same file, or none")
                         .limitedPer(reason.name());
             }
             if (reason == IgnoreReason.NOT_ADDED) {
                 return LogLine.info(
-                                "the ensemble exists, and this server is no member: waiting. Add it with bin/synod member add, or"
+                                "the ensemble exists, and this server is no member: waiting. Add it with synod member add, or"
                                         + " give all servers of the ensemble the same server lines. With synod.members.policy=zookeeper on all servers, it serves before that")
                         .limitedPer(reason.name());
             }

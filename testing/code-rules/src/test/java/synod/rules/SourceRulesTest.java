@@ -97,7 +97,8 @@ class SourceRulesTest {
     void messagesOfAServerNameTheInstalledCommand() {
         assertThat(offending((path, lines) -> !isTest(path)
                                 && (path.startsWith(ROOT.resolve("server"))
-                                        || path.startsWith(ROOT.resolve("core/replica")))
+                                        || path.startsWith(ROOT.resolve("core/replica"))
+                                        || path.startsWith(ROOT.resolve("core/consensus")))
                         ? first(lines, CHECKOUT_COMMAND.asPredicate())
                         : null))
                 .as("write synod instead of bin/synod")
