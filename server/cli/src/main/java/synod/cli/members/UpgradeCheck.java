@@ -100,6 +100,7 @@ final class UpgradeCheck {
         servers.sort(Comparator.comparingInt(server -> ROLES.indexOf(server.role())));
         servers.forEach(this::checkServer);
         checkLimits();
+        noteSettings();
         checkEnsemble(members);
     }
 
@@ -152,6 +153,21 @@ final class UpgradeCheck {
                                     ? "Run synod doctor for the cause."
                                     : "This release gives it more of the same heap, unless synod.memory.dataMiB is set or another voter has less."));
         }
+    }
+
+    /** The admin port omits the JAAS file, the key stores and many ignored settings, and those are what a new release refuses. */
+    private void noteSettings() {
+        if (!waiting().isEmpty()) {
+            notes.add("Not checked: whether this release starts with the settings of server " + numbers(waiting())
+                    + ". Before you stop a server, run this release on its machine, as its user:"
+                    + " synod upgrade check --config ZOO.CFG");
+        }
+    }
+
+    private List<Scrape> waiting() {
+        return servers.stream()
+                .filter(server -> !server.release().equals(release))
+                .toList();
     }
 
     private void checkServer(Scrape server) {
@@ -228,9 +244,7 @@ final class UpgradeCheck {
         if (!shortages.isEmpty()) {
             return "Restart the servers in this order: " + numbers(servers) + ".";
         }
-        List<Scrape> waiting = servers.stream()
-                .filter(server -> !server.release().equals(release))
-                .toList();
+        List<Scrape> waiting = waiting();
         return waiting.isEmpty()
                 ? "All servers run this release already. The order for a restart is " + numbers(servers) + "."
                 : "Upgrade the servers in this order: " + numbers(waiting) + ".";

@@ -1,6 +1,7 @@
 package synod.cli.members;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ import synod.server.state.Release;
             "",
             "Examples:",
             "  synod upgrade check --server db1,db2,db3",
+            "  synod upgrade check --config /etc/synod/zoo.cfg",
             "  synod upgrade status",
             "  synod upgrade status --server db1",
             "  synod upgrade finish --auth-file admin.auth"
@@ -80,51 +82,71 @@ public final class UpgradeVerb {
                                     "Admin ports of all servers. Default: SYNOD_ADMIN, or discovered from --server.")
                     @Nullable
                     List<String> addresses,
+            @Option(
+                            names = "--config",
+                            paramLabel = "ZOO.CFG",
+                            description =
+                                    "Checks instead that this release starts with the settings of the server on this"
+                                            + " machine: this file, its JVM options, JAAS file and key stores.")
+                    @Nullable
+                    Path config,
             @Mixin AdminLogin login)
             throws InterruptedException {
         return run(() -> {
-            Map<String, String> metrics = new LinkedHashMap<>();
-            List<AdminClient> clients = new ArrayList<>();
-            boolean hasSilentServer = false;
-            for (Map.Entry<String, Supplier<AdminClient>> server :
-                    login.clients(addresses == null ? List.of() : addresses).entrySet()) {
-                try {
-                    AdminClient client = server.getValue().get();
-                    metrics.put(server.getKey(), client.metrics());
-                    clients.add(client);
-                } catch (AdminException e) {
-                    if (e.exitCode() != AdminException.NOT_CONNECTED) {
-                        throw e;
-                    }
-                    // A server is down during each step of an upgrade, and the others still have something to say.
-                    spec.commandLine().getErr().println("synod: " + e.getMessage());
-                    hasSilentServer = true;
-                }
+            if (config == null) {
+                return checkEnsemble(addresses == null ? List.of() : addresses, login);
             }
-            if (clients.isEmpty()) {
-                return AdminException.NOT_CONNECTED;
+            if (addresses != null || login.ensemble().isGiven()) {
+                throw new AdminException(
+                        AdminException.USAGE,
+                        "--config checks only this machine: use --admin or --server in a separate check");
             }
-            UpgradeStatus status = UpgradeStatus.of(clients.get(0).run("upgrade"));
-            UpgradeCheck check = new UpgradeCheck(
-                    metrics,
-                    status.servers().stream().map(UpgradeStatus.Server::id).toList(),
-                    Release.current().build());
-            if (status.level() < FeatureLevel.THIRD) {
-                try {
-                    check.checkAddresses(MemberStatus.of(clients.get(0).run("members")));
-                } catch (AdminException e) {
-                    spec.commandLine().getErr().println("synod: the addresses were not compared: " + e.getMessage());
-                }
-            }
-            check.lines().forEach(out()::println);
-            if (status.isPossible()) {
-                out().println(status.summary());
-            }
-            if (hasSilentServer) {
-                return AdminException.NOT_CONNECTED;
-            }
-            return check.problems().isEmpty() ? 0 : AdminException.FAILED;
+            return new SettingsCheck(config, ServerLaunch.Machine.local()).run(out());
         });
+    }
+
+    private int checkEnsemble(List<String> addresses, AdminLogin login) throws InterruptedException {
+        Map<String, String> metrics = new LinkedHashMap<>();
+        List<AdminClient> clients = new ArrayList<>();
+        boolean hasSilentServer = false;
+        for (Map.Entry<String, Supplier<AdminClient>> server :
+                login.clients(addresses).entrySet()) {
+            try {
+                AdminClient client = server.getValue().get();
+                metrics.put(server.getKey(), client.metrics());
+                clients.add(client);
+            } catch (AdminException e) {
+                if (e.exitCode() != AdminException.NOT_CONNECTED) {
+                    throw e;
+                }
+                // A server is down during each step of an upgrade, and the others still have something to say.
+                spec.commandLine().getErr().println("synod: " + e.getMessage());
+                hasSilentServer = true;
+            }
+        }
+        if (clients.isEmpty()) {
+            return AdminException.NOT_CONNECTED;
+        }
+        UpgradeStatus status = UpgradeStatus.of(clients.get(0).run("upgrade"));
+        UpgradeCheck check = new UpgradeCheck(
+                metrics,
+                status.servers().stream().map(UpgradeStatus.Server::id).toList(),
+                Release.current().build());
+        if (status.level() < FeatureLevel.THIRD) {
+            try {
+                check.checkAddresses(MemberStatus.of(clients.get(0).run("members")));
+            } catch (AdminException e) {
+                spec.commandLine().getErr().println("synod: the addresses were not compared: " + e.getMessage());
+            }
+        }
+        check.lines().forEach(out()::println);
+        if (status.isPossible()) {
+            out().println(status.summary());
+        }
+        if (hasSilentServer) {
+            return AdminException.NOT_CONNECTED;
+        }
+        return check.problems().isEmpty() ? 0 : AdminException.FAILED;
     }
 
     @Command(

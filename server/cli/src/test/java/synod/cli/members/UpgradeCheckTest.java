@@ -54,6 +54,19 @@ class UpgradeCheckTest {
     }
 
     @Test
+    void settingsOfTheRemainingServersAreReportedAsNotChecked() {
+        metrics.put("b", page(2, "follower").replace("1.0", NEW));
+        UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
+
+        assertThat(check.problems()).isEmpty();
+        assertThat(check.lines())
+                .filteredOn(line -> line.startsWith("Not checked:"))
+                .singleElement()
+                .asString()
+                .contains("settings of server 4, 3, 1.", "synod upgrade check --config ZOO.CFG");
+    }
+
+    @Test
     void commitTellsTwoBuildsApart() {
         metrics.put("b", page(2, "follower").replace(",java=", ",commit=\"3cfc6202\",java="));
         assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).lines())

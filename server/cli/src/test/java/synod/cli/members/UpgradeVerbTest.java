@@ -157,6 +157,16 @@ class UpgradeVerbTest {
     }
 
     @Test
+    void checkOfSettingsNeedsAFileAndAsksNoServer(@TempDir Path folder) {
+        String missing = folder.resolve("zoo.cfg").toString();
+        CommandLine verb = new CommandLine(new UpgradeVerb()).setErr(new PrintWriter(err, true));
+
+        assertThat(run("check", "--config", missing)).isEqualTo(2);
+        assertThat(verb.execute("check", "--config", missing)).isEqualTo(2);
+        assertThat(err.toString()).contains("--config checks only this machine", "there is no file " + missing);
+    }
+
+    @Test
     void stoppedServerGivesExitCodeThree() {
         server.stop(0);
         assertThat(run("status")).isEqualTo(3);

@@ -1,0 +1,231 @@
+package synod.cli.members;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.cli.service.JavaWords;
+import synod.cli.service.PackageLayout;
+import synod.client.text.TypedText;
+
+/**
+ * Finds the JVM options and the working directory with which a server of this machine will start next. The options of the running
+ * server come first. Those of the package and of {@code SYNOD_OPTS} follow, so that a correction counts before the restart.
+ */
+final class ServerLaunch {
+    private static final String MAIN_CLASS = "synod.server.Main";
+    private static final String OPTIONS = "SYNOD_OPTS";
+    private static final String OPTIONS_FILE = "-XX:VMOptionsFile=";
+
+    /** An argument file can name a file of options, which cannot name another one. */
+    private static final int MAX_NESTING = 2;
+
+    /**
+     * The places of a machine.
+     *
+     * @param processes the directory {@code /proc}
+     * @param variables the environment of this command
+     */
+    record Machine(Path processes, Map<String, String> variables, Path packageConfig, Path packageVariables) {
+        static Machine local() {
+            return new Machine(Path.of("/proc"), System.getenv(), PackageLayout.CONFIG, PackageLayout.ENVIRONMENT);
+        }
+    }
+
+    private final Machine machine;
+    private final Path config;
+    private final List<String> options = new ArrayList<>();
+    private final List<String> classPath = new ArrayList<>();
+    private final List<String> sources = new ArrayList<>();
+    private final List<String> unknowns = new ArrayList<>();
+    private Path directory = Path.of("").toAbsolutePath();
+    private boolean hasVariables;
+
+    ServerLaunch(Path config, Machine machine) {
+        this.machine = machine;
+        this.config = config.toAbsolutePath();
+        boolean isOfPackage = isSameFile(this.config, machine.packageConfig());
+        if (isOfPackage && Files.isExecutable(PackageLayout.DATA)) {
+            directory = PackageLayout.DATA;
+        }
+        Path process = findProcess();
+        if (process != null) {
+            addProcess(process);
+        }
+        if (isOfPackage) {
+            addPackage();
+        }
+        if (machine.variables().containsKey(OPTIONS)) {
+            addVariables(machine.variables(), OPTIONS);
+        }
+        if (!hasVariables) {
+            unknowns.add("the JVM options, because "
+                    + (process == null
+                            ? "no server was found that runs with this file"
+                            : "the environment of the server cannot be read")
+                    + ". Set " + OPTIONS + " to them, or to an empty text if there are none");
+        }
+    }
+
+    /** Returns the options, with the content of argument files. The last one counts. They can have secrets. */
+    List<String> options() {
+        return options;
+    }
+
+    /** Returns the values of {@code SYNOD_CLASSPATH}. */
+    List<String> classPath() {
+        return classPath;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** Returns the places from which the options come. */
+    List<String> sources() {
+        return sources;
+    }
+
+    /** Returns what cannot be seen from here, each with the reason and the next step. */
+    List<String> unknowns() {
+        return unknowns;
+    }
+
+    private @Nullable Path findProcess() {
+        try (Stream<Path> all = Files.list(machine.processes())) {
+            return all.filter(process -> process.getFileName().toString().matches("[0-9]+"))
+                    .filter(this::runsWithConfig)
+                    .findFirst()
+                    .orElse(null);
+        } catch (IOException e) {
+            // Only Linux has this directory.
+            return null;
+        }
+    }
+
+    private boolean runsWithConfig(Path process) {
+        List<String> words = words(process.resolve("cmdline"));
+        if (words.size() < 3 || !words.get(words.size() - 2).equals(MAIN_CLASS)) {
+            return false;
+        }
+        try {
+            Path named = Path.of(words.get(words.size() - 1));
+            if (!named.isAbsolute()) {
+                return isSameFile(process.resolve("cwd").resolve(named), config);
+            }
+            // A server in a container can have another file at the same path.
+            Path root = process.resolve("root");
+            return isSameFile(
+                    Files.isDirectory(root) ? root.resolve(named.toString().substring(1)) : named, config);
+        } catch (InvalidPathException e) {
+            return false;
+        }
+    }
+
+    /** Linux hides the directory and the environment of a process with capabilities, such as the service, even from its user. */
+    private void addProcess(Path process) {
+        try {
+            directory = process.resolve("cwd").toRealPath();
+        } catch (IOException e) {
+            // The default is right for the package. Otherwise a relative path leads to a refusal that names it.
+        }
+        Map<String, String> variables = new TreeMap<>();
+        for (String variable : words(process.resolve("environ"))) {
+            String[] parts = variable.split("=", 2);
+            variables.put(parts[0], parts.length == 2 ? parts[1] : "");
+        }
+        hasVariables = !variables.isEmpty();
+        add(variables, words(process.resolve("cmdline")), "process " + process.getFileName());
+        String user = user(process);
+        if (!user.equals(user(machine.processes().resolve("self")))) {
+            unknowns.add("whether the server may read its files, because it runs as another user."
+                    + " Repeat this command with sudo -u '#" + user + "'");
+        }
+    }
+
+    private void addPackage() {
+        Path file = machine.packageVariables();
+        try {
+            addVariables(Files.notExists(file) ? Map.of() : PackageLayout.variables(file), file.toString());
+        } catch (IOException e) {
+            if (!machine.variables().containsKey(OPTIONS)) {
+                unknowns.add("the JVM options in " + file + ", because it cannot be read. Set " + OPTIONS + " to them");
+            }
+        }
+    }
+
+    private void addVariables(Map<String, String> variables, String source) {
+        hasVariables = true;
+        add(variables, JavaWords.split(variables.getOrDefault(OPTIONS, ""), false), source);
+    }
+
+    /** Adds options in the order in which Java reads them. */
+    private void add(Map<String, String> variables, List<String> commandLine, String source) {
+        List<String> words = new ArrayList<>();
+        words.addAll(JavaWords.split(variables.getOrDefault("JAVA_TOOL_OPTIONS", ""), false));
+        words.addAll(JavaWords.split(variables.getOrDefault("JDK_JAVA_OPTIONS", ""), false));
+        words.addAll(commandLine);
+        words.addAll(JavaWords.split(variables.getOrDefault("_JAVA_OPTIONS", ""), false));
+        expand(words, 0);
+        String jars = variables.getOrDefault("SYNOD_CLASSPATH", "");
+        if (!jars.isEmpty()) {
+            classPath.add(jars);
+        }
+        sources.add(source);
+    }
+
+    private void expand(List<String> words, int nesting) {
+        for (String word : words) {
+            if (nesting == MAX_NESTING || !(word.startsWith("@") || word.startsWith(OPTIONS_FILE))) {
+                options.add(word);
+                continue;
+            }
+            String name = word.substring(word.startsWith("@") ? 1 : OPTIONS_FILE.length());
+            try {
+                expand(JavaWords.split(TypedText.read(directory.resolve(name)), true), nesting + 1);
+            } catch (IOException | InvalidPathException e) {
+                unknowns.add("the JVM options in " + name + ", because it cannot be read."
+                        + " Correct its path or its permissions");
+            }
+        }
+    }
+
+    private static String user(Path process) {
+        return text(process.resolve("status"))
+                .lines()
+                .filter(line -> line.startsWith("Uid:"))
+                .map(line -> line.replaceFirst("Uid:\\s*([0-9]+).*", "$1"))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static List<String> words(Path file) {
+        return Stream.of(text(file).split("\0", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
+    }
+
+    /** Returns an empty text if the process has ended, or hides this file. */
+    private static String text(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private static boolean isSameFile(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

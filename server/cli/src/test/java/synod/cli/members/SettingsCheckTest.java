@@ -1,0 +1,197 @@
+package synod.cli.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code synod upgrade check --config}. The running server is a directory in the format of {@code /proc}; the trials are real. */
+@Tag("full")
+class SettingsCheckTest {
+    private static final String SECRET = "s3cr3t-value";
+    private static final String JAAS = "-Djava.security.auth.login.config=jaas.conf";
+    private static final String FIPS = "-Dzookeeper.fips-mode=true";
+    private static final String FIPS_PROBLEM = "Problem: fips-mode forbids DIGEST-MD5, which section Server";
+
+    // JUnit sets it before each test.
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path home;
+
+    private final Map<String, String> variables = new TreeMap<>();
+    private boolean isPackage;
+
+    private record Outcome(int code, String text) {}
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.writeString(config(), "dataDir=data\nclientPort=2181\n");
+        Files.writeString(Files.createDirectory(home.resolve("data")).resolve("myid"), "1");
+        Files.writeString(
+                home.resolve("jaas.conf"), "Server { a.DigestLoginModule required user_a=\"" + SECRET + "\"; };");
+        Files.writeString(Files.createDirectories(home.resolve("proc/self")).resolve("status"), "Uid:\t100\t100\n");
+    }
+
+    private Path config() {
+        return home.resolve("zoo.cfg");
+    }
+
+    private void set(String... lines) throws IOException {
+        Files.write(config(), List.of(lines), StandardOpenOption.APPEND);
+    }
+
+    /** Returns the directory of a process that runs in {@link #home}. */
+    private Path running(String... options) throws IOException {
+        Path process = Files.createDirectories(home.resolve("proc/42"));
+        List<String> words = new ArrayList<>(List.of("java"));
+        words.addAll(List.of(options));
+        words.addAll(List.of("-cp", "old/*", "synod.server.Main", "zoo.cfg", ""));
+        Files.writeString(process.resolve("cmdline"), String.join("\0", words));
+        Files.writeString(process.resolve("environ"), "HOME=/\0");
+        Files.writeString(process.resolve("status"), "Name:\tjava\nUid:\t100\t100\n");
+        Files.createSymbolicLink(process.resolve("cwd"), home);
+        return process;
+    }
+
+    private Outcome check() throws InterruptedException {
+        ServerLaunch.Machine machine = new ServerLaunch.Machine(
+                home.resolve("proc"), variables, isPackage ? config() : home.resolve("none"), home.resolve("default"));
+        StringWriter out = new StringWriter();
+        int code = new SettingsCheck(config(), machine).run(new PrintWriter(out, true));
+        assertThat(out.toString()).doesNotContain(SECRET);
+        return new Outcome(code, out.toString());
+    }
+
+    private void assertFails(String... texts) throws InterruptedException {
+        Outcome outcome = check();
+        assertThat(outcome.text()).contains(texts).doesNotContain("accepts these settings");
+        assertThat(outcome.code()).isEqualTo(1);
+    }
+
+    private void assertPasses(String sources) throws InterruptedException {
+        Outcome outcome = check();
+        assertThat(outcome.text())
+                .contains("with the JVM options of " + sources + ".", "accepts these settings.")
+                .hasLineCount(2);
+        assertThat(outcome.code()).isZero();
+    }
+
+    @Test
+    void fipsModeOfTheRunningServerIsRefusedUntilThePackageOverridesIt() throws Exception {
+        running(JAAS, FIPS, "-Dzookeeper.ssl.keyStore.password=" + SECRET + " \"\\#");
+        assertFails(FIPS_PROBLEM, "It is set by -Dzookeeper.fips-mode", "does not start with these settings");
+
+        isPackage = true;
+        Files.writeString(home.resolve("default"), "SYNOD_OPTS=\"-Dzookeeper.fips-mode=false\"\n");
+        assertPasses("process 42 and " + home.resolve("default"));
+    }
+
+    @Test
+    void optionsComeFromArgumentFilesAndTheEnvironmentOfTheServer() throws Exception {
+        Files.writeString(home.resolve("java.options"), "# From a takeover\n\"" + FIPS + "\"\n");
+        Files.writeString(running("@java.options").resolve("environ"), "JAVA_TOOL_OPTIONS=" + JAAS + "\0");
+
+        assertFails(FIPS_PROBLEM);
+    }
+
+    @Test
+    void allProblemsOfTheFileAreListed() throws Exception {
+        running(JAAS);
+        set("fips-mode=true", "synod.keepaliveReplies=yes", "ssl.server.trustStore.pasword=" + SECRET);
+
+        assertFails(
+                FIPS_PROBLEM,
+                "Problem: line 4: synod.keepaliveReplies must be true or false",
+                "Problem: line 5: unknown key ssl.server.trustStore.pasword");
+    }
+
+    @Test
+    void fipsModeBetweenServersIsRefused() throws Exception {
+        running(JAAS, FIPS);
+        Files.writeString(home.resolve("jaas.conf"), "QuorumServer { a.B required user_a=\"" + SECRET + "\"; };");
+        set("server.1=127.0.0.1:2888:3888", "server.2=127.0.0.1:2889:3889", "quorum.auth.enableSasl=true");
+
+        assertFails("Problem: fips-mode forbids DIGEST-MD5, which section QuorumServer");
+    }
+
+    @Test
+    void refusalsAfterTheReaderAreListedTogether() throws Exception {
+        running(JAAS, "-Xmx64m", "-Djute.maxbuffer=20000000");
+        Files.writeString(home.resolve("jaas.conf"), "Server { a.B required user_a=\"" + SECRET + "\" }");
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (OutputStream file = Files.newOutputStream(home.resolve("keys.p12"))) {
+            store.store(file, "another".toCharArray());
+        }
+        set("secureClientPort=2281", "ssl.clientAuth=none", "ssl.keyStore.location=keys.p12");
+        set("ssl.keyStore.password=" + SECRET);
+
+        assertFails(
+                "Problem: jute.maxbuffer=20000000 needs a heap of",
+                "Problem: ssl.keyStore.password does not open",
+                "jaas.conf is not a valid JAAS configuration");
+    }
+
+    @Test
+    void separateStoreOfAnUnknownTypeIsRefused() throws Exception {
+        running();
+        set("secureClientPort=2281", "ssl.keyStore.location=keys.p12", "ssl.server.trustStore.location=trust.db");
+
+        assertFails("ssl.server.trustStore.location has an unknown file extension");
+    }
+
+    @Test
+    void trialLeavesTheAgentsAndLogsOfTheServerAlone() throws Exception {
+        running(
+                "-javaagent:missing.jar",
+                "-Xlog:gc:gc.log",
+                "-Dcom.sun.management.config.file=missing",
+                "-Xms2g",
+                "-Xmx2g");
+
+        assertPasses("process 42");
+        assertThat(home.resolve("gc.log")).doesNotExist();
+        assertThat(home.resolve("data").toFile().list()).containsExactly("myid");
+    }
+
+    @Test
+    void optionsOfAStoppedServerAreUnknownUntilTheyAreGiven() throws Exception {
+        assertFails("Not checked: the JVM options, because no server was found", "It is unknown whether");
+
+        variables.put("SYNOD_OPTS", "");
+        assertPasses("SYNOD_OPTS");
+    }
+
+    @Test
+    void hiddenOptionsAndAnotherUserAreNeverFine() throws Exception {
+        Path process = running("@deleted.options");
+        Files.delete(process.resolve("environ"));
+        Files.writeString(process.resolve("status"), "Uid:\t7\t7\n");
+
+        assertFails(
+                "Not checked: the JVM options in deleted.options",
+                "the environment of the server cannot be read",
+                "Repeat this command with sudo -u '#7'");
+    }
+
+    @Test
+    void trialThatDoesNotStartIsNeverFine() throws Exception {
+        variables.put("SYNOD_OPTS", "-Xmx" + SECRET);
+
+        assertFails("because the trial has failed: Java ended with code 1");
+    }
+}

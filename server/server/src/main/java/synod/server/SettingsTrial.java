@@ -1,0 +1,98 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.client.tls.TlsConfigurationException;
+import synod.server.config.ConfigurationException;
+import synod.server.config.MetricsSettings;
+import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolderException;
+import synod.server.security.AdminPortTls;
+import synod.server.security.ClientPortTls;
+import synod.server.security.PeerPortTls;
+import synod.server.security.SaslConfigurationException;
+import synod.server.security.SaslLogins;
+import synod.server.security.SaslSettings;
+import synod.server.security.Tls;
+import synod.server.security.TlsSettings;
+
+/**
+ * Takes the steps of a start that need no port and no data, and collects their refusals. It runs in a process of its own, because
+ * the result depends on the heap, the system properties and the working directory of the server.
+ */
+public final class SettingsTrial {
+    private final List<String> refusals = new ArrayList<>();
+
+    private SettingsTrial() {}
+
+    /**
+     * Writes one line for each refusal into a file, which exists only after a complete trial. The standard output would not do:
+     * with their debug options, Java's login modules print keys there.
+     *
+     * @param args the path of {@code zoo.cfg}, and that of the result
+     */
+    public static void main(String[] args) throws IOException {
+        Libraries.settle();
+        Logs.installForCommand();
+        SettingsTrial trial = new SettingsTrial();
+        trial.attempt(() -> trial.rehearse(Main.read(List.of(args[0]))));
+        Files.write(
+                Path.of(args[1]),
+                trial.refusals.stream()
+                        // The reader lists its problems below the name of the file.
+                        .flatMap(String::lines)
+                        .filter(line -> !line.equals(args[0] + ":"))
+                        .map(line -> line.startsWith(args[0] + ": ") ? line.substring(args[0].length() + 1) : line)
+                        .map(String::strip)
+                        .distinct()
+                        .toList());
+    }
+
+    /** A start ends at its first refusal, so the independent steps also run alone. */
+    private void rehearse(ServerConfiguration configuration) {
+        attempt(() -> Server.checkSettings(configuration));
+        ClientPortTls clients = configuration.clientTls();
+        openStores(clients == null ? null : clients.settings());
+        PeerPortTls peers = configuration.quorumTls();
+        openStores(peers == null ? null : peers.settings());
+        MetricsSettings metrics = configuration.metrics();
+        openStoresOf(configuration.adminTls());
+        openStoresOf(metrics == null ? null : metrics.tls());
+        SaslSettings sasl = configuration.sasl();
+        if (sasl != null) {
+            attempt(() -> SaslLogins.open(sasl));
+        }
+        attempt(() -> new PeerProtection(configuration, Runnable::run).close());
+        if (refusals.isEmpty()) {
+            attempt(() -> Server.rehearse(configuration));
+        }
+    }
+
+    private void openStoresOf(@Nullable AdminPortTls port) {
+        openStores(port == null ? null : port.settings());
+    }
+
+    private void openStores(@Nullable TlsSettings settings) {
+        if (settings != null) {
+            attempt(() -> Tls.open(settings, Runnable::run));
+        }
+    }
+
+    private void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (ConfigurationException
+                | TlsConfigurationException
+                | SaslConfigurationException
+                | DataFolderException e) {
+            refusals.add(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            // Only the messages of the types above are known to have no secrets.
+            refusals.add("the start fails with " + e.getClass().getName());
+        }
+    }
+}
