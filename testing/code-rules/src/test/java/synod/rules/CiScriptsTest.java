@@ -172,6 +172,7 @@ class CiScriptsTest {
                 #!/bin/sh
                 read module class
                 mkdir -p $module/target/failsafe-reports
+                [ $class != RedIT ] || echo 'new seeds: failed: bin/synod sim durability --seed 9'
                 exec >$module/target/failsafe-reports/TEST-$class.xml
                 printf '<testcase name="works" classname="%s">\\n' $class
                 [ $class != RedIT ] || echo '<failure/>'
@@ -186,6 +187,7 @@ class CiScriptsTest {
                         "Summary:",
                         "red: FAILED",
                         "failed: RedIT#works",
+                        "    failed: bin/synod sim durability --seed 9",
                         ".ci/soak --seed 7 red",
                         "crash: FAILED",
                         "the build failed",

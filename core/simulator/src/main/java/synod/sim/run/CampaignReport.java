@@ -156,6 +156,11 @@ final class CampaignReport {
         return isDecided && failures.isEmpty();
     }
 
+    /** Returns the number of runs that have judged a rule. */
+    long runsThatJudged(Check check) {
+        return counts.getOrDefault(check.rule(), new LongSummaryStatistics()).getCount();
+    }
+
     /** Returns the commands that repeat the failed runs. */
     List<String> failures() {
         return failures;

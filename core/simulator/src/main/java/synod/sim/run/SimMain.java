@@ -155,8 +155,15 @@ public final class SimMain {
      * @return the exit code: 0 if no rule was broken and nearly all runs were decided, otherwise 1
      */
     public static int run(Options options, PrintStream out) {
-        SimMain main = new SimMain(options, out);
-        return options.subject == Subject.PAXOS ? main.search() : main.campaign();
+        if (options.subject == Subject.PAXOS) {
+            return new SimMain(options, out).search();
+        }
+        return campaign(options, out).printVerdict() ? 0 : 1;
+    }
+
+    /** Runs the seeds, and prints all but the verdict. */
+    static CampaignReport campaign(Options options, PrintStream out) {
+        return new SimMain(options, out).runSeeds();
     }
 
     // ---- search of all states
@@ -197,7 +204,7 @@ public final class SimMain {
 
     // ---- seeds
 
-    private int campaign() {
+    private CampaignReport runSeeds() {
         long began = System.nanoTime();
         CampaignReport report = new CampaignReport(out);
         ExecutorService jobs = Executors.newFixedThreadPool(options.jobs);
@@ -220,7 +227,7 @@ public final class SimMain {
         if (options.subject == Subject.ALL) {
             report.printReach();
         }
-        return report.printVerdict() ? 0 : 1;
+        return report;
     }
 
     private List<SeedRun> runTimed(long seed) {

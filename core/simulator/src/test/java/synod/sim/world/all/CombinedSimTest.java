@@ -110,14 +110,10 @@ final class CombinedSimTest {
         assertThat(missing).isEmpty();
     }
 
-    /** The seeds begin with 1, or with {@code -Dsynod.from=N}, by which {@code .ci/soak} keeps searching. */
     @Test
     @Tag("larger")
     void consecutiveSeedsPass() {
-        long first = Long.getLong("synod.from", 1);
-        System.out.println("to repeat these worlds: bin/synod sim all --from " + first + " --seeds " + WORLDS);
-        assertThat(LongStream.range(first, first + WORLDS)
-                        .filter(seed -> run(seed).isUndecided()))
+        assertThat(LongStream.rangeClosed(1, WORLDS).filter(seed -> run(seed).isUndecided()))
                 .as("the undecided seeds")
                 .hasSizeLessThanOrEqualTo(WORLDS / TooManyFaultsException.RUNS_FOR_ONE);
     }
