@@ -2,13 +2,16 @@ package synod.sim.world.guarantees;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import synod.check.FaultEpisode;
 import synod.check.FaultEpisode.Kind;
 import synod.kernel.Membership;
+import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.sim.disk.DiskFaults;
 import synod.sim.host.LinkCondition;
@@ -48,6 +51,10 @@ public final class Episodes implements Workload {
     private final long tickNanos;
     private final Listener listener;
     private final List<Running> running = new ArrayList<>();
+
+    /** The bytes that have queued before a thin link keep its server out of the quorum beyond the episode. */
+    private final Map<NodeId, Long> congestedUntil = new TreeMap<>();
+
     private boolean isOver;
 
     /** @param tickNanos the unit of all durations */
@@ -156,11 +163,11 @@ public final class Episodes implements Workload {
 
         private boolean haveOthersAQuorum() {
             Membership members = world.membership();
-            return 2
-                            * running.stream()
-                                    .filter(each -> members.indexOf(each.server.id) >= 0)
-                                    .count()
-                    < members.voters().size();
+            long faulty = world.nodes().stream()
+                    .filter(node -> members.indexOf(node.id) >= 0)
+                    .filter(node -> hasEpisode(node) || world.now() < congestedUntil.getOrDefault(node.id, 0L))
+                    .count();
+            return 2 * faulty < members.voters().size();
         }
 
         private void cause(Kind kind) {
@@ -253,6 +260,9 @@ public final class Episodes implements Workload {
             world.setDisk(server, DiskCondition.IDEAL);
             server.disk().capacity(Long.MAX_VALUE);
             server.applyDiskFaults();
+            if (episode.kinds().contains(Kind.THIN_LINK)) {
+                congestedUntil.put(server.id, world.network().busyUntil(server.id));
+            }
             listener.onEnded(server, episode, from, hitsQuorum);
             if (plansNext) {
                 world.timeline()
