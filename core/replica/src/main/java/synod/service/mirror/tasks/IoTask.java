@@ -296,7 +296,7 @@ final class IoTask {
         private void onRefused(MirrorMessage.Refused refused) {
             if (mirror.phase().isWritable() && refused.reason() == Reason.UNRELATED) {
                 // A source with an earlier release answers as if this mirror still followed it.
-                boolean isFirst = refusal == null;
+                boolean isFirst = refusal == null || refusal.reason() != Reason.UNRELATED;
                 refusal = MirrorMessage.refusal(Reason.UNRELATED, PromotionTask.UNKNOWN_AT_SOURCE);
                 fail(PromotionTask.UNKNOWN_AT_SOURCE, isFirst);
                 return;
