@@ -163,6 +163,9 @@ final class RecoverQuorumVerb implements Callable<Integer> {
                 isMirror
                         ? "This ensemble is a full mirror, so it keeps the sessions and ephemeral znodes of its source."
                         : "Every session expires, with its ephemeral znodes. Clients need no restart.");
+        if (isMirror) {
+            out.println("It gets a new id at its source. Afterwards, run synod mirror forget there for the old one.");
+        }
         if (!isMirror && !preview.flag("isFenced")) {
             out.println("Zxids and fencing tokens jump ahead, but sequence numbers and versions can repeat.");
             return;

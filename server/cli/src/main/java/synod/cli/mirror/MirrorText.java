@@ -74,7 +74,11 @@ final class MirrorText {
     }
 
     private void mirror(JsonPart server, JsonPart mirror) {
-        lines.add("mirror " + mirror.shown("name") + ": " + phase(mirror));
+        boolean isFenced = server.at("fences").list().stream()
+                .anyMatch(fence ->
+                        fence.is("state", "fenced") && fence.at("paths").texts().contains("/"));
+        lines.add("mirror " + mirror.shown("name") + ": "
+                + (isPromoted(mirror) && isFenced ? "was promoted, but this ensemble is fenced now" : phase(mirror)));
         row(
                 "source",
                 String.join(",", mirror.at("source").texts())
@@ -226,6 +230,7 @@ final class MirrorText {
                         "",
                         "If it is gone and was not promoted, run synod mirror forget " + fence.shown("awaitedMirror")
                                 + ".");
+                row("", "The same holds for the former id of a mirror that was itself recovered.");
                 row("", "If it was promoted and cannot connect, run synod mirror fence, and then synod mirror add.");
                 continue;
             }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.cli.admin.LossConsent;
+import synod.cli.output.HumanText;
 import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.service.mirror.state.Position;
@@ -439,6 +440,9 @@ public final class MirrorVerb {
             @Parameters(paramLabel = "ID", description = "A subscriber, as synod mirror status prints it.") String id,
             @Mixin AdminOptions server)
             throws InterruptedException {
-        return run(server, client -> client.run("mirror_forget", Map.of("id", id)));
+        return run(server, client -> {
+            client.run("mirror_forget", Map.of("id", id));
+            out().println("Forgot " + HumanText.inline(id) + ".");
+        });
     }
 }

@@ -30,4 +30,13 @@ final class MirrorTextTest {
                 .contains("takes writes too", "synod mirror fence", "REFUSED", "the cause");
         assertThat(status("finished")).doesNotContain("takes writes too");
     }
+
+    @Test
+    void promotedMirrorThatIsFencedClaimsNoWrites() {
+        JsonPart mirror = new JsonPart(Map.of("name", "old", "phase", "finished", "whole", true));
+        JsonPart server = new JsonPart(Map.of("fences", List.of(Map.of("state", "fenced", "paths", List.of("/")))));
+        assertThat(String.join("\n", MirrorText.status(server, List.of(mirror))))
+                .contains("is fenced now", "FENCED")
+                .doesNotContain("takes writes");
+    }
 }
