@@ -336,13 +336,39 @@ public final class LogMatching {
         }
         if (isWorking(now) || !canReplaceThisReplica(mask)) {
             out.note(divergence);
+            if (!isWorking(now) && hasQuorumOnlyWith(report.lineage()) && !store.contradicts(report.lineage())) {
+                leaveBranch(now, report, out);
+            }
         } else if (store.contradicts(report.lineage())) {
             out.note(new LineageNote.Outvoted(divergence, working));
         } else {
-            // This replica has only heard of the abandoned branch, so it has no data to save.
-            adopt(report.lineage(), out);
-            onConfirmed(now, report.chosenUpTo());
+            leaveBranch(now, report, out);
         }
+    }
+
+    /** This replica has only heard of its branch, so it has no data to save. */
+    private void leaveBranch(long now, Message.LineageReport report, Effects<Message, Record, Value> out) {
+        adopt(report.lineage(), out);
+        onConfirmed(now, report.chosenUpTo());
+    }
+
+    /** Returns true if this replica completes a quorum of diverged voters, while its own side has none among the connected ones. */
+    private boolean hasQuorumOnlyWith(Lineage other) {
+        long ours = members.bit(members.self());
+        long theirs = ours;
+        for (NodeId voter : members.otherVoters()) {
+            Comparison peer = peers.get(voter);
+            if (peer != null && peer.verdict != Verdict.DIVERGED) {
+                ours |= members.bit(voter);
+            } else if (peer != null
+                    && peer.report != null
+                    && peer.report.lineage().id().equals(other.id())) {
+                theirs |= members.bit(voter);
+            }
+        }
+        return members.isVoter()
+                && members.quorums().isPrepareQuorum(theirs)
+                && !members.quorums().isPrepareQuorum(ours);
     }
 
     /** Returns the report of a diverged peer that has a working quorum, unless it is older than a time; otherwise null. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.ReplicaSettings;
+import synod.replica.wire.peer.RecordCodec;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.service.zookeeper.SessionRules;
 import synod.sim.disk.CrashStyle;
@@ -95,6 +96,37 @@ final class RestoreScriptsTest {
             restore.write(50);
             restore.ensemble.restore(old);
         });
+    }
+
+    /** Server 5 has a prefix of both histories, and first meets server 3, which has only accepted values. The seed orders their ballots. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void aServerThatHasOnlyHeardOfABranchCompletesTheQuorumOfTheOther(long seed) {
+        RollbackWorld ensemble =
+                new RollbackWorld(new WorldSettings(5, 0, 0, 0, 0, false, false), seed, null, List.of());
+        Restore restore = new Restore(ensemble);
+        WorldResult result = ensemble.run(() -> {
+            List<Copy> copies = new ArrayList<>(List.of(restore.copy(1), restore.copy(4), restore.copy(5)));
+            long common = copies.get(0).facts().acceptedSlot;
+            ensemble.beforeRecord = (server, entry) -> {
+                boolean isMark = entry.kind() == RecordCodec.CHOSEN_UP_TO && entry.slot() > common;
+                if (isMark && server == restore.server(3) && copies.size() == 3) {
+                    copies.add(ensemble.copy(server, CrashStyle.KEPT));
+                }
+            };
+            ensemble.restart(ensemble.leader().orElseThrow());
+            restore.write(10);
+            ensemble.world.nodes().forEach(ensemble::stop);
+            copies.forEach(ensemble::restore);
+            restore.start(1, 4, 5);
+            restore.write(10);
+            ensemble.world.nodes().forEach(ensemble::stop);
+            ensemble.restore(copies.get(2));
+            restore.start(3, 5, 1, 4);
+            restore.write(10);
+        });
+        assertThat(result.failure()).isNull();
+        assertThat(ensemble.quarantined.keySet().stream().map(NodeId::value)).isSubsetOf(2, 3);
     }
 
     /** Server 3 refuses both others, and server 1 refuses server 2, whose log is a prefix of its own. Only 1 can lead. */
