@@ -13,6 +13,7 @@ import synod.kernel.NodeId;
 import synod.replica.Services;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.identity.data.DataVolumes;
+import synod.replica.identity.data.Place;
 import synod.replica.identity.data.Previewed;
 import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.QuarantineVeto;
@@ -174,7 +175,7 @@ public final class Startup {
     private StartStep quarantine(StartStep.Quarantine move, DataDirectory data) {
         StartStep.Cause cause = move.cause();
         // The disk decides, because the running node may have accepted a write after its last look.
-        String obstacle = cause.isYield() ? obstacleToYield(cause, data) : null;
+        String obstacle = cause.isYield() ? obstacleToYield(cause, data) : obstacleToRejoin(data);
         try {
             obstacle = obstacle == null ? new Quarantine(data.volumes()).objection() : obstacle;
             if (obstacle == null) {
@@ -225,6 +226,15 @@ public final class Startup {
                 cause.isYield()
                         ? "You can delete the copy"
                         : "The quarantined data may have the only copy of acknowledged writes. " + READ_ADVICE));
+    }
+
+    /** An empty server that knows no peer joins whoever dials it. If that data must go again, the same would happen for ever. */
+    private static @Nullable String obstacleToRejoin(DataDirectory data) {
+        boolean knowsNoPeer =
+                data.lines().servers().stream().allMatch(line -> line.id().equals(data.self()));
+        return knowsNoPeer && !data.volumes().isMissing(Place.NO_BOOTSTRAP)
+                ? "it has rejoined before, and its file names no other server, so it may copy the wrong data again. Correct its server lines"
+                : null;
     }
 
     private static @Nullable String obstacleToYield(StartStep.Cause cause, DataDirectory data) {

@@ -202,7 +202,14 @@ final class IdentityScriptsPlantedBugTest {
                                 "LinkTable",
                                 "link.isTaken() && (address == null",
                                 "false && (address == null")
-                        .inScript("formerMachineOfAVoterRestarts"));
+                        .inScript("formerMachineOfAVoterRestarts"),
+                PlantedBug.of(
+                                "a server without peers rejoins for ever",
+                                "again and again",
+                                "Startup",
+                                "return knowsNoPeer &&",
+                                "return false &&")
+                        .inScript("serverWithoutPeersJoinsADivergedClone"));
     }
 
     private static Stream<PlantedBug> ofDiagnoses() {

@@ -34,6 +34,24 @@ final class AddressScripts extends IdentityScript {
         require(original.hosts().stream().allMatch(SimHost::isServing), "the clone has stopped its original");
     }
 
+    /** A clone dials a quarantined server that knows no peer. The members that it supplies lead that server to the original. */
+    void serverWithoutPeersJoinsADivergedClone() {
+        SimHost original = running("a", 1).host(1);
+        Deployment clone = world.deploy("b", 2);
+        Mistakes.replaceData(clone.host(1), original.files.data.copy());
+        clone.host(1).start();
+        await("the clone's service", clone.host(1)::isServing);
+        write(clone.host(1));
+        write(original);
+        SimHost joiner = clone.host(2);
+        joiner.files.lines = linesOf(joiner);
+        joiner.files.data.forbidsBootstrap = true;
+
+        joiner.start();
+
+        await("the refusal", () -> String.valueOf(joiner.refusal).contains("names no other server"));
+    }
+
     /** Empty machines with new names replace a voter and an observer. The new voter leads before the members have these names. */
     void emptyReplacementsAtNewAddresses() {
         Deployment old = withObserver();

@@ -126,6 +126,10 @@ public final class IdentityHunt {
         return run(new AddressScripts(seed, STRICT), AddressScripts::replacementsLoseTheirConnection);
     }
 
+    public static @Nullable String serverWithoutPeersJoinsADivergedClone(long seed) {
+        return run(new AddressScripts(seed, STRICT), AddressScripts::serverWithoutPeersJoinsADivergedClone);
+    }
+
     public static @Nullable String formerMachineOfAVoterRestarts(long seed) {
         return run(new AddressScripts(seed, STRICT), AddressScripts::formerMachineOfAVoterRestarts);
     }
