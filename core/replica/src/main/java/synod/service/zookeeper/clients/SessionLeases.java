@@ -277,7 +277,7 @@ public final class SessionLeases {
         return checkedAt >= tooOldAt() ? Long.MAX_VALUE : Math.max(firstAt, checkedAt + times.checkNanos());
     }
 
-    private long reportDeadline() {
+    long reportDeadline() {
         boolean isFree = open.isEmpty() || open.getLast().isConfirmed || open.getLast().mayWait;
         return routineNanos > 0 || (isUrgent && isFree) ? server.now : reportedAt + times.reportNanos();
     }

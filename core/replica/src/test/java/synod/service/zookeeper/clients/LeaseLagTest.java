@@ -12,7 +12,7 @@ import synod.kernel.Note;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ServingMode;
 
-/** {@link SessionLeases} on a lagging server. The client tolerates 5.75 s, and the staleness bound is 10 s. */
+/** {@link SessionLeases} on a lagging server. The client tolerates nearly 6 s, and the staleness bound is 10 s. */
 final class LeaseLagTest extends LeaseFixture {
     private void missTwoReports() {
         reportAt(250);
@@ -26,13 +26,15 @@ final class LeaseLagTest extends LeaseFixture {
     @Test
     void cutOffServerDisconnectsInTimeToFindAnother() {
         missTwoReports();
-        reportAt(5_500);
-        at(5_749);
+        reportAt(5_750);
+        at(5_968);
         assertThat(leases.isTooFarBehindFor(TIMEOUT_MILLIS)).isFalse();
         assertThat(sockets.closed).isEmpty();
-        reportAt(5_750);
+        // No report is due yet.
+        at(5_969);
+        leases.onTick();
         assertThat(sockets.closed).containsEntry(client.id, CloseReason.NOT_SERVING);
-        assertThat(lagNotes()).containsExactly(new LagNote(5_750 * MILLISECOND));
+        assertThat(lagNotes()).containsExactly(new LagNote(5_969 * MILLISECOND));
     }
 
     @Test
@@ -85,11 +87,11 @@ final class LeaseLagTest extends LeaseFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "5000, 5000, 0, 9999, false",
-        "5000, 5000, 0, 10000, true",
-        "5000, 5000, 1, 5750, true",
-        "1000, 5000, 0, 6749, false",
-        "1000, 5000, 0, 6750, true"
+        "5000, 5000, 0, 10124, false",
+        "5000, 5000, 0, 10125, true",
+        "5000, 5000, 1, 5969, true",
+        "1000, 5000, 0, 6968, false",
+        "1000, 5000, 0, 6969, true"
     })
     void idleClientStaysWhileConfirmationsAndDataArrive(
             long confirmedMillis, long progressMillis, int requests, long millis, boolean leaves) {
@@ -106,7 +108,7 @@ final class LeaseLagTest extends LeaseFixture {
     void confirmationsWithoutDataKeepNoClient() {
         missTwoReports();
         reportAt(5_000).onConfirmed();
-        reportAt(5_750);
+        reportAt(5_969);
         assertThat(client.gone).isTrue();
     }
 
@@ -156,10 +158,10 @@ final class LeaseLagTest extends LeaseFixture {
         missTwoReports();
         reportAt(2_000);
         expiry.onTick(nanos(2_000), true, (session, attachment, silentMillis) -> {});
-        reportAt(2_500);
+        reportAt(2_750);
         Map<Long, Long> left = new TreeMap<>();
         expiry.eachDeadline(left::put);
-        assertThat(left).isEqualTo(Map.of(brief, 3_500 * MILLISECOND, client.session, 11_000 * MILLISECOND));
+        assertThat(left).isEqualTo(Map.of(brief, 3_750 * MILLISECOND, client.session, 11_000 * MILLISECOND));
     }
 
     @ParameterizedTest

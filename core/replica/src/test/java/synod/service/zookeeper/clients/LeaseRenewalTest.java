@@ -24,7 +24,7 @@ final class LeaseRenewalTest extends LeaseFixture {
     }
 
     private boolean isReportDue() {
-        return leases.deadline() <= server.now;
+        return leases.reportDeadline() <= server.now;
     }
 
     @Test
