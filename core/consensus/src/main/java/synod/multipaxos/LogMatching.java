@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,12 @@ public final class LogMatching {
         long heardAt;
         long sentAt = Progress.NEVER;
         long dueAt = Progress.NEVER;
+
+        /** True if the peer has reported a vote while it was diverged. */
+        boolean votes;
+
+        /** The time since which only the side of this peer has a quorum with this replica. */
+        long neededSince = Long.MAX_VALUE;
     }
 
     private final MembershipIndex members;
@@ -50,6 +57,7 @@ public final class LogMatching {
     private final IdentityStore identityStore;
     private final LineageStore store;
     private final LongPredicate isInQuorum;
+    private final BooleanSupplier isVoting;
     private final long salt;
     private final TreeMap<NodeId, Comparison> peers = new TreeMap<>();
     private @Nullable Lineage ofSnapshot;
@@ -74,12 +82,14 @@ public final class LogMatching {
             IdentityStore identityStore,
             LineageStore store,
             LongPredicate isInQuorum,
+            BooleanSupplier isVoting,
             long coin) {
         this.members = members;
         this.settings = settings;
         this.identityStore = identityStore;
         this.store = store;
         this.isInQuorum = isInQuorum;
+        this.isVoting = isVoting;
         this.membersVersion = members::slot;
         this.salt = TickRandom.mixed(coin);
     }
@@ -122,6 +132,11 @@ public final class LogMatching {
         return known != null
                 && known.verdict == Verdict.DIVERGED
                 && now - known.heardAt < settings.longestSilenceNanos();
+    }
+
+    /** Takes the only fact that counts in the progress report of a diverged peer. */
+    public void onDivergedProgress(NodeId peer, boolean votes) {
+        of(peer).votes = votes;
     }
 
     /** Returns the members that {@linkplain #isDiverged have diverged}, in ascending order. */
@@ -208,6 +223,7 @@ public final class LogMatching {
         confirmedUpTo = 0;
         for (Comparison peer : peers.values()) {
             peer.verdict = Verdict.OPEN;
+            peer.neededSince = Long.MAX_VALUE;
             plan(peer, Progress.NEVER);
         }
     }
@@ -336,9 +352,7 @@ public final class LogMatching {
         }
         if (isWorking(now) || !canReplaceThisReplica(mask)) {
             out.note(divergence);
-            if (!isWorking(now) && hasQuorumOnlyWith(report.lineage()) && !store.contradicts(report.lineage())) {
-                leaveBranch(now, report, out);
-            }
+            reviewSide(now, from, report, out);
         } else if (store.contradicts(report.lineage())) {
             out.note(new LineageNote.Outvoted(divergence, working));
         } else {
@@ -346,27 +360,45 @@ public final class LogMatching {
         }
     }
 
-    /** This replica has only heard of its branch, so it has no data to save. */
+    /** This replica has only heard of its branch, so it has no data to save. The other voters of that branch must not win it back at once. */
     private void leaveBranch(long now, Message.LineageReport report, Effects<Message, Record, Value> out) {
+        long forkSlot = store.orEmpty().forkSlot(report.lineage());
         adopt(report.lineage(), out);
-        onConfirmed(now, report.chosenUpTo());
+        onConfirmed(now, Math.max(report.chosenUpTo(), forkSlot));
     }
 
-    /** Returns true if this replica completes a quorum of diverged voters, while its own side has none among the connected ones. */
-    private boolean hasQuorumOnlyWith(Lineage other) {
+    /** Changes to a side that needs this replica for a quorum. Voters of the own side, which may be starting, get some time first. */
+    private void reviewSide(long now, NodeId from, Message.LineageReport report, Effects<Message, Record, Value> out) {
+        Comparison peer = of(from);
+        if (isWorking(now) || !hasQuorumOnlyWith(now, report.lineage()) || store.contradicts(report.lineage())) {
+            peer.neededSince = Long.MAX_VALUE;
+            return;
+        }
+        peer.neededSince = Math.min(peer.neededSince, now);
+        if (now - peer.neededSince >= settings.longestSilenceNanos()) {
+            leaveBranch(now, report, out);
+        }
+    }
+
+    /** Returns true if this replica completes a quorum of diverged voters that vote, while its own side has none among the connected ones. */
+    private boolean hasQuorumOnlyWith(long now, Lineage other) {
         long ours = members.bit(members.self());
         long theirs = ours;
         for (NodeId voter : members.otherVoters()) {
             Comparison peer = peers.get(voter);
-            if (peer != null && peer.verdict != Verdict.DIVERGED) {
+            if (peer == null) {
+                continue;
+            }
+            if (peer.verdict != Verdict.DIVERGED) {
                 ours |= members.bit(voter);
-            } else if (peer != null
-                    && peer.report != null
-                    && peer.report.lineage().id().equals(other.id())) {
+            } else if (peer.report != null
+                    && peer.report.lineage().id().equals(other.id())
+                    && isDiverged(now, voter)
+                    && peer.votes) {
                 theirs |= members.bit(voter);
             }
         }
-        return members.isVoter()
+        return isVoting.getAsBoolean()
                 && members.quorums().isPrepareQuorum(theirs)
                 && !members.quorums().isPrepareQuorum(ours);
     }

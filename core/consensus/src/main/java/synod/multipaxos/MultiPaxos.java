@@ -2,6 +2,7 @@ package synod.multipaxos;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Core;
@@ -84,8 +85,9 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
                 new PrepareHandler(members, settings, disk, acceptor, learner, identityStore, votingStatus, detector);
         this.follower = new Follower(members, settings, acceptor, learner, identityStore, votingStatus, prepareHandler);
         LineageStore lineage = new LineageStore(members, restart.log(), learner, restored);
-        this.matching = new LogMatching(
-                members, settings, identityStore, lineage, at -> isVoting() && isInTouch(at), restored.coin());
+        LongPredicate isInQuorum = at -> isVoting() && isInTouch(at);
+        this.matching =
+                new LogMatching(members, settings, identityStore, lineage, isInQuorum, this::isVoting, restored.coin());
         this.forgotten = new ForgottenSlots(members, learner, matching);
         this.hint = restart.hint();
         this.highest = restart.highestBallot();

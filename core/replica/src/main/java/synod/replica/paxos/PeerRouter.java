@@ -75,6 +75,9 @@ final class PeerRouter {
     void onMessage(long now, NodeId from, PeerMessage message) {
         silentLinks.onHeard(now, from);
         if (!isOfThisHistory(now, from, message)) {
+            if (message instanceof PeerMessage.Progress progress) {
+                log.core().matching().onDivergedProgress(from, progress.isVoting());
+            }
             return;
         }
         switch (message.kind()) {

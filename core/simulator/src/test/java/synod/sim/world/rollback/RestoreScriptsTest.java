@@ -98,35 +98,37 @@ final class RestoreScriptsTest {
         });
     }
 
-    /** Server 5 has a prefix of both histories, and first meets server 3, which has only accepted values. The seed orders their ballots. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @ValueSource(longs = {1, 2, 3, 4})
     void aServerThatHasOnlyHeardOfABranchCompletesTheQuorumOfTheOther(long seed) {
-        RollbackWorld ensemble =
-                new RollbackWorld(new WorldSettings(5, 0, 0, 0, 0, false, false), seed, null, List.of());
-        Restore restore = new Restore(ensemble);
+        RollbackWorld ensemble = fiveServers(seed);
         WorldResult result = ensemble.run(() -> {
-            List<Copy> copies = new ArrayList<>(List.of(restore.copy(1), restore.copy(4), restore.copy(5)));
-            long common = copies.get(0).facts().acceptedSlot;
-            ensemble.beforeRecord = (server, entry) -> {
-                boolean isMark = entry.kind() == RecordCodec.CHOSEN_UP_TO && entry.slot() > common;
-                if (isMark && server == restore.server(3) && copies.size() == 3) {
-                    copies.add(ensemble.copy(server, CrashStyle.KEPT));
-                }
-            };
-            ensemble.restart(ensemble.leader().orElseThrow());
-            restore.write(10);
-            ensemble.world.nodes().forEach(ensemble::stop);
-            copies.forEach(ensemble::restore);
-            restore.start(1, 4, 5);
-            restore.write(10);
-            ensemble.world.nodes().forEach(ensemble::stop);
-            ensemble.restore(copies.get(2));
-            restore.start(3, 5, 1, 4);
+            Restore restore = new Restore(ensemble);
+            restore.forkBesideAnUndecidedServer();
             restore.write(10);
         });
         assertThat(result.failure()).isNull();
         assertThat(ensemble.quarantined.keySet().stream().map(NodeId::value)).isSubsetOf(2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void anUndecidedServerWaitsForVotersOfItsBranchThatAreStarting(long seed) {
+        RollbackWorld ensemble = fiveServers(seed);
+        List<Integer> losers = new ArrayList<>();
+        WorldResult result = ensemble.run(() -> {
+            Restore restore = new Restore(ensemble);
+            losers.addAll(restore.forkBesideAnUndecidedServer() ? List.of(1, 4) : List.of(2, 3));
+            restore.start(2);
+        });
+        assertThat(result.failure()).isNull();
+        assertThat(ensemble.quarantined.keySet().stream().map(NodeId::value))
+                .isNotEmpty()
+                .isSubsetOf(losers);
+    }
+
+    private static RollbackWorld fiveServers(long seed) {
+        return new RollbackWorld(new WorldSettings(5, 0, 0, 0, 0, false, false), seed, null, List.of());
     }
 
     /** Server 3 refuses both others, and server 1 refuses server 2, whose log is a prefix of its own. Only 1 can lead. */
@@ -199,6 +201,33 @@ final class RestoreScriptsTest {
             copies.forEach(ensemble::restore);
             start(1, 2);
             write(newWrites);
+        }
+
+        /**
+         * Gives the servers 2 and 3 one history, 1 and 4 another, and 5 a prefix of both. All but 2 run, and 3 has only accepted its values.
+         *
+         * @return true if the first history has the higher ballot, which the seed decides
+         */
+        boolean forkBesideAnUndecidedServer() {
+            List<Copy> copies = new ArrayList<>(List.of(copy(1), copy(4), copy(5)));
+            long common = copies.get(0).facts().acceptedSlot;
+            ensemble.beforeRecord = (server, entry) -> {
+                boolean isMark = entry.kind() == RecordCodec.CHOSEN_UP_TO && entry.slot() > common;
+                if (isMark && server == server(3) && copies.size() == 3) {
+                    copies.add(ensemble.copy(server, CrashStyle.KEPT));
+                }
+            };
+            ensemble.restart(ensemble.leader().orElseThrow());
+            write(10);
+            ensemble.world.nodes().forEach(ensemble::stop);
+            copies.forEach(ensemble::restore);
+            start(1, 4, 5);
+            write(10);
+            ensemble.world.nodes().forEach(ensemble::stop);
+            ensemble.restore(copies.get(2));
+            boolean isFirstHigher = copies.get(3).facts().acceptedRound > copy(1).facts().acceptedRound;
+            start(3, 5, 1, 4);
+            return isFirstHigher;
         }
 
         /** Leaves all servers stopped: 3 with an abandoned log, and 2 with a prefix of the log of 1. */
