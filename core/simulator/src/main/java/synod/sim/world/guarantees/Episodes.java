@@ -165,7 +165,8 @@ public final class Episodes implements Workload {
             Membership members = world.membership();
             long faulty = world.nodes().stream()
                     .filter(node -> members.indexOf(node.id) >= 0)
-                    .filter(node -> hasEpisode(node) || world.now() < congestedUntil.getOrDefault(node.id, 0L))
+                    .filter(node ->
+                            hasEpisode(node) || !node.isUp() || world.now() < congestedUntil.getOrDefault(node.id, 0L))
                     .count();
             return 2 * faulty < members.voters().size();
         }
