@@ -29,9 +29,6 @@ final class LibraryClient implements ClientConnection.User {
     /** True if the last ping has shown the server that events do not postpone the pings of this client. */
     private boolean hasPingedDespiteEvent;
 
-    /** A former server that has not heard of the move takes its own watch events for the reason of the silence, until this time. */
-    private long renewedElsewhereUntil;
-
     LibraryClient(Clients all, String name, int ticks, int firstServer) {
         this(all, name, ticks, firstServer, ClientProfile.JAVA, false);
     }
@@ -79,9 +76,6 @@ final class LibraryClient implements ClientConnection.User {
             if (all.random().nextBoolean()) {
                 connection.disconnect("moves");
             } else {
-                if (watches && !hasPingedDespiteEvent && !all.ordersConnects(connection.session())) {
-                    renewedElsewhereUntil = world.now() + timeoutNanos + all.tickNanos();
-                }
                 connection.onClosed("moves without a word");
             }
         }
@@ -91,9 +85,7 @@ final class LibraryClient implements ClientConnection.User {
     void die() {
         if (!isStopped) {
             isStopped = true;
-            boolean mayBeSilent = connection.pending() > 0
-                    || (watches && !hasPingedDespiteEvent)
-                    || world.now() < renewedElsewhereUntil;
+            boolean mayBeSilent = connection.pending() > 0 || (watches && !hasPingedDespiteEvent);
             all.history().died(connection.session(), mayBeSilent, world.now());
             connection.onClosed("dies");
         }
