@@ -294,7 +294,7 @@ spec:
       containers:
         - name: synod
           command: [bash, /etc/synod-chart/start.sh]
-          image: "synod:0.4.0-SNAPSHOT"
+          image: "synod:0.4.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
