@@ -39,6 +39,9 @@ final class Leadership {
         /** Answers a learner, or this server itself. */
         void reply(long connection, QuorumPacket packet);
 
+        /** Tells a learner, or this server itself, that a session has left it. */
+        void reportMove(long connection, long session);
+
         /** The client of a session was heard. Returns false if the end of the session is on its way. */
         boolean onTouched(SessionPackets.Touch touch);
 
@@ -255,7 +258,11 @@ final class Leadership {
     private void attach(Arrived asked) throws MalformedBytesException {
         SessionPackets.Touch touch = SessionPackets.readTouch(new ByteReader(SessionPackets.dataOf(asked.packet)));
         long session = touch.session();
+        Long former = resolver.ownerOf(session);
         boolean isValid = resolver.attach(session, asked.connection) && host.onTouched(touch);
+        if (isValid && former != null && former != asked.connection) {
+            host.reportMove(former, session);
+        }
         host.reply(asked.connection, SessionPackets.validity(new SessionPackets.Validity(session, isValid)));
     }
 

@@ -305,6 +305,14 @@ public final class ZabReplica implements Node {
         }
 
         @Override
+        public void reportMove(long connection, long session) {
+            // Apache ZooKeeper would log a warning, and it renews a session only for a frame of the client.
+            if (!learners.isApache(connection)) {
+                reply(connection, new QuorumPacket(SessionPackets.MOVED, session, null));
+            }
+        }
+
+        @Override
         public boolean hasRoom() {
             return limits.hasRoom();
         }
@@ -345,7 +353,7 @@ public final class ZabReplica implements Node {
         @Override
         public boolean onPacket(QuorumPacket packet) throws MalformedBytesException {
             LeaderStream current = stream;
-            if (packet.type() == SessionPackets.SYNC || packet.type() == SessionPackets.REVALIDATE) {
+            if (SessionPackets.isForService(packet)) {
                 service.onReply(packet);
             } else if (current != null) {
                 Message message = QuorumMessageCodec.decode(packet, current.connection);

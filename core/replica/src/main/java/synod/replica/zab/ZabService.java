@@ -209,6 +209,10 @@ final class ZabService {
             writes.onSynced((service, waiter) -> front.clients().onReadable(waiter), transactions);
             return;
         }
+        if (packet.type() == SessionPackets.MOVED) {
+            front.clients().leases().onMoved(packet.zxid());
+            return;
+        }
         try {
             writes.onValidity(SessionPackets.readValidity(packet));
         } catch (MalformedBytesException e) {

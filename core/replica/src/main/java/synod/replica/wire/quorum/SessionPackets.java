@@ -19,6 +19,12 @@ public final class SessionPackets {
     public static final int PING = 5;
 
     /**
+     * Tells a learner that a session has connected to another server. Its field for a zxid has the session. Only Synod knows this type, and
+     * releases that lack it ignore it.
+     */
+    public static final int MOVED = 0x534d;
+
+    /**
      * No session has this id. A question about it follows each report, because a ping gets no answer. Each leader answers it after it has
      * taken the report, and one of Synod first asks a quorum.
      */
@@ -31,6 +37,11 @@ public final class SessionPackets {
     public record Touch(long session, int timeoutMillis) {}
 
     private SessionPackets() {}
+
+    /** Returns true for the packets of a leader that the core of ZAB does not get. */
+    public static boolean isForService(QuorumPacket packet) {
+        return packet.type() == SYNC || packet.type() == REVALIDATE || packet.type() == MOVED;
+    }
 
     /** Returns the question whether a session exists. */
     public static QuorumPacket revalidate(long session, int timeoutMillis) {

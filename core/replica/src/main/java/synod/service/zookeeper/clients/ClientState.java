@@ -46,6 +46,9 @@ final class ClientState extends PendingRequests implements ClientView {
     /** True if a report with this session waits for its confirmation. */
     boolean isReported;
 
+    /** True if the session has connected to another server since. Only frames of the client renew it here. */
+    boolean hasMoved;
+
     /** The time of the last frame, or of the last progress of a client that has a backlog or is not read. */
     long heardAt;
 

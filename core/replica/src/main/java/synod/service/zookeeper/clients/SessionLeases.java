@@ -109,6 +109,17 @@ public final class SessionLeases {
         }
     }
 
+    /**
+     * A session has connected to another server, in a protocol that does not order connect requests. The connection here stays open,
+     * because the other request may be the older one.
+     */
+    public void onMoved(long session) {
+        ClientState connection = clients.ofSession(session);
+        if (connection != null && connection.state == ClientState.State.OPEN) {
+            connection.hasMoved = true;
+        }
+    }
+
     /** This server has received more of the log, or of a snapshot. */
     public void onProgress() {
         progressAt = server.now;
@@ -238,7 +249,7 @@ public final class SessionLeases {
 
     /** Asks for the leases that the output of this batch waits for. */
     void endOfBatch() {
-        port.takePostponing().forEach(touches::add);
+        port.takePostponing().forEach(touches::addUnheard);
         for (ClientState connection : port.takeBlocked()) {
             if (port.hasOverflowed(connection)) {
                 clients.close(connection, CloseReason.LEASE_ENDED);
@@ -258,8 +269,7 @@ public final class SessionLeases {
                 || server.now >= Math.min(silentAt(connection), connection.leasedUntil)) {
             return false;
         }
-        touches.add(connection);
-        return true;
+        return touches.addUnheard(connection);
     }
 
     /** Output that renews the lease must not keep the session of a silent client for ever, so it stops at this time. */

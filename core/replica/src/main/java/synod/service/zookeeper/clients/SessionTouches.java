@@ -35,6 +35,20 @@ final class SessionTouches {
             clients.close(connection, CloseReason.OVERLOADED);
             return false;
         }
+        return addUnheard(connection);
+    }
+
+    /**
+     * Renews a session on behalf of its client. After a move, that would keep the locks of a client that has died elsewhere. If the client
+     * is still here, it connects again.
+     *
+     * @return false if the connection is closed for that
+     */
+    boolean addUnheard(ClientState connection) {
+        if (connection.hasMoved) {
+            clients.close(connection, CloseReason.SESSION_MOVED);
+            return false;
+        }
         add(connection);
         return true;
     }

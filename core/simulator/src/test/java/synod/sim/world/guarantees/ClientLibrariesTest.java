@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.sim.host.LinkCondition;
 import synod.sim.host.SimServer;
@@ -111,7 +112,11 @@ final class ClientLibrariesTest {
     }
 
     private static World worldOf(int nodes, long seed) {
-        return new World(new WorldSettings(nodes, 0, 0, 60 * SECOND, 1, false, false), seed, null, List.of(TIMERS));
+        return worldOf(nodes, seed, TIMERS);
+    }
+
+    private static World worldOf(int nodes, long seed, Timers timers) {
+        return new World(new WorldSettings(nodes, 0, 0, 60 * SECOND, 1, false, false), seed, null, List.of(timers));
     }
 
     private void start(World fresh) {
@@ -197,6 +202,54 @@ final class ClientLibrariesTest {
         run(TIMEOUT / 2);
         writeFor(writer, TIMEOUT / 2 + TICK);
         assertThat(dead.hasSession()).isFalse();
+    }
+
+    /** The former server still has the watch, and takes its own events for the reason of the silence. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void eventsOnAnAbandonedConnectionKeepNoSession(boolean hasZab, boolean leavesTheLeader) {
+        start(worldOf(3, 1, new Timers(2_000, 0, hasZab, false, false)));
+        List<Client> clients = oneOfEach(leavesTheLeader ? leader() : follower());
+        Client writer = new Client(ClientProfile.JAVA, leader());
+        clients.forEach(Client::watch);
+        run(100 * MILLISECOND);
+        for (Client client : clients) {
+            client.connection.onClosed("moves without a word");
+            client.connection.connect(leavesTheLeader ? follower() : leader());
+            world.await("the same session", SECOND, client.connection::isConnected);
+            client.connection.onClosed("dies");
+        }
+
+        assertThat(clients).allMatch(Client::hasSession);
+        writeFor(writer, TIMEOUT + TICK);
+        assertThat(clients).noneMatch(Client::hasSession);
+    }
+
+    /** A connect request that a faulty server has held back looks like a move. */
+    @Test
+    void clientThatSeemsToHaveMovedKeepsItsSession() {
+        start(worldOf(3, 1, new Timers(2_000, 0, true, false, false)));
+        List<SimServer> followers =
+                world.nodes().stream().filter(node -> !node.isLeading()).toList();
+        List<Client> clients = oneOfEach(followers.get(0));
+        Client writer = new Client(ClientProfile.JAVA, leader());
+        followers.get(1).pause(SECOND);
+        for (Client client : clients) {
+            for (SimServer next : List.of(followers.get(1), followers.get(0))) {
+                client.connection.onClosed("moves without a word");
+                client.connection.connect(next);
+                run(20 * MILLISECOND);
+            }
+            client.watch();
+            client.disconnects = 0;
+            client.backoff = last -> 10 * MILLISECOND;
+        }
+
+        writeFor(writer, 3 * TIMEOUT);
+        assertThat(clients).allMatch(client -> client.hasSession() && client.disconnects <= 1);
+        assertThat(clients)
+                .filteredOn(client -> client.profile.isPunctual(true))
+                .allMatch(client -> client.disconnects == 0 && client.events >= writer.writes - 1);
     }
 
     @Test
