@@ -92,7 +92,7 @@ final class LineageStore {
         // A voter that lags behind has delivered nothing of its leader, but clients may rely on its votes.
         List<LeaderTerm> disputed = own.disputedWith(other);
         for (long slot = log.last(); slot >= fork; slot--) {
-            if (log.valueAt(slot) instanceof Value.Command && isKnown(log.ballotAt(slot))) {
+            if (needsEstablishedLeader(log.valueAt(slot)) && isKnown(log.ballotAt(slot))) {
                 LeaderTerm origin = own.originOf(slot);
                 if (slot > origin.leadSlot()) {
                     return disputed.contains(origin);
@@ -100,6 +100,11 @@ final class LineageStore {
             }
         }
         return false;
+    }
+
+    /** Returns true for the values that a leader proposes above its first one only after that is chosen. */
+    private static boolean needsEstablishedLeader(@Nullable Value value) {
+        return value instanceof Value.Command || value instanceof Value.Configure;
     }
 
     /** Returns false for the ballot of a leader whose record the journal may have lost. */

@@ -140,6 +140,15 @@ class LogMatchingTest {
     }
 
     @Test
+    void laggingVoterKeepsAMembershipChangeOfALeaderThatTheNewerLineageLacks() {
+        Lineage own = child(Lineage.EMPTY, ballot(2, 2), 5);
+        Value change = new Value.Configure(0, Membership.ofVoters(1, 2, 4), NodeNumbers.NONE, NodeNumbers.NONE);
+        TestReplica replica = TestReplica.voter(adopted(own), accepted(own.id(), 6, change));
+        report(replica, 3, child(Lineage.EMPTY, ballot(7, 3), 50), false);
+        assertThat(promisedValues(replica, own)).containsExactly(change);
+    }
+
+    @Test
     void replicaYieldsOnlyToRecentReportsOfAWorkingQuorumOnOneBranch() {
         TestReplica replica = withThreeValues(3);
         Lineage newer = child(Lineage.EMPTY, ballot(2, 2), 2);
