@@ -160,7 +160,7 @@ final class Reconfigurations {
     void onTick() {
         ClientState connection = waiting;
         if (connection != null && !connection.gone) {
-            touches.onHeard(connection);
+            touches.renewAsHeard(connection);
         }
     }
 }

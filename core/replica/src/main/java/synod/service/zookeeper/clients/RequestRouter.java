@@ -433,8 +433,7 @@ final class RequestRouter {
 
     /** There may be room for the replies of a connection now. Its pings may not be read, so its progress counts as a sign of life. */
     void onRoom(ClientState connection) {
-        if (connection.awaitsRoom && !connection.gone) {
-            touches.onHeard(connection);
+        if (connection.awaitsRoom && !connection.gone && touches.renewAsHeard(connection)) {
             proceed(connection, false);
         }
     }

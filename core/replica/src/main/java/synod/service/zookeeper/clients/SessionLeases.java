@@ -115,7 +115,7 @@ public final class SessionLeases {
      */
     public void onMoved(long session) {
         ClientState connection = clients.ofSession(session);
-        if (connection != null && connection.state == ClientState.State.OPEN) {
+        if (connection != null) {
             connection.hasMoved = true;
         }
     }

@@ -25,6 +25,16 @@ final class SessionTouches {
     }
 
     /**
+     * Stands in for a ping, while a client takes its output or its pings are not read.
+     *
+     * @return false if the connection is closed, see {@link #addUnheard}
+     */
+    boolean renewAsHeard(ClientState connection) {
+        connection.heardAt = server.now;
+        return addUnheard(connection);
+    }
+
+    /**
      * Keeps the session of a client that waits for this server. Some clients send no ping meanwhile, and the pings of others are not read.
      * But the client may be dead, so after one timeout it has to connect again.
      *

@@ -292,8 +292,9 @@ public final class ZooKeeperClients implements ClientSide {
     /** A client has taken a part of its backlog. That counts as a ping, which some clients do not send while they receive anything. */
     public void onDraining(long id) {
         ClientState connection = clients.find(id);
-        if (connection != null && connection.session != 0) {
-            connections.touches().onHeard(connection);
+        if (connection != null
+                && connection.session != 0
+                && connections.touches().renewAsHeard(connection)) {
             server.leased.onDraining(connection);
         }
     }

@@ -225,6 +225,24 @@ final class ClientLibrariesTest {
         assertThat(clients).noneMatch(Client::hasSession);
     }
 
+    /** A proxy can go on reading for a client that has left it. */
+    @Test
+    void backlogOfAnAbandonedConnectionKeepsNoSession() {
+        start(worldOf(3, 1, new Timers(2_000, 0, true, false, false)));
+        SimServer former = follower();
+        Client client = new Client(ClientProfile.JAVA, former);
+        long abandoned = client.connection.connection();
+        client.connection.onClosed("moves without a word");
+        client.connection.connect(leader());
+        world.await("the same session", SECOND, client.connection::isConnected);
+        client.connection.onClosed("dies");
+
+        for (long end = world.now() + TIMEOUT + TICK; world.now() < end; run(100 * MILLISECOND)) {
+            former.toNode(node -> node.onClientDraining(abandoned));
+        }
+        assertThat(client.hasSession()).isFalse();
+    }
+
     /** A connect request that a faulty server has held back looks like a move. */
     @Test
     void clientThatSeemsToHaveMovedKeepsItsSession() {
