@@ -52,7 +52,9 @@ final class SettingsCheck {
             out.println("Checked " + config
                     + (launch.sources().isEmpty()
                             ? " without JVM options."
-                            : " with the JVM options of " + String.join(" and ", launch.sources()) + "."));
+                            : " with the system properties and the heap size of "
+                                    + String.join(" and ", launch.sources())
+                                    + ". Other JVM options and JAVA_HOME are not checked."));
         } catch (IOException e) {
             unknowns.add(config + ", because the trial has failed: " + e.getMessage());
         }

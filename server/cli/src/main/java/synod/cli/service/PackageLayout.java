@@ -22,7 +22,9 @@ public final class PackageLayout {
     public static final Path ENVIRONMENT = Path.of("/etc/default/synod");
     public static final Path UNITS = Path.of("/etc/systemd/system");
 
-    private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^(?:export )?(\\w+)=(.*)$");
+    /** As in systemd, quotes at the start of a value can span lines, and a backslash at the end of a line continues it. */
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^[ \\t]*(?:export )?(\\w+)[ \\t]*=[ \\t]*"
+            + "((?:\"(?:[^\"\\\\]++|\\\\(?s:.))*+\"|'[^']*+')?(?:[^\\\\\\n]++|\\\\\\R|\\\\.?)*+)");
 
     private PackageLayout() {}
 
@@ -48,7 +50,8 @@ public final class PackageLayout {
     public static Map<String, String> variables(Path file) throws IOException {
         Map<String, String> variables = new TreeMap<>();
         for (Matcher line = ASSIGNMENT.matcher(TypedText.read(file)); line.find(); ) {
-            variables.put(line.group(1), String.join(" ", JavaWords.split(line.group(2), false)));
+            String value = line.group(2).replaceAll("\\\\\\R", "");
+            variables.put(line.group(1), String.join(" ", JavaWords.split(value, false)));
         }
         return variables;
     }

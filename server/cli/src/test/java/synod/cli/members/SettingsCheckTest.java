@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code synod upgrade check --config}. The running server is a directory in the format of {@code /proc}; the trials are real. */
 @Tag("full")
@@ -85,7 +87,7 @@ class SettingsCheckTest {
     private void assertPasses(String sources) throws InterruptedException {
         Outcome outcome = check();
         assertThat(outcome.text())
-                .contains("with the JVM options of " + sources + ".", "accepts these settings.")
+                .contains("and the heap size of " + sources + ".", "accepts these settings.")
                 .hasLineCount(2);
         assertThat(outcome.code()).isZero();
     }
@@ -98,6 +100,22 @@ class SettingsCheckTest {
         isPackage = true;
         Files.writeString(home.resolve("default"), "SYNOD_OPTS=\"-Dzookeeper.fips-mode=false\"\n");
         assertPasses("process 42 and " + home.resolve("default"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SYNOD_OPTS=\"-Xmx128m \\\n  JAAS \\\n  FIPS\"\n",
+                "SYNOD_OPTS=\"JAAS \\\r\n  FIPS\"\r\n",
+                "# Don't edit\nOTHER=it's\n  SYNOD_OPTS='JAAS\nFIPS'\n",
+                "SYNOD_OPTS=JAAS \\\nFIPS\n"
+            })
+    void optionsOfThePackageCanSpanLines(String text) throws Exception {
+        running();
+        isPackage = true;
+        Files.writeString(home.resolve("default"), text.replace("JAAS", JAAS).replace("FIPS", FIPS));
+
+        assertFails(FIPS_PROBLEM);
     }
 
     @Test
