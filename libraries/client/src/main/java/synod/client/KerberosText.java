@@ -21,7 +21,7 @@ public final class KerberosText {
     private static final List<String> PUBLIC_OPTIONS = List.of("principal", "keyTab", "useTicketCache", "ticketCache");
 
     /** If Java finds neither a ticket nor a key, it only reports that it cannot ask for a password. */
-    private static final Pattern WANTS_TO_ASK = Pattern.compile("garner authentication|Unable to obtain");
+    private static final Pattern WANTS_TO_ASK = Pattern.compile("garner +authentication|Unable to obtain");
 
     private KerberosText() {}
 

@@ -202,6 +202,8 @@ final class SaslLoginsTest {
                 "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"
                         + " keyTab=\"/nowhere.keytab\" principal=\"zk/host@R\" doNotPrompt=true; };"
                         + " | cannot log in to Kerberos",
+                "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"
+                        + " keyTab=\"/nowhere.keytab\" principal=\"zk/host@R\"; }; | /nowhere.keytab does not exist",
                 "Server { secret-word | is not a valid JAAS configuration",
             })
     void refusesUnusableFile(String text, String expected) throws IOException {
