@@ -19,7 +19,7 @@ final class FullDataTest extends ApiTestCase {
         ask(server, operator, "POST tree/small", new byte[100_000]);
         await(() -> ok(server, viewer, "GET now").body().contains("The memory for data (1 MiB) is 85 % full"));
         assertThat(ask(server, operator, "POST tree/a3", value).status()).isBetween(200, 201);
-        assertThat(ask(server, operator, "POST tree/a4", value).body()).contains("quota_exceeded");
+        assertThat(ask(server, operator, "POST tree/a4", value).body()).contains("quota_exceeded", "memory limit");
         await(() -> ok(server, viewer, "GET now").body().contains("The server refuses writes that add data"));
         ok(server, operator, "DELETE tree/a0?version=0");
         ok(server, operator, "DELETE tree/a1?version=0");

@@ -73,6 +73,9 @@ public final class ApiException extends RuntimeException {
                     code,
                     path + (error == ErrorCode.NODE_EXISTS ? " exists already" : " has children: delete them first"));
         }
+        if (error == ErrorCode.QUOTA_EXCEEDED) {
+            return new ApiException(CONFLICT, code, "the write to " + path + " exceeds the memory limit or a quota");
+        }
         boolean isTemporary = error == ErrorCode.THROTTLED_OP
                 || error == ErrorCode.SYSTEM_ERROR
                 || error == ErrorCode.SESSION_EXPIRED;
