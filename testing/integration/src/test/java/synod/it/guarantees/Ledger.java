@@ -2,8 +2,10 @@ package synod.it.guarantees;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -108,6 +110,20 @@ final class Ledger {
             latestRequest = Math.max(latestRequest, request.askedAt());
         }
         System.out.println("ledger: " + replies.size() + " acknowledged writes of " + requests.size());
+    }
+
+    /** Fails unless a mirror gets all acknowledged writes. */
+    void assertCopied(ServerProcess mirror) throws InterruptedException {
+        List<String> names = replies.values().stream()
+                .map(reply -> reply.path().substring(FOLDER.length() + 1))
+                .toList();
+        ZooKeeper client = Clients.connect(mirror.address());
+        try {
+            await().untilAsserted(
+                            () -> assertThat(client.getChildren(FOLDER, false)).containsAll(names));
+        } finally {
+            client.close();
+        }
     }
 
     private static SortedMap<String, Long> read(ServerProcess server) throws KeeperException, InterruptedException {

@@ -5,7 +5,6 @@ import static synod.testkit.Await.await;
 
 import java.io.File;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -16,13 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.check.Guarantee;
-import synod.it.Commands;
-import synod.it.cluster.Backup;
 import synod.it.faults.FaultyServer;
 import synod.it.releases.Release;
 import synod.kernel.FeatureLevel;
+import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
-import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
@@ -30,7 +27,8 @@ import synod.testkit.Waiting;
 
 /**
  * Rolling upgrades from 0.3.0 and their rollback under the faults and clients of {@link GuaranteesIT}, with the same options. A {@link
- * Ledger} judges guarantees 6 and 7 across all stages.
+ * Ledger} judges guarantees 6 and 7 across all stages. The servers have token files, and a mirror that changes its release before or after
+ * them.
  */
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
@@ -39,7 +37,6 @@ class UpgradeGuaranteesIT {
 
     private final long seed = Long.getLong("synod.it.seed", 1);
     private final long seconds = Long.getLong("synod.it.seconds", 600);
-    private final int adminPort = Ports.free();
     private int schedules;
 
     @TempDir
@@ -61,19 +58,23 @@ class UpgradeGuaranteesIT {
 
     @Test
     void upgradedServersKeepAllGuaranteesBeforeAndAfterTheFinish() throws Exception {
-        try (Ensemble ensemble = prepareOld()) {
-            ensemble.start();
+        try (Ensemble ensemble = prepareOld();
+                MirrorSite mirror = startWithMirror(ensemble)) {
             Ledger ledger = new Ledger(ensemble.cluster);
             judgeMixed(Trial.run(ensemble, title("upgrade"), seed, trial -> {
                 ledger.join(trial.crowd);
                 roll(ensemble, trial, "this release", server -> server.install(null));
+                mirror.restart(server -> server.install(null));
             }));
 
             Verdict verdict = Trial.run(ensemble, title("finish"), seed, trial -> {
                 ledger.join(trial.crowd);
+                mirror.admin.finishUpgrade();
                 trial.suffer(draw(seconds * 3 / 10));
-                assertLevel(ensemble, level());
-                finish(ensemble);
+                assertLevel(ensemble.cluster, level());
+                mirror.source.finishUpgrade();
+                assertLevel(ensemble.cluster, FeatureLevel.SUPPORTED.highest());
+                ensemble.ordersConnects = true;
                 trial.note("the upgrade is finished");
                 trial.suffer(draw(seconds * 3 / 10));
             });
@@ -81,24 +82,36 @@ class UpgradeGuaranteesIT {
             // The faults of a part of a run may send no client away.
             verdict.assertJudged(
                     EnumSet.complementOf(EnumSet.of(Guarantee.EARLY_NOTICE)).toArray(Guarantee[]::new));
-            ledger.assertKept();
+            assertLevel(mirror.cluster, FeatureLevel.SUPPORTED.highest());
+            assertKept(ledger, mirror);
         }
     }
 
     @Test
     void theWayBackLosesNoWrite() throws Exception {
         String old = oldClasspath();
-        try (Ensemble ensemble = prepareOld()) {
-            ensemble.start();
+        try (Ensemble ensemble = prepareOld();
+                MirrorSite mirror = startWithMirror(ensemble)) {
             Ledger ledger = new Ledger(ensemble.cluster);
             judgeMixed(Trial.run(ensemble, title("way back"), seed, trial -> {
                 ledger.join(trial.crowd);
+                mirror.restart(server -> server.install(null));
                 roll(ensemble, trial, "this release", server -> server.install(null));
+                mirror.source.assertEachServerNeedsTheToken();
+                mirror.restart(server -> server.useClasspath(old));
                 roll(ensemble, trial, "the old release", server -> server.useClasspath(old));
             }));
-            assertLevel(ensemble, level());
-            ledger.assertKept();
+            assertLevel(ensemble.cluster, level());
+            assertLevel(mirror.cluster, level());
+            assertKept(ledger, mirror);
         }
+    }
+
+    private static void assertKept(Ledger ledger, MirrorSite mirror) throws Exception {
+        ledger.assertKept();
+        ledger.assertCopied(mirror.server);
+        mirror.assertEqualsItsSource();
+        mirror.source.assertEachServerNeedsTheToken();
     }
 
     private String title(String stage) {
@@ -120,9 +133,22 @@ class UpgradeGuaranteesIT {
         String old = oldClasspath();
         Ensemble ensemble = new Ensemble(new Shape(Product.SYNOD, SERVERS), List.of());
         ensemble.cluster.servers().forEach(server -> server.useClasspath(old));
-        Backup.settings(adminPort).forEach(ensemble.cluster.servers().get(0)::configure);
         ensemble.ordersConnects = level() >= FeatureLevel.FOURTH;
         return ensemble;
+    }
+
+    private MirrorSite startWithMirror(Ensemble ensemble) throws Exception {
+        MirrorSite mirror =
+                new MirrorSite(new AdminAccess(ensemble.cluster, folder.resolve("source")), folder.resolve("mirror"));
+        try {
+            ensemble.start();
+            mirror.server.useClasspath(oldClasspath());
+            mirror.start();
+            return mirror;
+        } catch (Exception | AssertionError e) {
+            mirror.close();
+            throw e;
+        }
     }
 
     /** Restarts each server with another release. Faults come before each restart, and they can move the leader to either release. */
@@ -142,17 +168,8 @@ class UpgradeGuaranteesIT {
         return Schedule.draw(SERVERS, 100 * seed + schedules++, length);
     }
 
-    private void finish(Ensemble ensemble) throws Exception {
-        Path login = Files.writeString(folder.resolve("auth"), "digest:super:test");
-        Commands.Outcome outcome = new Commands(folder, ensemble.cluster.connectString())
-                .run("", "upgrade", "finish", "--admin", "127.0.0.1:" + adminPort, "--auth-file", login.toString());
-        assertThat(outcome.code()).as(outcome.err()).isZero();
-        assertLevel(ensemble, FeatureLevel.SUPPORTED.highest());
-        ensemble.ordersConnects = true;
-    }
-
-    private static void assertLevel(Ensemble ensemble, int level) {
-        for (ServerProcess server : ensemble.cluster.servers()) {
+    private static void assertLevel(Cluster cluster, int level) {
+        for (ServerProcess server : cluster.servers()) {
             await().untilAsserted(() ->
                     assertThat(server.ask("mntr").orElse("")).contains("zk_synod_feature_level\t" + level));
         }
