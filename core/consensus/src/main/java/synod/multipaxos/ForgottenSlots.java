@@ -37,14 +37,14 @@ final class ForgottenSlots {
     }
 
     /**
-     * Returns the slot up to which the inherited commands prove the log chosen. A restored voter votes for new commands while it still
+     * Returns the slot up to which the inherited values prove the log chosen. A restored voter votes for new commands while it still
      * learns the older slots again, so an answered write can rest on slots that only its leader has.
      */
     private long provenUpTo(Lineage lineage, List<Value> inherited) {
         for (int i = inherited.size() - 1; i >= 0; i--) {
             long slot = learner.chosenUpTo() + 1 + i;
             long leadSlot = lineage.originOf(slot).leadSlot();
-            if (inherited.get(i) instanceof Value.Command && slot > leadSlot) {
+            if (LineageStore.needsEstablishedLeader(inherited.get(i)) && slot > leadSlot) {
                 return leadSlot;
             }
         }

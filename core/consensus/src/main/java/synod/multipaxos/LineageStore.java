@@ -103,7 +103,7 @@ final class LineageStore {
     }
 
     /** Returns true for the values that a leader proposes above its first one only after that is chosen. */
-    private static boolean needsEstablishedLeader(@Nullable Value value) {
+    static boolean needsEstablishedLeader(@Nullable Value value) {
         return value instanceof Value.Command || value instanceof Value.Configure;
     }
 

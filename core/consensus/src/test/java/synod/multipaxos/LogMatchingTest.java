@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.RecordedEffects.Persisted;
@@ -22,6 +24,8 @@ import synod.paxos.Ballot;
 class LogMatchingTest {
     private static final Ballot FIRST = ballot(1, 2);
     private static final Record EMPTY = adopted(Lineage.EMPTY);
+    private static final Value CHANGE =
+            new Value.Configure(0, Membership.ofVoters(1, 2, 4), NodeNumbers.NONE, NodeNumbers.NONE);
 
     private static Lineage child(Lineage parent, Ballot ballot, long leadSlot, SlotRange... gaps) {
         return parent.followedBy(new LeaderTerm(0, ballot, List.of(gaps), leadSlot));
@@ -142,10 +146,9 @@ class LogMatchingTest {
     @Test
     void laggingVoterKeepsAMembershipChangeOfALeaderThatTheNewerLineageLacks() {
         Lineage own = child(Lineage.EMPTY, ballot(2, 2), 5);
-        Value change = new Value.Configure(0, Membership.ofVoters(1, 2, 4), NodeNumbers.NONE, NodeNumbers.NONE);
-        TestReplica replica = TestReplica.voter(adopted(own), accepted(own.id(), 6, change));
+        TestReplica replica = TestReplica.voter(adopted(own), accepted(own.id(), 6, CHANGE));
         report(replica, 3, child(Lineage.EMPTY, ballot(7, 3), 50), false);
-        assertThat(promisedValues(replica, own)).containsExactly(change);
+        assertThat(promisedValues(replica, own)).containsExactly(CHANGE);
     }
 
     @Test
@@ -290,13 +293,14 @@ class LogMatchingTest {
                 .containsExactly(Record.Kind.IDENTIFIED, Record.Kind.ADOPTED);
     }
 
-    @Test
-    void candidateFillsNoHoleBelowAnEstablishedLeaderUntilTheLastVoterIsKnownToBeEmpty() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void candidateFillsNoHoleBelowAnEstablishedLeaderUntilTheLastVoterIsKnownToBeEmpty(boolean inheritsAChange) {
         Lineage own = child(Lineage.EMPTY, ballot(2, 3), 2);
         TestReplica replica = TestReplica.voter(
                 adopted(own),
                 accepted(own.id(), 2, new Value.Lead(own.id())),
-                accepted(own.id(), 3, command("answered")));
+                accepted(own.id(), 3, inheritsAChange ? CHANGE : command("answered")));
         List<Object> asked = replica.at(replica.core.deadline()).tick();
         Ballot ballot = messages(Message.PreVote.class, asked).get(0).ballot();
         receive(replica.at(replica.now + replica.settings.leaseNanos()), 2, own, new Message.PreVoteReply(ballot, 0));
