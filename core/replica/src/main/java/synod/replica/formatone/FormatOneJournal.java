@@ -36,8 +36,10 @@ final class FormatOneJournal implements Replay {
     private final boolean isSnapshotLost;
     private ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
     private Ballot impliedPromise = Ballot.ZERO;
-    /** The old position at which this server last began a generation. Damage before it is repaired. */
-    private long generationBegan;
+    private long identityPosition;
+
+    /** The old position of the last identity before the newest generation. Damage before it is repaired. */
+    private long repairedBefore;
 
     /**
      * @param members the members with which the ensemble was formed
@@ -85,7 +87,7 @@ final class FormatOneJournal implements Replay {
                     throw unreadable(body.position(), e);
                 }
             } else {
-                hasLostPromises |= lost.lastPosition() >= generationBegan;
+                hasLostPromises |= lost.lastPosition() >= repairedBefore;
             }
         }
         if (hasLostPromises && members.voters().size() == 1) {
@@ -119,8 +121,9 @@ final class FormatOneJournal implements Replay {
 
     private void identify(long position, ReplicaIdentity next) {
         if (next.generations().of(self) > identity.generations().of(self)) {
-            generationBegan = position;
+            repairedBefore = identityPosition;
         }
+        identityPosition = position;
         identity = next;
         append(new Record.Identified(next));
     }

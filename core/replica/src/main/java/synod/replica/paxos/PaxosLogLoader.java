@@ -280,7 +280,7 @@ public final class PaxosLogLoader {
      * records.
      */
     private Damage damage(OpenedJournal opened, long snapshotSlot, boolean hasOwnSnapshot) {
-        long generationBegan = lastGenerationChange();
+        long repairedBefore = lastIdentityOfAnEarlierGeneration();
         Damage worst = Damage.NONE;
         for (LostRecords lost : opened.damage()) {
             if (lost instanceof LostRecords.Body body && body.kind() == RecordCodec.ACCEPTED) {
@@ -293,7 +293,7 @@ public final class PaxosLogLoader {
                 if (body.slot() > Math.max(snapshotSlot, values.leftOutUpTo())) {
                     records.add(new Placed(body.position(), damaged));
                 }
-            } else if (lost.lastPosition() >= generationBegan) {
+            } else if (lost.lastPosition() >= repairedBefore) {
                 worst = Damage.RECORDS;
             }
         }
@@ -311,19 +311,23 @@ public final class PaxosLogLoader {
     }
 
     /**
-     * Returns the position at which this server last began a new generation. Votes of earlier generations do not count any
-     * more, so damage before that position is repaired already.
+     * Returns the position of the last identity before this server's newest generation, or 0. Votes of earlier generations do not count, so
+     * damage before that position is repaired already. A start that finds damage writes such an identity first.
+     *
+     * <p>The first identity of the newest generation proves nothing, because earlier ones may be damaged or trimmed.
      */
-    private long lastGenerationChange() {
+    private long lastIdentityOfAnEarlierGeneration() {
         long generation = 0;
+        long previous = 0;
         long position = 0;
         for (Placed placed : records) {
             if (placed.entry instanceof Record.Identified identified) {
                 long own = identified.identity().generations().of(self);
                 if (own > generation) {
                     generation = own;
-                    position = placed.position;
+                    position = previous;
                 }
+                previous = placed.position;
             }
         }
         return position;

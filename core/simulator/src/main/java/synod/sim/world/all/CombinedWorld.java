@@ -95,6 +95,7 @@ public final class CombinedWorld {
         Set<WorkloadKind> kinds = shape.workloads();
         List<Workload> workloads = new ArrayList<>(List.of(new SessionWorkload(), new FewerFaults(shape.spared())));
         workloads.add(new OperatorLogCheck());
+        workloads.add(new DamagedRecoveries(shape.seed()));
         if (hasSuperUser(kinds)) {
             workloads.add(new SuperUser());
         }
