@@ -49,6 +49,8 @@ done
 wait
 for n in 1 2 3; do await health $n ready; done
 step 1 secure-connect "$ports"
+# A step runs in a subshell.
+. ./synod.env
 step 1 secure-tokens "$ports"
 . ./synod.env
 refused synod member list --auth-file first.auth --server 127.0.0.1:${CLIENT}1
