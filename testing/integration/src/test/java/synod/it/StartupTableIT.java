@@ -96,6 +96,10 @@ class StartupTableIT {
                     .pollInterval(Duration.ofMillis(300))
                     .during(IS_BEFORE && expected.contains("waits") ? LASTING : Duration.ZERO)
                     .untilAsserted(() -> assertThat(outcome(cluster)).isEqualTo(expected));
+            if (!IS_BEFORE && !row.field("logs").isEmpty()) {
+                ServerProcess last = cluster.servers().get(cluster.servers().size() - 1);
+                assertThat(last.countInLog(row.field("logs"))).isPositive();
+            }
             if (!IS_BEFORE && expected.matches(".*(probing|stuck).*")) {
                 assertCommandsNameTheStates(
                         cluster, expected.contains("stuck") ? "recover quorum" : "choose the ensemble");
