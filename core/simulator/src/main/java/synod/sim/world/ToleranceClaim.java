@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
+import synod.replica.Status;
 import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 
@@ -55,15 +57,28 @@ public final class ToleranceClaim {
         if (victims.size() > 1) {
             world.count("tolerance of several failures tested");
         }
+        // A running server cannot know of damage that only its next start finds, as after a snapshot transfer. That is
+        // one more failure.
+        List<SimServer> fragile = voters.stream()
+                .filter(node -> node.mayLoseDisk() && votes(node))
+                .toList();
         // Votes of the victims can still be on their way.
         world.runUntil(world.now() + STEPS / 4 * STEP_NANOS);
         long slot =
                 world.nodes().stream().mapToLong(ToleranceClaim::chosen).max().orElse(0);
+        BooleanSupplier hasProgressed = () -> world.nodes().stream().anyMatch(node -> chosen(node) > slot);
         world.await(
                 "progress without " + victims + ", although " + claims + " tolerated a failure beside " + faults,
                 world.settings().livenessNanos(),
-                () -> world.nodes().stream().anyMatch(node -> chosen(node) > slot));
-        world.judge(Check.TOLERANCE);
+                () -> hasProgressed.getAsBoolean() || fragile.stream().anyMatch(node -> node.isUp() && !votes(node)));
+        if (hasProgressed.getAsBoolean()) {
+            world.judge(Check.TOLERANCE);
+        }
+    }
+
+    private static boolean votes(SimServer node) {
+        Status status = node.status();
+        return status != null && status.voting();
     }
 
     /** Returns the lowest tolerance that each server has reported, unless that is 0. */
