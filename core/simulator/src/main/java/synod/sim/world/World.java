@@ -371,11 +371,15 @@ public final class World {
             count("observer");
         }
         count("reads " + reads);
-        if (workloads.seededSlot() == 0) {
-            nodes.stream().filter(node -> !workloads.startsLater(node)).forEach(SimServer::start);
-        } else {
+        Runnable start = () ->
+                nodes.stream().filter(node -> !workloads.startsLater(node)).forEach(SimServer::start);
+        if (workloads.seededSlot() != 0) {
             // A voter that cannot read its seed must keep the ensemble from forming, until an operator seeds it again.
             withGoodDisks(() -> nodes.forEach(SimServer::start));
+        } else if (workloads.restartsEarly()) {
+            withGoodDisks(start);
+        } else {
+            start.run();
         }
         workloads.forEach(workload -> workload.onStarted(this));
         clients.forEach(SimClient::start);

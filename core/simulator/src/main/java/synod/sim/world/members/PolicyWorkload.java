@@ -70,6 +70,11 @@ public final class PolicyWorkload implements Workload {
     }
 
     @Override
+    public boolean restartsEarly() {
+        return !absent.isEmpty();
+    }
+
+    @Override
     public void onStarted(World world) {
         if (absent.isEmpty()) {
             return;

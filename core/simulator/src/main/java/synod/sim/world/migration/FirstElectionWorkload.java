@@ -17,6 +17,11 @@ public final class FirstElectionWorkload implements Workload {
     }
 
     @Override
+    public boolean restartsEarly() {
+        return true;
+    }
+
+    @Override
     public void onStarted(World world) {
         world.withGoodDisks(() -> crash(world));
     }
