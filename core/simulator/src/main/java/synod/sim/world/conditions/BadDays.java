@@ -1,11 +1,16 @@
 package synod.sim.world.conditions;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaSettings;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.sim.host.SimServer;
@@ -24,6 +29,8 @@ import synod.sim.world.zookeeper.SessionWorkload;
  * links to the leader, so it takes up to three rounds. An election takes up to six more.
  */
 public final class BadDays implements Workload {
+    static final String SECOND_ELECTION = "second election after round trips beyond the timers";
+
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final long SESSION_NANOS = SteadyClient.SESSION_MILLIS * MILLISECOND;
@@ -37,6 +44,12 @@ public final class BadDays implements Workload {
     private final boolean hasKeepalives;
     private final long writeNanos;
     private final long electionNanos;
+
+    /** The candidates since the last election. */
+    private final Set<NodeId> candidates = new HashSet<>();
+
+    /** The elections that a second candidate has entered before the first had won. */
+    private int contestedElections;
 
     private BadDays(Conditions conditions, boolean hasKeepalives, SplittableRandom random) {
         this.hasKeepalives = hasKeepalives;
@@ -78,6 +91,16 @@ public final class BadDays implements Workload {
     public void onCreated(World world) {
         world.trace(null, conditions.toString());
         conditions.applyTo(world, random);
+    }
+
+    @Override
+    public void onNote(SimServer node, Note note) {
+        if (note instanceof ConsensusNote.Campaigning) {
+            candidates.add(node.id);
+        } else if (note instanceof ConsensusNote.Elected) {
+            contestedElections += candidates.size() > 1 ? 1 : 0;
+            candidates.clear();
+        }
     }
 
     @Override
@@ -233,6 +256,7 @@ public final class BadDays implements Workload {
         private final World world;
         private final String name;
         private final int electionsBefore;
+        private final int contestedBefore = contestedElections;
         private final List<SteadyClient> unharmed = new ArrayList<>(clients);
 
         Event(World world, String name) {
@@ -252,7 +276,13 @@ public final class BadDays implements Workload {
             world.runUntil(world.now() + nanos);
             world.count("event under lasting conditions");
             int elections = world.countOf("election") - electionsBefore;
-            if (elections > maxElections) {
+            // A voter waits for a rival only so long, because the rival may have failed. Its request can arrive later
+            // than that.
+            boolean mayRepeat =
+                    maxElections == 1 && contestedElections > contestedBefore && conditions.exceedsTheTimers();
+            if (mayRepeat && elections == 2) {
+                world.count(SECOND_ELECTION);
+            } else if (elections > maxElections) {
                 throw violation(name + " has " + elections + " elections, instead of at most " + maxElections);
             }
             for (SteadyClient client : clients) {

@@ -27,10 +27,11 @@ public record Conditions(
     private static final long MILLISECOND = 1_000_000L;
     private static final long TEN_MEGABITS = 1_250_000;
     private static final int STALLS_PER_MILLE = 10;
+    private static final long LONGEST_ROUND_TRIP_NANOS = 300 * MILLISECOND;
 
     /** Draws round trips of 0.1 to 300 ms, and fsyncs of 0.1 to 600 ms. The long ones are the hard ones, so they are more likely. */
     public static Conditions draw(SplittableRandom random) {
-        long roundTrip = between(random, MILLISECOND / 10, 300 * MILLISECOND);
+        long roundTrip = between(random, MILLISECOND / 10, LONGEST_ROUND_TRIP_NANOS);
         long fsync = between(random, MILLISECOND / 10, 600 * MILLISECOND);
         return new Conditions(
                 roundTrip,
@@ -51,6 +52,11 @@ public record Conditions(
     /** Returns the longest time from a proposal to the vote of a follower, if nothing waits before it. */
     long roundNanos() {
         return roundTripNanos + 2 * jitterNanos + Math.max(longestFsyncNanos, stallNanos);
+    }
+
+    /** Returns true if the jitter makes some round trips longer than those to which the timers adapt. */
+    boolean exceedsTheTimers() {
+        return roundTripNanos + 2 * jitterNanos > LONGEST_ROUND_TRIP_NANOS;
     }
 
     /** Gives the links and disks of a world these properties. */

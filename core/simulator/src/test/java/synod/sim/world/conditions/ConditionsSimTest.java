@@ -46,9 +46,9 @@ final class ConditionsSimTest {
     void clientsStayWhileAFarLeaderBegins() {
         Conditions far = new Conditions(300 * MILLISECOND, 200 * MILLISECOND, 0, MILLISECOND, MILLISECOND, 0, true);
         for (long seed = 1; seed <= 30; seed++) {
-            assertThat(BadDays.run(far, seed, 5, null).failure())
-                    .as("seed " + seed)
-                    .isNull();
+            WorldResult result = BadDays.run(far, seed, 5, null);
+            assertThat(result.failure()).as("seed " + seed).isNull();
+            assertThat(result.effects()).as("seed " + seed).doesNotContainKey(BadDays.SECOND_ELECTION);
         }
     }
 
