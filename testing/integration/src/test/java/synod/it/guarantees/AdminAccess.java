@@ -16,7 +16,7 @@ import synod.testkit.ServerProcess;
 
 /** The admin ports of servers that have not started yet, and a token file that all of them share. */
 final class AdminAccess {
-    private static final String TOKEN_FILE = "data/admin-tokens";
+    private static final String TOKEN_FILE = "admin-tokens";
 
     private final Cluster cluster;
     private final Commands commands;
@@ -38,20 +38,16 @@ final class AdminAccess {
 
     /** Adds a token to the file of each server, and returns it in the form of an auth file. */
     String createToken(String role) throws IOException, InterruptedException {
-        Path first = cluster.servers().get(0).folder().resolve(TOKEN_FILE);
-        Commands.Outcome created = commands.run(
-                "",
-                "token",
-                "create",
-                role,
-                "--role",
-                role,
-                "--data-dir",
-                first.getParent().toString());
+        Path data = cluster.servers().get(0).folder().resolve("data");
+        Commands.Outcome created =
+                commands.run("", "token", "create", role, "--role", role, "--data-dir", data.toString());
         assertThat(created.code()).as(created.err()).isZero();
         for (ServerProcess server :
                 cluster.servers().subList(1, cluster.servers().size())) {
-            Files.copy(first, server.folder().resolve(TOKEN_FILE), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    data.resolve(TOKEN_FILE),
+                    server.folder().resolve("data").resolve(TOKEN_FILE),
+                    StandardCopyOption.REPLACE_EXISTING);
         }
         return created.out().strip();
     }
