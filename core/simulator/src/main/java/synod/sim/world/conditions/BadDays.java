@@ -195,15 +195,18 @@ public final class BadDays implements Workload {
     private void loseClientWhileLeadersChange(World world) {
         SteadyClient dead = deadClient(world);
         Event event = begin(world, "leaders that keep changing");
+        long leadershipNanos = 3 * SECOND;
         int changes = 0;
         while (!dead.isForgotten()) {
             if (++changes > 16) {
                 throw violation("a dead session has outlived " + changes + " leaders");
             }
             handOver(world);
-            world.runUntil(world.now() + 3 * SECOND);
+            world.runUntil(world.now() + leadershipNanos);
         }
-        event.end(0, changes, electionNanos + 2 * writeNanos);
+        // A write that can outlast a leadership can time out, and the client's next one meets the next hand-over.
+        int missed = writeNanos > leadershipNanos ? changes : 1;
+        event.end(0, changes, missed * (electionNanos + 2 * writeNanos));
     }
 
     private void settle(World world) {
