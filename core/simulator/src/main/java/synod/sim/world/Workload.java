@@ -59,11 +59,6 @@ public interface Workload {
         return 0;
     }
 
-    /** Returns true if nodes restart before the ensemble is formed. They would find the damage of their first start then. */
-    default boolean restartsEarly() {
-        return false;
-    }
-
     /** Returns true if this workload starts a node for the first time, in {@link #onStarted(World)}. */
     default boolean startsLater(SimServer node) {
         return false;

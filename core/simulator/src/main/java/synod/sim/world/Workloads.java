@@ -65,10 +65,6 @@ public final class Workloads {
         return all.stream().anyMatch(Workload::listsServers);
     }
 
-    boolean restartsEarly() {
-        return all.stream().anyMatch(Workload::restartsEarly);
-    }
-
     boolean startsLater(SimServer node) {
         return all.stream().anyMatch(workload -> workload.startsLater(node));
     }

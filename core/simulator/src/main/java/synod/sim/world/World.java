@@ -371,15 +371,11 @@ public final class World {
             count("observer");
         }
         count("reads " + reads);
-        Runnable start = () ->
-                nodes.stream().filter(node -> !workloads.startsLater(node)).forEach(SimServer::start);
-        if (workloads.seededSlot() != 0) {
+        if (workloads.seededSlot() == 0) {
+            nodes.stream().filter(node -> !workloads.startsLater(node)).forEach(SimServer::start);
+        } else {
             // A voter that cannot read its seed must keep the ensemble from forming, until an operator seeds it again.
             withGoodDisks(() -> nodes.forEach(SimServer::start));
-        } else if (workloads.restartsEarly()) {
-            withGoodDisks(start);
-        } else {
-            start.run();
         }
         workloads.forEach(workload -> workload.onStarted(this));
         clients.forEach(SimClient::start);

@@ -70,11 +70,6 @@ public final class PolicyWorkload implements Workload {
     }
 
     @Override
-    public boolean restartsEarly() {
-        return !absent.isEmpty();
-    }
-
-    @Override
     public void onStarted(World world) {
         if (absent.isEmpty()) {
             return;

@@ -17,11 +17,6 @@ public final class FirstElectionWorkload implements Workload {
     }
 
     @Override
-    public boolean restartsEarly() {
-        return true;
-    }
-
-    @Override
     public void onStarted(World world) {
         world.withGoodDisks(() -> crash(world));
     }
