@@ -384,6 +384,11 @@ final class FailureDetector {
         deadline = now + timeoutNanos() / 2 + random.below(timeoutNanos());
     }
 
+    /** Ends the time until the next attempt. */
+    void retryNow(long now) {
+        deadline = Math.min(deadline, now);
+    }
+
     /**
      * Restarts the timeout. From now on this node may ask to lead.
      *

@@ -16,6 +16,9 @@ final class PreVoting {
     private final FailureDetector detector;
     private @Nullable PreVoteRound round;
 
+    /** The ballot of the last round, if it ran out of time and no higher one or leader was heard since; otherwise {@link Ballot#ZERO}. */
+    private Ballot expired = Ballot.ZERO;
+
     PreVoting(
             MembershipIndex members,
             PaxosSettings settings,
@@ -44,10 +47,12 @@ final class PreVoting {
 
     void end() {
         round = null;
+        expired = Ballot.ZERO;
     }
 
     /** Starts a round. Returns true if this node needs no other voter, and may start an election at once. */
     boolean begin(long now, Ballot ballot, Effects<Message, Record, Value> out) {
+        expired = Ballot.ZERO;
         long wait = waitNanos(now);
         if (members.isPrepareQuorumAlone() && wait == 0) {
             return true;
@@ -72,6 +77,7 @@ final class PreVoting {
             detector.retryLater(now);
         } else if (current.isOver(now)) {
             round = null;
+            expired = current.ballot();
             detector.onQuorumLost(out);
             detector.retryLater(now);
         } else {
@@ -84,6 +90,11 @@ final class PreVoting {
     boolean onReply(long now, NodeId from, Message.PreVoteReply reply, Effects<Message, Record, Value> out) {
         PreVoteRound current = round;
         if (current == null || !current.ballot().equals(reply.ballot())) {
+            if (!expired.equals(Ballot.ZERO) && expired.equals(reply.ballot())) {
+                // The measured rounds say nothing about the links between followers. The answers to the repeated
+                // questions are still on their way, and count for the next round, which has the same ballot.
+                detector.retryNow(now);
+            }
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
             return false;
         }
@@ -96,6 +107,7 @@ final class PreVoting {
      * The second election would depose the winner of the first, so the lower ballot gives way, and the higher one waits for that.
      */
     void onAgreed(long now, NodeId rival, Ballot asked) {
+        expired = asked.isAbove(expired) ? Ballot.ZERO : expired;
         if (round != null && !asked.isAbove(round.ballot())) {
             round.onRival(rival);
         } else if (detector.onOtherCandidate(now, acceptor.waitNanos(now, rival, Ballot.ZERO))) {

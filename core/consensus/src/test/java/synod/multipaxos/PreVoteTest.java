@@ -5,6 +5,7 @@ import static synod.multipaxos.TestReplica.ballot;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
@@ -138,6 +139,24 @@ final class PreVoteTest {
             replica.at(replica.core.deadline()).tick();
         }
         assertThat(replica.now).isEqualTo(end);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "5, true", "9, false"})
+    void lateAnswerStartsTheNextRoundUnlessAHigherBallotHasAsked(int rivalRound, boolean asksAgain) {
+        TestReplica replica = TestReplica.voter();
+        replica.receive(2, new Message.Refused(replica.beginPreVote(), ballot(5, 2)));
+        Ballot own = replica.beginPreVote();
+        replica.at(replica.now + 2 * replica.settings.electionTimeoutNanos()).tick();
+        if (rivalRound > 0) {
+            replica.receive(2, new Message.PreVote(ballot(rivalRound, 2), 0));
+        }
+
+        replica.receive(2, new Message.PreVoteReply(own, 0));
+        assertThat(TestReplica.messages(Message.PreVote.class, replica.tick())).hasSize(asksAgain ? 2 : 0);
+        replica.receive(2, new Message.PreVoteReply(own, 0));
+
+        assertThat(replica.notes().contains(new ConsensusNote.Campaigning(own))).isEqualTo(asksAgain);
     }
 
     /** Voter 2 asks for a lower ballot, and voter 3 agrees to the returned one. */
