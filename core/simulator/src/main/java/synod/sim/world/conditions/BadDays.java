@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -30,6 +31,7 @@ import synod.sim.world.zookeeper.SessionWorkload;
  */
 public final class BadDays implements Workload {
     static final String SECOND_ELECTION = "second election after round trips beyond the timers";
+    static final String LONG_FAILOVER = "disconnect in a failover of more than a third of the session timeout";
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
@@ -50,6 +52,9 @@ public final class BadDays implements Workload {
 
     /** The elections that a second candidate has entered before the first had won. */
     private int contestedElections;
+
+    private LongSupplier now = () -> 0;
+    private long electedAt;
 
     private BadDays(Conditions conditions, boolean hasKeepalives, SplittableRandom random) {
         this.hasKeepalives = hasKeepalives;
@@ -89,6 +94,7 @@ public final class BadDays implements Workload {
 
     @Override
     public void onCreated(World world) {
+        now = world::now;
         world.trace(null, conditions.toString());
         conditions.applyTo(world, random);
     }
@@ -100,6 +106,7 @@ public final class BadDays implements Workload {
         } else if (note instanceof ConsensusNote.Elected) {
             contestedElections += candidates.size() > 1 ? 1 : 0;
             candidates.clear();
+            electedAt = now.getAsLong();
         }
     }
 
@@ -258,6 +265,7 @@ public final class BadDays implements Workload {
     private final class Event {
         private final World world;
         private final String name;
+        private final long beganAt;
         private final int electionsBefore;
         private final int contestedBefore = contestedElections;
         private final List<SteadyClient> unharmed = new ArrayList<>(clients);
@@ -265,6 +273,7 @@ public final class BadDays implements Workload {
         Event(World world, String name) {
             this.world = world;
             this.name = name;
+            this.beganAt = world.now();
             this.electionsBefore = world.countOf("election");
         }
 
@@ -293,10 +302,16 @@ public final class BadDays implements Workload {
                     throw violation(name + " ends the session of " + client);
                 }
             }
+            // Guarantee 2 keeps the connections only if a failover ends within a third of the session timeout.
+            boolean mayDisconnect =
+                    maxElections == 1 && conditions.exceedsTheTimers() && electedAt - beganAt > SESSION_NANOS / 3;
             for (SteadyClient client : unharmed) {
                 // Guarantee 2 lets a stuck write time out. The next check decides whether it may be stuck for so long.
                 if (client.disconnects() > 0 && (hasKeepalives || !client.hasTimedOut())) {
-                    throw violation(name + " disconnects " + client);
+                    if (!mayDisconnect) {
+                        throw violation(name + " disconnects " + client);
+                    }
+                    world.count(LONG_FAILOVER);
                 }
                 if (client.longestGapNanos() > maxGapNanos) {
                     throw violation(name + " stops the writes of " + client + " for "

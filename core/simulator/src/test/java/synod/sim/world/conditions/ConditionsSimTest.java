@@ -48,7 +48,9 @@ final class ConditionsSimTest {
         for (long seed = 1; seed <= 30; seed++) {
             WorldResult result = BadDays.run(far, seed, 5, null);
             assertThat(result.failure()).as("seed " + seed).isNull();
-            assertThat(result.effects()).as("seed " + seed).doesNotContainKey(BadDays.SECOND_ELECTION);
+            assertThat(result.effects())
+                    .as("seed " + seed)
+                    .doesNotContainKeys(BadDays.SECOND_ELECTION, BadDays.LONG_FAILOVER);
         }
     }
 
