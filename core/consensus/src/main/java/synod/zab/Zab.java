@@ -201,7 +201,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
 
     /**
      * Replaces the unknown history of a server without data by an empty one, and begins a new round of the election. The host
-     * must know that no voter has data.
+     * must know that no voter has data. A {@link Record.Truncated} with zxid 0 tells a later start that the history is known.
      *
      * @throws IllegalStateException if this server has a history or a leader
      */
@@ -209,7 +209,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         if (history.last() != Zxid.UNKNOWN || election.state() != ServerState.LOOKING) {
             throw new IllegalStateException("this server has a history or a leader");
         }
-        history.beginEmpty();
+        history.beginEmpty(out);
         isStarted = true;
         rejoin(now, out);
     }

@@ -43,9 +43,10 @@ final class ZabHistory {
     }
 
     /** Declares that an unknown history is empty. */
-    void beginEmpty() {
+    void beginEmpty(Effects<Message, Record, Transaction> out) {
         base = 0;
         deliveredUpTo = 0;
+        truncate(0, out);
     }
 
     private void addChange(Transaction transaction) {

@@ -11,40 +11,55 @@ import synod.zab.ServerState;
 /**
  * Detects that no voter has data. A server without data must not help to elect a leader: it may have lost transactions that it
  * has acknowledged, and together with a server that never had them it would be a quorum. In a new ensemble, no voter has data.
+ *
+ * <p>Each voter then stores that its history is empty, and the first election waits until all have done so. Otherwise a voter that
+ * crashes early would look like a lost disk, and a single bad disk beside it would leave no quorum.
  */
 final class NewEnsemble {
     private final int others;
-    private final Map<NodeId, Message.Notification> empty = new TreeMap<>();
+    private final Map<NodeId, Message.Notification> lastVotes = new TreeMap<>();
 
     /** @param self a voter without data */
     NewEnsemble(Membership membership, NodeId self) {
         others = membership.voters().size() - (membership.indexOf(self) >= 0 ? 1 : 0);
     }
 
-    /**
-     * Takes the vote of another voter. A server with data votes for one that has at least the same epoch and zxid.
-     *
-     * <p>An epoch without a transaction is no data: the first leader can store its epoch and crash before any other server has
-     * done so. But a server with an epoch and an unknown history has lost its data.
-     */
+    /** Takes the vote of another voter. */
     void onVote(NodeId from, Message.Notification vote) {
-        long zxid = vote.vote().zxid();
-        boolean isEmpty = vote.state() == ServerState.LOOKING
-                && (zxid == 0 || (zxid < 0 && vote.vote().peerEpoch() <= 0));
-        if (isEmpty) {
-            empty.put(from, vote);
-        } else {
-            empty.remove(from);
-        }
+        lastVotes.put(from, vote);
     }
 
-    /** Passes the last vote of each voter without data to an action. */
+    /** Passes the last vote of each voter to an action. */
     void forEachVote(BiConsumer<NodeId, Message.Notification> action) {
-        empty.forEach(action);
+        lastVotes.forEach(action);
     }
 
     /** Returns true if no voter has data. */
     boolean isConfirmed() {
-        return empty.size() == others;
+        return lastVotes.size() == others && lastVotes.values().stream().allMatch(NewEnsemble::isEmpty);
+    }
+
+    /**
+     * A server with data votes for one that has at least the same epoch and zxid.
+     *
+     * <p>An epoch without a transaction is no data: a first leader of Apache ZooKeeper or of an older release does not wait
+     * for the other voters. But a server with an epoch and an unknown history has lost its data.
+     */
+    private static boolean isEmpty(Message.Notification vote) {
+        long zxid = vote.vote().zxid();
+        return vote.state() == ServerState.LOOKING
+                && (zxid == 0 || (zxid < 0 && vote.vote().peerEpoch() <= 0));
+    }
+
+    /** Returns true if all other voters have stored a history, or one of them shows that the first election has begun. */
+    boolean mayElect() {
+        return lastVotes.values().stream().anyMatch(NewEnsemble::hasElected)
+                || (lastVotes.size() == others
+                        && lastVotes.values().stream()
+                                .allMatch(vote -> vote.vote().zxid() == 0));
+    }
+
+    private static boolean hasElected(Message.Notification vote) {
+        return !isEmpty(vote) || vote.vote().peerEpoch() > 0;
     }
 }

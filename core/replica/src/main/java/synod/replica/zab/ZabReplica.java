@@ -152,23 +152,29 @@ public final class ZabReplica implements Node {
         if (founding != null && settings.membership().indexOf(from) >= 0) {
             founding.onVote(from, vote);
             checkFounding();
+            if (core.lastLogged() != Zxid.UNKNOWN && core.epoch() == 0) {
+                // The end of the founding passes the votes on.
+                return;
+            }
         }
         if (matching.admitsVote(vote, now)) {
             step(new Event.Received(from, vote));
         }
     }
 
-    /** Starts with an empty history if no voter has data. */
+    /** Starts with an empty history if no voter has data, and takes part in the election once all have done so. */
     private void checkFounding() {
         NewEnsemble votes = founding;
         if (votes == null || switcher.hasLeft()) {
             return;
         }
-        if (core.lastLogged() != Zxid.UNKNOWN) {
-            founding = null;
-        } else if (core.state() == ServerState.LOOKING && votes.isConfirmed()) {
-            founding = null;
+        if (core.lastLogged() == Zxid.UNKNOWN && core.state() == ServerState.LOOKING && votes.isConfirmed()) {
             core.beginEmpty(now, effects);
+        }
+        if (core.epoch() > 0) {
+            founding = null;
+        } else if (core.lastLogged() != Zxid.UNKNOWN && votes.mayElect()) {
+            founding = null;
             // The others repeat their votes only after a long time. Without them this server would back a worse leader.
             votes.forEachVote((from, vote) -> step(new Event.Received(from, vote)));
         }
@@ -504,7 +510,15 @@ public final class ZabReplica implements Node {
                 return;
             }
             switch (message.kind()) {
-                case NOTIFICATION -> sendVote(to, (Message.Notification) message);
+                case NOTIFICATION -> {
+                    Message.Notification vote = (Message.Notification) message;
+                    if (core.lastLogged() == 0 && core.epoch() == 0) {
+                        // The voters of a new ensemble take this vote as proof that the empty history is durable.
+                        storage.send(() -> sendVote(to, vote));
+                    } else {
+                        sendVote(to, vote);
+                    }
+                }
                 case LEARNER_INFO -> {
                     storage.endReceiving();
                     stream = new LeaderStream(message.connection(), settings.maxBytes(), new FromLeader(to));

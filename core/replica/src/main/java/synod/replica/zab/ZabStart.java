@@ -39,6 +39,9 @@ public final class ZabStart implements DiskReader {
     /** @param entry null for the confirmation of a snapshot from the leader */
     private record Placed(long position, @Nullable Record entry, long number) {}
 
+    /** See {@link Zab#beginEmpty}. */
+    private static final Record EMPTY_HISTORY = new Record.Truncated(0);
+
     private final ZabReplicaSettings settings;
     private final @Nullable ProtocolSwitch since;
     private final List<Placed> records = new ArrayList<>();
@@ -141,7 +144,9 @@ public final class ZabStart implements DiskReader {
             storage.restore(placed.position, entry);
         });
         // A server that has only promised an epoch has no history yet.
-        boolean isEmpty = !isLost && snapshot == null && history.stream().noneMatch(ZabStart::isData);
+        boolean isEmpty =
+                snapshot == null && history.stream().noneMatch(ZabStart::isData) && !(isLost && hasHadData(opened));
+        boolean isKnown = !isLost && (!isEmpty || history.contains(EMPTY_HISTORY));
         ZooKeeperCommands commands = isLost ? empty() : state();
         long zxid = header == null ? 0 : header.zxid();
         if (isLost) {
@@ -150,8 +155,7 @@ public final class ZabStart implements DiskReader {
         } else {
             storage.restoreUnconfirmed(unconfirmed());
         }
-        RestoredHistory restored =
-                new RestoredHistory(members(), isLost || isEmpty ? Zxid.UNKNOWN : zxid, history, start.coin());
+        RestoredHistory restored = new RestoredHistory(members(), isKnown ? zxid : Zxid.UNKNOWN, history, start.coin());
         boolean isVoter = settings.membership().indexOf(settings.self()) >= 0;
         NewEnsemble founding =
                 isEmpty && isVoter && since == null ? new NewEnsemble(settings.membership(), settings.self()) : null;
@@ -254,6 +258,11 @@ public final class ZabStart implements DiskReader {
         return isComplete && !needsReplaced;
     }
 
+    /** Returns true if the journal shows that it has lost a snapshot, or its own beginning. */
+    private boolean hasHadData(OpenedJournal opened) {
+        return opened.journal().firstPosition() > 1 || records.stream().anyMatch(placed -> placed.entry == null);
+    }
+
     /** Returns the position of the record that belongs to a snapshot from the leader, if a crash has prevented its confirmation; else 0. */
     private long unconfirmed() {
         if (snapshot == null || header == null || header.format() != ZabSnapshotHeader.Format.RECEIVED) {
@@ -273,7 +282,8 @@ public final class ZabStart implements DiskReader {
     }
 
     private static boolean isData(Record entry) {
-        return isHistory(entry) || (entry instanceof Record.CurrentEpoch current && current.epoch() > 0);
+        return (isHistory(entry) && !entry.equals(EMPTY_HISTORY))
+                || (entry instanceof Record.CurrentEpoch current && current.epoch() > 0);
     }
 
     private static boolean isHistory(Record entry) {

@@ -3,6 +3,8 @@ package synod.replica.zab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.zab.ElectionVote;
@@ -46,6 +48,23 @@ class NewEnsembleTest {
         assertThat(ensemble.isConfirmed()).isFalse();
         vote(3, ServerState.LOOKING, -1, 0);
         assertThat(ensemble.isConfirmed()).isTrue();
+    }
+
+    @Test
+    void firstElectionWaitsUntilAllVotersHaveAHistory() {
+        vote(2, ServerState.LOOKING, 0, 0);
+        assertThat(ensemble.mayElect()).isFalse();
+        vote(3, ServerState.LOOKING, -1, 0);
+        assertThat(ensemble.mayElect()).isFalse();
+        vote(3, ServerState.LOOKING, 0, 0);
+        assertThat(ensemble.mayElect()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LOOKING, 0, 1", "LOOKING, -1, 1", "LOOKING, 4294967297, 1", "FOLLOWING, 0, 0", "LEADING, 0, 0"})
+    void oneVoterCanShowThatTheFirstElectionHasBegun(ServerState state, long zxid, long epoch) {
+        vote(2, state, zxid, epoch);
+        assertThat(ensemble.mayElect()).isTrue();
     }
 
     @Test

@@ -63,7 +63,7 @@ public final class ZabWorld {
             case NO_FAULTS -> List.of(new ZabEnsemble(seed), new KeptSessions(seed), writes);
             case FAULTS -> List.of(new ZabEnsemble(seed), new Rough(1), new ZabFaultWorkload(seed), writes);
             case FIRST_ELECTION ->
-                List.of(new ZabEnsemble(seed), new Rough(0), new FirstElectionWorkload(seed), writes);
+                List.of(new ZabEnsemble(seed), new Rough(1), new FirstElectionWorkload(seed), writes);
             case SWITCHES ->
                 List.of(
                         SwitchWorkload.endless(seed, writes),

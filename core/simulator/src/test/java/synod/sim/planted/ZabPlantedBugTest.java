@@ -155,12 +155,19 @@ final class ZabPlantedBugTest {
                                 "out.writeLong(0);"))),
                 new BugList(
                         "firstElection",
-                        List.of(PlantedBug.of(
-                                "the epoch of a first leader counts as data",
-                                "was not formed",
-                                "NewEnsemble",
-                                "(zxid == 0 || (zxid < 0 && vote.vote().peerEpoch() <= 0))",
-                                "zxid <= 0 && vote.vote().peerEpoch() <= 0"))));
+                        List.of(
+                                PlantedBug.of(
+                                        "the first election does not wait until all voters have stored their history",
+                                        "was not formed",
+                                        "NewEnsemble",
+                                        "allMatch(vote -> vote.vote().zxid() == 0)",
+                                        "allMatch(vote -> true)"),
+                                PlantedBug.of(
+                                        "the vote for an empty history does not wait for the disk",
+                                        "was not formed",
+                                        "ZabReplica",
+                                        "storage.send(() -> sendVote(to, vote));",
+                                        "sendVote(to, vote);"))));
     }
 
     static Stream<Arguments> bugsOfServers() {
