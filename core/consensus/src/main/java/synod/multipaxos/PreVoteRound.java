@@ -68,9 +68,13 @@ final class PreVoteRound {
         return rivals == 0 ? readyAt : rivalsReadyAt;
     }
 
-    /** A rival that has not agreed may be a candidate already, whose {@code Prepare} is still waiting for its disk. */
     private boolean lacksAnswers() {
-        return !isGranted() || (rivals & ~granted) != 0;
+        return !isGranted() || !haveRivalsAgreed();
+    }
+
+    /** A rival that has not agreed may be a candidate already, whose {@code Prepare} is still waiting for its disk. */
+    boolean haveRivalsAgreed() {
+        return (rivals & ~granted) == 0;
     }
 
     void onRival(NodeId rival) {

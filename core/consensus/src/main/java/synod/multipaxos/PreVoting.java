@@ -16,8 +16,8 @@ final class PreVoting {
     private final FailureDetector detector;
     private @Nullable PreVoteRound round;
 
-    /** The ballot of the last round, if it ran out of time and no higher one or leader was heard since; otherwise {@link Ballot#ZERO}. */
-    private Ballot expired = Ballot.ZERO;
+    /** The last round, if it ran out of time and no higher ballot or leader was heard since. */
+    private @Nullable PreVoteRound expired;
 
     PreVoting(
             MembershipIndex members,
@@ -47,12 +47,12 @@ final class PreVoting {
 
     void end() {
         round = null;
-        expired = Ballot.ZERO;
+        expired = null;
     }
 
     /** Starts a round. Returns true if this node needs no other voter, and may start an election at once. */
     boolean begin(long now, Ballot ballot, Effects<Message, Record, Value> out) {
-        expired = Ballot.ZERO;
+        expired = null;
         long wait = waitNanos(now);
         if (members.isPrepareQuorumAlone() && wait == 0) {
             return true;
@@ -77,7 +77,7 @@ final class PreVoting {
             detector.retryLater(now);
         } else if (current.isOver(now)) {
             round = null;
-            expired = current.ballot();
+            expired = current;
             detector.onQuorumLost(out);
             detector.retryLater(now);
         } else {
@@ -90,11 +90,7 @@ final class PreVoting {
     boolean onReply(long now, NodeId from, Message.PreVoteReply reply, Effects<Message, Record, Value> out) {
         PreVoteRound current = round;
         if (current == null || !current.ballot().equals(reply.ballot())) {
-            if (!expired.equals(Ballot.ZERO) && expired.equals(reply.ballot())) {
-                // The measured rounds say nothing about the links between followers. The answers to the repeated
-                // questions are still on their way, and count for the next round, which has the same ballot.
-                detector.retryNow(now);
-            }
+            onLateReply(now, from, reply);
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
             return false;
         }
@@ -103,11 +99,29 @@ final class PreVoting {
     }
 
     /**
+     * The measured rounds say nothing about the links between followers, so a round can be too short. The answers to its repeated questions
+     * are still on their way then, and count for the next round, which has the same ballot. That round would not know the rivals.
+     */
+    private void onLateReply(long now, NodeId from, Message.PreVoteReply reply) {
+        PreVoteRound last = expired;
+        if (last != null && last.ballot().equals(reply.ballot())) {
+            last.onPreVoteReply(now, from, reply.waitNanos());
+            if (last.haveRivalsAgreed()) {
+                detector.retryNow(now);
+            }
+        }
+    }
+
+    /**
      * Handles the pre-vote of another voter, to which this node has agreed. On long links two pre-votes cross, and both can get a quorum.
      * The second election would depose the winner of the first, so the lower ballot gives way, and the higher one waits for that.
      */
     void onAgreed(long now, NodeId rival, Ballot asked) {
-        expired = asked.isAbove(expired) ? Ballot.ZERO : expired;
+        if (expired != null && !asked.isAbove(expired.ballot())) {
+            expired.onRival(rival);
+        } else {
+            expired = null;
+        }
         if (round != null && !asked.isAbove(round.ballot())) {
             round.onRival(rival);
         } else if (detector.onOtherCandidate(now, acceptor.waitNanos(now, rival, Ballot.ZERO))) {

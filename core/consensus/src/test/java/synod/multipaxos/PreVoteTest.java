@@ -142,8 +142,8 @@ final class PreVoteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, true", "5, true", "9, false"})
-    void lateAnswerStartsTheNextRoundUnlessAHigherBallotHasAsked(int rivalRound, boolean asksAgain) {
+    @CsvSource({"0, 2, true", "5, 2, true", "5, 3, false", "9, 2, false"})
+    void lateAnswerStartsTheNextRoundUnlessARivalMayWin(int rivalRound, int answering, boolean asksAgain) {
         TestReplica replica = TestReplica.voter();
         replica.receive(2, new Message.Refused(replica.beginPreVote(), ballot(5, 2)));
         Ballot own = replica.beginPreVote();
@@ -152,9 +152,9 @@ final class PreVoteTest {
             replica.receive(2, new Message.PreVote(ballot(rivalRound, 2), 0));
         }
 
-        replica.receive(2, new Message.PreVoteReply(own, 0));
+        replica.receive(answering, new Message.PreVoteReply(own, 0));
         assertThat(TestReplica.messages(Message.PreVote.class, replica.tick())).hasSize(asksAgain ? 2 : 0);
-        replica.receive(2, new Message.PreVoteReply(own, 0));
+        replica.receive(answering, new Message.PreVoteReply(own, 0));
 
         assertThat(replica.notes().contains(new ConsensusNote.Campaigning(own))).isEqualTo(asksAgain);
     }
