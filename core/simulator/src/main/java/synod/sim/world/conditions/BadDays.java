@@ -214,6 +214,7 @@ public final class BadDays implements Workload {
         // A write that can outlast a leadership can time out, and the client's next one meets the next hand-over.
         int missed = writeNanos > leadershipNanos ? changes : 1;
         event.end(0, changes, missed * (electionNanos + 2 * writeNanos));
+        settle(world);
     }
 
     private void settle(World world) {
