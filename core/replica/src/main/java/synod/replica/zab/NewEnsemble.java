@@ -5,8 +5,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.zab.ElectionVote;
 import synod.zab.Message;
 import synod.zab.ServerState;
+import synod.zab.Zxid;
 
 /**
  * Detects that no voter has data. A server without data must not help to elect a leader: it may have lost transactions that it
@@ -16,6 +18,12 @@ import synod.zab.ServerState;
  * crashes early would look like a lost disk, and a single bad disk beside it would leave no quorum.
  */
 final class NewEnsemble {
+    /**
+     * The epoch in the votes of a voter that has yet to store its empty history. Nobody waits for other voters with an unknown history,
+     * because they need a leader: those with a damaged journal, and those of Apache ZooKeeper.
+     */
+    private static final long UNSTORED = -1;
+
     private final int others;
     private final Map<NodeId, Message.Notification> lastVotes = new TreeMap<>();
 
@@ -51,12 +59,19 @@ final class NewEnsemble {
                 && (zxid == 0 || (zxid < 0 && vote.vote().peerEpoch() <= 0));
     }
 
-    /** Returns true if all other voters have stored a history, or one of them shows that the first election has begun. */
+    /** Returns true if no other voter has yet to store its history, or one of them shows that the first election has begun. */
     boolean mayElect() {
         return lastVotes.values().stream().anyMatch(NewEnsemble::hasElected)
-                || (lastVotes.size() == others
-                        && lastVotes.values().stream()
-                                .allMatch(vote -> vote.vote().zxid() == 0));
+                || (lastVotes.size() == others && lastVotes.values().stream().noneMatch(NewEnsemble::isUnstored));
+    }
+
+    /** Returns the vote that this server sends instead of that of its core. */
+    static ElectionVote announce(ElectionVote own) {
+        return own.zxid() == Zxid.UNKNOWN ? new ElectionVote(own.leader(), own.zxid(), own.round(), UNSTORED) : own;
+    }
+
+    private static boolean isUnstored(Message.Notification vote) {
+        return vote.vote().peerEpoch() == UNSTORED;
     }
 
     private static boolean hasElected(Message.Notification vote) {

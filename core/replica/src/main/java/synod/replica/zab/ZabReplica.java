@@ -35,6 +35,7 @@ import synod.replica.wire.quorum.ZabTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.wire.zookeeper.OrderedTransaction;
+import synod.zab.ElectionVote;
 import synod.zab.Event;
 import synod.zab.Message;
 import synod.zab.Record;
@@ -547,7 +548,8 @@ public final class ZabReplica implements Node {
         }
 
         private void sendVote(NodeId to, Message.Notification vote) {
-            Message.Notification complete = new Message.Notification(vote.state(), vote.vote(), core.members());
+            ElectionVote sent = founding == null ? vote.vote() : NewEnsemble.announce(vote.vote());
+            Message.Notification complete = new Message.Notification(vote.state(), sent, core.members());
             ports.sendToElection(to, new ElectionMessage.Vote(complete, switcher.tag()));
         }
 

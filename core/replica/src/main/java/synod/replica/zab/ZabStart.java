@@ -144,8 +144,7 @@ public final class ZabStart implements DiskReader {
             storage.restore(placed.position, entry);
         });
         // A server that has only promised an epoch has no history yet.
-        boolean isEmpty =
-                snapshot == null && history.stream().noneMatch(ZabStart::isData) && !(isLost && hasHadData(opened));
+        boolean isEmpty = !isLost && snapshot == null && history.stream().noneMatch(ZabStart::isData);
         boolean isKnown = !isLost && (!isEmpty || history.contains(EMPTY_HISTORY));
         ZooKeeperCommands commands = isLost ? empty() : state();
         long zxid = header == null ? 0 : header.zxid();
@@ -256,11 +255,6 @@ public final class ZabStart implements DiskReader {
             }
         }
         return isComplete && !needsReplaced;
-    }
-
-    /** Returns true if the journal shows that it has lost a snapshot, or its own beginning. */
-    private boolean hasHadData(OpenedJournal opened) {
-        return opened.journal().firstPosition() > 1 || records.stream().anyMatch(placed -> placed.entry == null);
     }
 
     /** Returns the position of the record that belongs to a snapshot from the leader, if a crash has prevented its confirmation; else 0. */

@@ -54,9 +54,18 @@ class NewEnsembleTest {
     void firstElectionWaitsUntilAllVotersHaveAHistory() {
         vote(2, ServerState.LOOKING, 0, 0);
         assertThat(ensemble.mayElect()).isFalse();
-        vote(3, ServerState.LOOKING, -1, 0);
+        ElectionVote unstored = NewEnsemble.announce(new ElectionVote(3, -1, 1, 0));
+        vote(3, ServerState.LOOKING, unstored.zxid(), unstored.peerEpoch());
+        assertThat(ensemble.isConfirmed()).isTrue();
         assertThat(ensemble.mayElect()).isFalse();
         vote(3, ServerState.LOOKING, 0, 0);
+        assertThat(ensemble.mayElect()).isTrue();
+    }
+
+    @Test
+    void firstElectionDoesNotWaitForAVoterThatNeedsALeader() {
+        vote(2, ServerState.LOOKING, 0, 0);
+        vote(3, ServerState.LOOKING, -1, 0);
         assertThat(ensemble.mayElect()).isTrue();
     }
 

@@ -160,8 +160,8 @@ final class ZabPlantedBugTest {
                                         "the first election does not wait until all voters have stored their history",
                                         "was not formed",
                                         "NewEnsemble",
-                                        "allMatch(vote -> vote.vote().zxid() == 0)",
-                                        "allMatch(vote -> true)"),
+                                        "noneMatch(NewEnsemble::isUnstored)",
+                                        "noneMatch(vote -> false)"),
                                 PlantedBug.of(
                                         "the vote for an empty history does not wait for the disk",
                                         "was not formed",
