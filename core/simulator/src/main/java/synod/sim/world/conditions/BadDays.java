@@ -54,7 +54,7 @@ public final class BadDays implements Workload {
     private int contestedElections;
 
     private LongSupplier now = () -> 0;
-    private long electedAt;
+    private final List<Long> electionTimes = new ArrayList<>();
 
     private BadDays(Conditions conditions, boolean hasKeepalives, SplittableRandom random) {
         this.hasKeepalives = hasKeepalives;
@@ -106,7 +106,7 @@ public final class BadDays implements Workload {
         } else if (note instanceof ConsensusNote.Elected) {
             contestedElections += candidates.size() > 1 ? 1 : 0;
             candidates.clear();
-            electedAt = now.getAsLong();
+            electionTimes.add(now.getAsLong());
         }
     }
 
@@ -270,6 +270,7 @@ public final class BadDays implements Workload {
         private final int electionsBefore;
         private final int contestedBefore = contestedElections;
         private final List<SteadyClient> unharmed = new ArrayList<>(clients);
+        private boolean isFailover;
 
         Event(World world, String name) {
             this.world = world;
@@ -281,7 +282,15 @@ public final class BadDays implements Workload {
         /** The clients of this server have to find another one. They only keep their sessions. */
         Event without(SimServer failed) {
             unharmed.removeIf(client -> client.isAt(failed));
+            isFailover = true;
             return this;
+        }
+
+        /** Guarantee 2 keeps the connections only if a failover ends within a third of the session timeout. */
+        private boolean isLongFailover() {
+            return isFailover
+                    && conditions.exceedsTheTimers()
+                    && electionTimes.stream().noneMatch(at -> at >= beganAt && at <= beganAt + SESSION_NANOS / 3);
         }
 
         /** Runs for a time, and checks the whole event. */
@@ -303,13 +312,10 @@ public final class BadDays implements Workload {
                     throw violation(name + " ends the session of " + client);
                 }
             }
-            // Guarantee 2 keeps the connections only if a failover ends within a third of the session timeout.
-            boolean mayDisconnect =
-                    maxElections == 1 && conditions.exceedsTheTimers() && electedAt - beganAt > SESSION_NANOS / 3;
             for (SteadyClient client : unharmed) {
                 // Guarantee 2 lets a stuck write time out. The next check decides whether it may be stuck for so long.
                 if (client.disconnects() > 0 && (hasKeepalives || !client.hasTimedOut())) {
-                    if (!mayDisconnect) {
+                    if (!isLongFailover()) {
                         throw violation(name + " disconnects " + client);
                     }
                     world.count(LONG_FAILOVER);
