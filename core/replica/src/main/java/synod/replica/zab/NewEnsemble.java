@@ -26,9 +26,15 @@ final class NewEnsemble {
 
     private final int others;
     private final Map<NodeId, Message.Notification> lastVotes = new TreeMap<>();
+    private final long patienceNanos;
+    private long waitEndsAt = Long.MAX_VALUE;
 
-    /** @param self a voter without data */
-    NewEnsemble(Membership membership, NodeId self) {
+    /**
+     * @param self a voter without data
+     * @param patienceNanos the longest wait for the others to store their histories. One with a hung disk or a dead link never does
+     */
+    NewEnsemble(Membership membership, NodeId self, long patienceNanos) {
+        this.patienceNanos = patienceNanos;
         others = membership.voters().size() - (membership.indexOf(self) >= 0 ? 1 : 0);
     }
 
@@ -59,9 +65,14 @@ final class NewEnsemble {
                 && (zxid == 0 || (zxid < 0 && vote.vote().peerEpoch() <= 0));
     }
 
-    /** Returns true if no other voter has yet to store its history, or one of them shows that the first election has begun. */
-    boolean mayElect() {
-        return lastVotes.values().stream().anyMatch(NewEnsemble::hasElected)
+    /**
+     * Returns true if no other voter has yet to store its history, or one of them shows that the first election has begun. Call it once
+     * this server has a history: the first call begins the wait.
+     */
+    boolean mayElect(long now) {
+        waitEndsAt = Math.min(waitEndsAt, now + patienceNanos);
+        return now >= waitEndsAt
+                || lastVotes.values().stream().anyMatch(NewEnsemble::hasElected)
                 || (lastVotes.size() == others && lastVotes.values().stream().noneMatch(NewEnsemble::isUnstored));
     }
 

@@ -174,7 +174,7 @@ public final class ZabReplica implements Node {
         }
         if (core.epoch() > 0) {
             founding = null;
-        } else if (core.lastLogged() != Zxid.UNKNOWN && votes.mayElect()) {
+        } else if (core.lastLogged() != Zxid.UNKNOWN && votes.mayElect(now)) {
             founding = null;
             // The others repeat their votes only after a long time. Without them this server would back a worse leader.
             votes.forEachVote((from, vote) -> step(new Event.Received(from, vote)));

@@ -156,8 +156,10 @@ public final class ZabStart implements DiskReader {
         }
         RestoredHistory restored = new RestoredHistory(members(), isKnown ? zxid : Zxid.UNKNOWN, history, start.coin());
         boolean isVoter = settings.membership().indexOf(settings.self()) >= 0;
-        NewEnsemble founding =
-                isEmpty && isVoter && since == null ? new NewEnsemble(settings.membership(), settings.self()) : null;
+        NewEnsemble founding = isEmpty && isVoter && since == null
+                ? new NewEnsemble(
+                        settings.membership(), settings.self(), settings.zab().initNanos())
+                : null;
         EpochLineage lineage = isLost || header == null ? new EpochLineage() : header.lineage();
         ZabReplica replica = new ZabReplica(
                 settings,

@@ -13,7 +13,9 @@ import synod.zab.ServerState;
 
 /** Tests that a voter without data takes part in elections only if no other voter has data. */
 class NewEnsembleTest {
-    private final NewEnsemble ensemble = new NewEnsemble(Membership.ofVoters(1, 2, 3), NodeId.of(1));
+    private static final long PATIENCE = 100;
+
+    private final NewEnsemble ensemble = new NewEnsemble(Membership.ofVoters(1, 2, 3), NodeId.of(1), PATIENCE);
 
     private void vote(int from, ServerState state, long zxid, long epoch) {
         ensemble.onVote(NodeId.of(from), new Message.Notification(state, new ElectionVote(from, zxid, 1, epoch)));
@@ -53,32 +55,40 @@ class NewEnsembleTest {
     @Test
     void firstElectionWaitsUntilAllVotersHaveAHistory() {
         vote(2, ServerState.LOOKING, 0, 0);
-        assertThat(ensemble.mayElect()).isFalse();
+        assertThat(ensemble.mayElect(0)).isFalse();
         ElectionVote unstored = NewEnsemble.announce(new ElectionVote(3, -1, 1, 0));
         vote(3, ServerState.LOOKING, unstored.zxid(), unstored.peerEpoch());
         assertThat(ensemble.isConfirmed()).isTrue();
-        assertThat(ensemble.mayElect()).isFalse();
+        assertThat(ensemble.mayElect(0)).isFalse();
         vote(3, ServerState.LOOKING, 0, 0);
-        assertThat(ensemble.mayElect()).isTrue();
+        assertThat(ensemble.mayElect(0)).isTrue();
+    }
+
+    @Test
+    void waitForASilentVoterEnds() {
+        vote(2, ServerState.LOOKING, 0, 0);
+        assertThat(ensemble.mayElect(7)).isFalse();
+        assertThat(ensemble.mayElect(6 + PATIENCE)).isFalse();
+        assertThat(ensemble.mayElect(7 + PATIENCE)).isTrue();
     }
 
     @Test
     void firstElectionDoesNotWaitForAVoterThatNeedsALeader() {
         vote(2, ServerState.LOOKING, 0, 0);
         vote(3, ServerState.LOOKING, -1, 0);
-        assertThat(ensemble.mayElect()).isTrue();
+        assertThat(ensemble.mayElect(0)).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"LOOKING, 0, 1", "LOOKING, -1, 1", "LOOKING, 4294967297, 1", "FOLLOWING, 0, 0", "LEADING, 0, 0"})
     void oneVoterCanShowThatTheFirstElectionHasBegun(ServerState state, long zxid, long epoch) {
         vote(2, state, zxid, epoch);
-        assertThat(ensemble.mayElect()).isTrue();
+        assertThat(ensemble.mayElect(0)).isTrue();
     }
 
     @Test
     void singleVoterIsNew() {
-        assertThat(new NewEnsemble(Membership.ofVoters(1), NodeId.of(1)).isConfirmed())
+        assertThat(new NewEnsemble(Membership.ofVoters(1), NodeId.of(1), PATIENCE).isConfirmed())
                 .isTrue();
     }
 }
