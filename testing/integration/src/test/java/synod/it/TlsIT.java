@@ -151,7 +151,7 @@ class TlsIT {
                 "metricsProvider.httpHost=127.0.0.1",
                 "metricsProvider.httpsPort=" + port);
         try (Cluster cluster = start(1, settings)) {
-            assertThat(cluster.servers().get(0).addressOf("HTTP")).endsWith(":" + port);
+            assertThat(cluster.servers().get(0).addressOf("metrics")).endsWith(":" + port);
             assertThat(scrape("https", port, authority.issue("CN=monitor")))
                     .contains("synod_certificate_expiry_seconds{store=\"metrics\"}");
             assertThatThrownBy(() -> scrape("https", port, null)).isInstanceOf(IOException.class);

@@ -111,7 +111,7 @@ public final class ServerProcess {
         return clientPort;
     }
 
-    /** Returns the address of a port that the server has chosen itself: "locks" or "DNS". */
+    /** Returns the address of a port that the server names in its log: "locks", "DNS" or "metrics". */
     public String addressOf(String service) {
         await("the port of " + service).until(() -> countInLog(service + " on port") > 0);
         return "127.0.0.1:"

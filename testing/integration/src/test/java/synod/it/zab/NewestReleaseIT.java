@@ -176,7 +176,7 @@ class NewestReleaseIT {
                 ZooKeeper client = Clients.connect(
                         cluster.connectString(), Clients.TIMEOUT_MILLIS, event -> states.add(event.getState()))) {
             client.create("/mine", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            cluster.servers().get(0).addressOf("HTTP");
+            await().until(() -> cluster.servers().get(0).countInLog("Started AdminServer") > 0);
             Http operator = Http.at(port).as(Backup.SUPER_USER);
 
             assertThat(shed(Http.at(port), "{\"percentage\":100}").statusCode()).isEqualTo(401);
