@@ -86,8 +86,8 @@ final class SwitchPlantedBugTest {
                                 "SW11: an empty disk votes in ZAB",
                                 "has lost /",
                                 "ZabStart",
-                                "isLost || isEmpty ? Zxid.UNKNOWN",
-                                "isLost ? Zxid.UNKNOWN")
+                                "isKnown ? zxid",
+                                "!isLost ? zxid")
                         .inScript("emptyDiskMeetsLaggingServer"),
                 PlantedBug.of(
                         "SW12: ZAB begins again with its first epoch",
