@@ -5,15 +5,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.kernel.Membership;
+import synod.kernel.NodeId;
 import synod.sim.host.ViolationException;
 import synod.tree.Paths;
 
 /** The lists of servers that one log has chosen, in their order. A list maps the number of a server to its line. */
 final class ChosenLists {
     private final List<Map<Integer, String>> lists = new ArrayList<>();
+    private final Map<NodeId, Map<Integer, String>> firstLines = new TreeMap<>();
 
     ChosenLists(Membership first) {
         lists.add(linesOf(first));
+    }
+
+    /** Notes the members of a start. Those of a server's first start come from its own configuration file. */
+    void onStarted(NodeId server, Membership members) {
+        firstLines.putIfAbsent(server, parse(Paths.text(members.addresses())));
+    }
+
+    /**
+     * Returns true if a server with another file may show these lines for the first list. Until the log changes the list, it shows its
+     * own entries, so only the voters must agree.
+     */
+    boolean isFirstAt(NodeId server, Map<Integer, String> lines) {
+        return !at(0).equals(firstLines.get(server)) && votersIn(lines).equals(votersIn(at(0)));
+    }
+
+    private static List<Integer> votersIn(Map<Integer, String> lines) {
+        return lines.entrySet().stream()
+                .filter(line -> line.getValue().contains(":participant"))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     static Map<Integer, String> parse(String text) {
@@ -27,10 +49,7 @@ final class ChosenLists {
 
     private static Map<Integer, String> linesOf(Membership members) {
         Map<Integer, String> lines = parse(Paths.text(members.addresses()));
-        List<Integer> listed = lines.entrySet().stream()
-                .filter(line -> line.getValue().contains(":participant"))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<Integer> listed = votersIn(lines);
         if (!listed.equals(
                 members.voters().stream().map(voter -> voter.id().value()).toList())) {
             throw new ViolationException("the lines " + lines + " are chosen for the voters " + members.voters());

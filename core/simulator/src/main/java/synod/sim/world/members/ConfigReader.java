@@ -1,6 +1,8 @@
 package synod.sim.world.members;
 
+import java.util.Map;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Check;
 import synod.sim.world.SimClient;
@@ -27,7 +29,10 @@ final class ConfigReader {
     /** The same for a watch that has fired. */
     private long fired = NONE;
 
-    ConfigReader(World world, SimClient client, ChosenLists chosen) {
+    private final NodeId server;
+
+    ConfigReader(World world, SimClient client, ChosenLists chosen, NodeId server) {
+        this.server = server;
         this.world = world;
         this.client = client;
         this.chosen = chosen;
@@ -70,7 +75,9 @@ final class ConfigReader {
         String found = reply.readString();
         long mzxid = reply.readStat().mzxid();
         world.judge(Check.RECONFIG);
-        index = chosen.find(ChosenLists.parse(found), Math.max(index, oldest));
+        Map<Integer, String> lines = ChosenLists.parse(found);
+        index = chosen.find(
+                mzxid == 0 && chosen.isFirstAt(server, lines) ? chosen.at(0) : lines, Math.max(index, oldest));
         require(index >= 0, "a list that is old or was never chosen", found);
         require(found.endsWith("version=" + Long.toHexString(mzxid)), "another version than the mzxid " + mzxid, found);
         require(mzxid > version || found.equals(text), "another list without a higher version", found);

@@ -68,7 +68,7 @@ public final class ReconfigWorkload implements Workload {
         public void onConnected(long lastZxid) {
             reader = world.serverOf(client)
                     .filter(node -> node.replica() != null)
-                    .map(node -> new ConfigReader(world, client, logOf(node)))
+                    .map(node -> new ConfigReader(world, client, logOf(node), node.id))
                     .orElse(null);
         }
 
@@ -113,7 +113,8 @@ public final class ReconfigWorkload implements Workload {
     public void onStarted(SimServer node, long position) {
         PaxosReplica replica = node.replica();
         if (replica != null) {
-            logs.computeIfAbsent(node.lastSwitch(), zxid -> new ChosenLists(replica.membership()));
+            logs.computeIfAbsent(node.lastSwitch(), zxid -> new ChosenLists(replica.membership()))
+                    .onStarted(node.id, replica.membership());
         }
     }
 
