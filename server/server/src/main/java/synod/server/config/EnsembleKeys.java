@@ -31,7 +31,7 @@ final class EnsembleKeys {
             "consensus protocol. `zab`: ZooKeeper's, for a live migration. A takeover selects it until"
                     + " `synod migrate finish`. A new ZAB ensemble bootstraps when all voters are connected and empty");
     static final Key<Integer> INIT_LIMIT = Key.number(
-                    "initLimit", 10, 1, "ZAB only: timeout for a stalled synchronization, in ticks")
+                    "initLimit", 10, 1, "ZAB only: timeout for a stalled synchronization or bootstrap, in ticks")
             .fileOnly();
     static final Key<Integer> SYNC_LIMIT = Key.number(
                     "syncLimit",

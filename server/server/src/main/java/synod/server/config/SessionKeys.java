@@ -30,7 +30,7 @@ final class SessionKeys {
             Timing.DEFAULT_HEARTBEAT_MILLIS,
             1,
             Integer.MAX_VALUE / 4,
-            "interval between heartbeats of the leader. If unset, an idle leader uses a fifteenth of the heartbeat timeout if that is longer, so usually 100 ms");
+            "interval between heartbeats of the leader. If unset, an idle leader uses a fifteenth of the heartbeat timeout if that is longer, so usually 100 ms. A higher value slows failover, because an unset election timeout is at least six heartbeats");
     private static final Key<Integer> ELECTION_TIMEOUT = Key.number(
             "synod.electionTimeoutMillis",
             Timing.DEFAULT_ELECTION_TIMEOUT_MILLIS,
