@@ -485,6 +485,10 @@ public final class Hunt {
         return SwitchScripts.switchWithoutQuorum(seed);
     }
 
+    public static @Nullable String writeFromBeforeTwoSwitches(long seed) {
+        return MirrorScripts.writeFromBeforeTwoSwitches(seed);
+    }
+
     public static @Nullable String lateBatch(long seed) {
         return MirrorScripts.lateBatch(seed);
     }

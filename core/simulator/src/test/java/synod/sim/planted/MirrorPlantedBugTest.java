@@ -27,6 +27,13 @@ final class MirrorPlantedBugTest {
                                 "mirror == null")
                         .inScript("lateBatch"),
                 PlantedBug.of(
+                                "a fenced source keeps the attachments of its sessions",
+                                "has seen it absent",
+                                "ZooKeeperCommands",
+                                "sessions.detachAll();",
+                                "")
+                        .inScript("writeFromBeforeTwoSwitches"),
+                PlantedBug.of(
                         "a late request promotes the next mirror of its name",
                         "for an earlier mirror",
                         "MirrorMachine",

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.SnapshotSection;
@@ -182,7 +183,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case BOUNDED_OPERATION -> operation.apply(turn, command, true, false);
             case FINISH_MIGRATION -> endMigration(command.readSized());
             case SET_RETURNING -> state.setReturning(command.readBoolean());
-            case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command), services);
+            case SHIPPING -> applyShipping(turn, command, services);
             case REMOVE_LAPSED -> removal.apply(turn, command);
             case CREATE_SESSION -> creation.apply(turn, command.readInt(), 0, PasswordHash.NONE);
             case CREATE_WITH_HASH ->
@@ -203,6 +204,17 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case REVOKE_SESSION -> revokeSession(command.readLong());
         }
         state.history().onApplied(before, state);
+    }
+
+    private void applyShipping(Turn turn, ByteReader command, StateMachine services) throws MalformedBytesException {
+        boolean wasFrozen = writeMode() == WriteMode.FROZEN;
+        shipping.apply(turn, command.readLong(), ShippingCommand.read(command), services);
+        if (!wasFrozen && writeMode() == WriteMode.FROZEN && turn.featureLevel() >= FeatureLevel.SIXTH) {
+            // The clients reconnect at the other site, and this log does not hear of that. A write that is still on its
+            // way
+            // from one of these servers must not take effect after a switch back.
+            sessions.detachAll();
+        }
     }
 
     /**

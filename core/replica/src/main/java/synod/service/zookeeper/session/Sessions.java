@@ -153,6 +153,14 @@ public final class Sessions {
         return slot >= 0;
     }
 
+    /** Ends the attachments of all sessions, so that the requests of their connections have no effect. */
+    public void detachAll() {
+        for (int slot = 0; slot < slots.bound(); slot++) {
+            attachments[slot] &= REVOKED;
+        }
+        fold(10, 0, 0, 0, 0);
+    }
+
     /**
      * Takes the next step from a random password to that of Apache ZooKeeper. First a session gets that password in addition, because
      * the reply with it can be lost. It loses the random one when its client shows the other. No step is taken back: the client may

@@ -386,6 +386,11 @@ final class MirrorPromotionTest {
     }
 
     @Test
+    void writeFromBeforeASwitchHasNoEffectAfterTheSwitchBack() {
+        assertThat(MirrorScripts.writeFromBeforeTwoSwitches(1)).isNull();
+    }
+
+    @Test
     void m48_oldSourceIsFencedAndCanReturn() {
         SitePair pair = new SitePair(1, 1).follow(WHOLE);
         long common = pair.create("/common");

@@ -1,15 +1,22 @@
 package synod.sim.world.mirror;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.service.mirror.state.ChangeBatch;
+import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.tasks.MirrorSettings;
+import synod.tree.ErrorCode;
+import synod.wire.zookeeper.ClientRequest;
 
 /** Scripted simulations for planted bugs whose situation is rare among random faults. */
 public final class MirrorScripts {
+    private static final long HOLD_NANOS = 2 * Sites.SECOND;
+
     private static final List<Runnable> ALL = List.of(
             () -> new MirrorApplyTest().m13_entriesFromTwoServersHaveEffectOnce(),
             () -> new MirrorApplyTest().m13_lateChunkHasNoEffect(),
@@ -43,6 +50,45 @@ public final class MirrorScripts {
                     new ShippingCommand.Mirrored(pair.state().generation(), ChangeBatch.of(passed, passed, List.of()));
             pair.mirror.operate((tasks, then) -> tasks.submit(late, then));
             pair.awaitEqual();
+        });
+    }
+
+    /**
+     * A follower forwards a write, which stays in the network during a switch and the switch back. Its client has seen it absent at the
+     * other site. Returns the first error, or null.
+     */
+    public static @Nullable String writeFromBeforeTwoSwitches(long seed) {
+        return failureOf(() -> {
+            SitePair pair = new SitePair(seed, 3, 1, MirrorSettings.DEFAULTS).follow(SitePair.WHOLE);
+            SiteServer leader = pair.source.leader();
+            String linked = pair.status().io().server();
+            SiteServer follower = pair.source.servers().stream()
+                    .filter(server -> server != leader && !server.toString().equals(linked))
+                    .findFirst()
+                    .orElseThrow();
+            pair.client.moveTo(List.of(follower));
+            pair.create("/a");
+            long session = pair.client.session();
+            pair.source.world.network().hold(follower.node.id, HOLD_NANOS);
+            long releasedAt = pair.sites.now() + HOLD_NANOS;
+            pair.client.send(new ClientRequest.Write(SitePair.persistent("/late")), result -> {});
+            pair.promote();
+            pair.client.moveTo(pair.mirror.servers());
+            assertThat(pair.client.call(SitePair.get("/late")).error()).isEqualTo(ErrorCode.NO_NODE.code());
+            assertThat(pair.client.session()).isEqualTo(session);
+
+            pair.source.submit(new ShippingCommand.Configure(pair.mirror.config(SitePair.WHOLE, "/", 0, false), true));
+            pair.sites.await("the old source follows", () -> pair.source.isIn(MirrorPhase.FOLLOWING, pair.mirror));
+            pair.sites.run(Sites.SECOND / 5);
+            assertThat(pair.source.operate((tasks, then) -> tasks.promote(pair.mirror.name, then)))
+                    .isEmpty();
+            pair.sites.await("the switch back ends", () -> pair.source.isIn(MirrorPhase.FINISHED, pair.mirror));
+            assertThat(pair.sites.now()).isLessThan(releasedAt);
+            pair.sites.run(HOLD_NANOS);
+
+            assertThat(SitePair.view(pair.source).znodes())
+                    .as("a write lands after its client has seen it absent")
+                    .doesNotContainKey("/late");
         });
     }
 
