@@ -30,7 +30,7 @@ final class MirrorPlantedBugTest {
                                 "a fenced source keeps the attachments of its sessions",
                                 "has seen it absent",
                                 "ZooKeeperCommands",
-                                "sessions.detachAll();",
+                                "sessions.detachAll(state.nextAttachment());",
                                 "")
                         .inScript("writeFromBeforeTwoSwitches"),
                 PlantedBug.of(

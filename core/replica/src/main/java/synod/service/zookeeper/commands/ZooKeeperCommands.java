@@ -209,11 +209,10 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     private void applyShipping(Turn turn, ByteReader command, StateMachine services) throws MalformedBytesException {
         boolean wasFrozen = writeMode() == WriteMode.FROZEN;
         shipping.apply(turn, command.readLong(), ShippingCommand.read(command), services);
-        if (!wasFrozen && writeMode() == WriteMode.FROZEN && turn.featureLevel() >= FeatureLevel.SIXTH) {
-            // The clients reconnect at the other site, and this log does not hear of that. A write that is still on its
-            // way
-            // from one of these servers must not take effect after a switch back.
-            sessions.detachAll();
+        if (wasFrozen && writeMode() != WriteMode.FROZEN && turn.featureLevel() >= FeatureLevel.SIXTH) {
+            // Clients have reconnected at the other site, and this log has not heard of that.
+            // A write that a server has forwarded before the first switch must not take effect now.
+            sessions.detachAll(state.nextAttachment());
         }
     }
 

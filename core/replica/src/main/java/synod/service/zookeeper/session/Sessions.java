@@ -153,12 +153,12 @@ public final class Sessions {
         return slot >= 0;
     }
 
-    /** Ends the attachments of all sessions, so that the requests of their connections have no effect. */
-    public void detachAll() {
+    /** Gives all sessions an attachment that no connection has, so that earlier requests have no effect. */
+    public void detachAll(long unused) {
         for (int slot = 0; slot < slots.bound(); slot++) {
-            attachments[slot] &= REVOKED;
+            attachments[slot] = unused | (attachments[slot] & REVOKED);
         }
-        fold(10, 0, 0, 0, 0);
+        fold(10, 0, 0, 0, unused);
     }
 
     /**
