@@ -76,7 +76,8 @@ final class GreedyClient implements ClientConnection.User, ClientRoute {
         if (world.now() >= deafUntil) {
             read();
         }
-        if (world.now() - waitsSince > PATIENCE_NANOS) {
+        // Faults can hold a request for any time, so the wait begins again when they end.
+        if (world.now() - Math.max(waitsSince, memory.healedAt()) > PATIENCE_NANOS) {
             giveUp(node);
         } else if (connection.isConnected() && connection.pending() == 0) {
             if (memory.isHealed()) {
@@ -85,6 +86,11 @@ final class GreedyClient implements ClientConnection.User, ClientRoute {
                 sendBurst();
             }
         }
+    }
+
+    /** Returns true if a request from the time of the faults is still waiting for its reply. */
+    boolean waitsSinceFaults() {
+        return connection.isConnected() && connection.pending() > 0 && waitsSince < memory.healedAt();
     }
 
     private void giveUp(SimServer node) {

@@ -1,5 +1,6 @@
 package synod.sim.world.overload;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,8 @@ public final class OverloadWorkload implements Workload {
     private int extraBytes;
     private boolean hasAddedMemory;
     private boolean isHealed;
+    private long healedAt;
+    private final List<GreedyClient> greedy = new ArrayList<>();
 
     /** The nodes that were part of a mirror at the end of their last batch of inputs. */
     private final Set<NodeId> mirrors = new TreeSet<>();
@@ -130,13 +133,16 @@ public final class OverloadWorkload implements Workload {
     @Override
     public void onFormed(World world) {
         for (int i = 0; i < greedyClients; i++) {
-            new GreedyClient(world, this, i, random.split()).act();
+            GreedyClient client = new GreedyClient(world, this, i, random.split());
+            greedy.add(client);
+            client.act();
         }
     }
 
     @Override
     public void onFaultsEnded(World world) {
         isHealed = true;
+        healedAt = world.now();
     }
 
     /** The data is judged by the smallest voter only while its limit is in force, so that time must come. */
@@ -149,6 +155,15 @@ public final class OverloadWorkload implements Workload {
                         || world.nodes().stream().allMatch(this::knowsTheLimit));
     }
 
+    /** A client reports a forgotten request only when its patience ends, which can be after the usual end of a run. */
+    @Override
+    public void onFinished(World world) {
+        world.await(
+                "the greedy clients have their replies",
+                60 * SECOND,
+                () -> greedy.stream().noneMatch(GreedyClient::waitsSinceFaults));
+    }
+
     private boolean knowsTheLimit(SimServer node) {
         PaxosReplica replica = node.replica();
         return replica == null
@@ -159,6 +174,11 @@ public final class OverloadWorkload implements Workload {
     /** Returns true if the greedy clients must delete their data and wait for their last replies. */
     boolean isHealed() {
         return isHealed;
+    }
+
+    /** Returns the time at which the faults have ended; 0 while they last. */
+    long healedAt() {
+        return healedAt;
     }
 
     @Override
