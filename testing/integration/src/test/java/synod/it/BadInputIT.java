@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -202,8 +203,10 @@ class BadInputIT extends ClusterTestCase {
             }
         }
         if (cluster.shape().product() != Product.APACHE) {
-            assertThat(server().countInLog("refused a client from 127.0.0.1: it has seen zxid 0x7700000001"))
-                    .isEqualTo(1);
+            // Another thread writes the log.
+            String line = "refused a client from 127.0.0.1: it has seen zxid 0x7700000001";
+            await().until(() -> server().countInLog(line) > 0);
+            assertThat(server().countInLog(line)).isEqualTo(1);
         }
     }
 }
