@@ -98,9 +98,6 @@ final class HistoryChecker {
     void onState(SimServer server, Node node) {
         WatchedServer watched = of(server);
         watched.onState(node, world.now());
-        if (server.isServing() && hasNewLeader(server)) {
-            watched.servedAt = world.now();
-        }
         if (world.now() > restoredAt) {
             servers.stream().filter(other -> other != watched).forEach(other -> compare(watched, other));
         }

@@ -36,8 +36,6 @@ final class WatchedServer {
     long campaignedAt = NEVER;
     long ledAt = NEVER;
     long notServingAt;
-
-    /** The last time at which this server has served under a leader that was elected after the restore of that time. */
     long servedAt = NEVER;
 
     /** The last election of ZAB that a late server has won, if its abandoned epoch could outrank the one of this server. */
@@ -100,6 +98,7 @@ final class WatchedServer {
     void onState(Node node, long now) {
         Status status = node.status();
         notServingAt = status.serving() ? notServingAt : now;
+        servedAt = status.serving() ? now : servedAt;
         disk.hasPromises |= server.usesZab() ? status.serving() : status.voting();
         if (server.usesZab()) {
             disk.acceptedRound = status.round();
