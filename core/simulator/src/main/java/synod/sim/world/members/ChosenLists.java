@@ -25,10 +25,18 @@ final class ChosenLists {
 
     /**
      * Returns true if a server with another file may show these lines for the first list. Until the log changes the list, it shows its
-     * own entries, so only the voters must agree.
+     * own entries, with the roles that they have in the log.
      */
     boolean isFirstAt(NodeId server, Map<Integer, String> lines) {
-        return !at(0).equals(firstLines.get(server)) && votersIn(lines).equals(votersIn(at(0)));
+        return withoutRoles(firstLines.getOrDefault(server, Map.of())).containsAll(withoutRoles(lines))
+                && !at(0).equals(firstLines.get(server))
+                && votersIn(lines).equals(votersIn(at(0)));
+    }
+
+    private static List<String> withoutRoles(Map<Integer, String> lines) {
+        return lines.values().stream()
+                .map(line -> line.replace(":observer", "").replace(":participant", ""))
+                .toList();
     }
 
     private static List<Integer> votersIn(Map<Integer, String> lines) {
