@@ -150,6 +150,20 @@ final class Learner {
         }
     }
 
+    /**
+     * Leaves a leader that is in an election again. After a restart of its machine, the old connection may never close. A delayed vote from
+     * before this leadership names an earlier epoch.
+     */
+    void onVote(NodeId from, Message.Notification message, Effects<Message, Record, Transaction> out) {
+        if (isServing()
+                && failure == null
+                && from.equals(leader)
+                && message.state() == ServerState.LOOKING
+                && message.vote().peerEpoch() >= epoch) {
+            fail("the leader is in a new election", out);
+        }
+    }
+
     // Discovery.
 
     void onLeaderInfo(long now, Message.LeaderInfo message, Effects<Message, Record, Transaction> out) {

@@ -331,6 +331,10 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         if (isWithdrawn) {
             return;
         }
+        if (learner != null) {
+            learner.onVote(from, message, out);
+            changeRole(now, out);
+        }
         ZabMembers committed = message.members();
         if (committed != null && election.state() == ServerState.LOOKING && members.activate(committed, out)) {
             election.start(now, history.last(), epochs.current(), out);

@@ -55,6 +55,20 @@ class ZabRulesTest {
         assertBroken(ZabRule.EPOCHS_GROW, () -> epochs.enter(5, OUT));
     }
 
+    @Test
+    void followerLeavesALeaderThatVotesAgain() {
+        ServerScript follower = servingFollower();
+        follower.receive(3, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 7, 0)));
+        assertThat(follower.core().isServing()).as("after a delayed vote").isTrue();
+        follower.receive(2, new Message.Notification(ServerState.LOOKING, new ElectionVote(2, 0, 1, 1)));
+        follower.receive(3, new Message.Notification(ServerState.LEADING, new ElectionVote(3, 0, 7, 1)));
+        assertThat(follower.core().isServing()).isTrue();
+
+        follower.receive(3, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 1, 1)));
+        assertThat(follower.core().isServing()).isFalse();
+        assertThat(follower.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
     /** Apache's leader opens its port only some time after its election. */
     @Test
     void learnerWaitsTwiceAsLongAfterEachRefusal() {
