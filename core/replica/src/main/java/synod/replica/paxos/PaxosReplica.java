@@ -241,6 +241,7 @@ public final class PaxosReplica implements Node {
     @Override
     public void onSnapshotSaved(long slot) {
         snapshots.onSaved(slot);
+        admission.onSnapshotSaved(now - snapshots.begunAt());
         log.onSnapshotSaved(now, slot, snapshots.lastBytes());
         contact.releaseReads();
     }

@@ -117,6 +117,10 @@ public final class SnapshotInterval {
         return deliveredBytes - deliveredAtLast >= Math.max(MIN_EARLIER_LOG_BYTES, EARLIER_LOG * logMemory);
     }
 
+    long begunAt() {
+        return begunAt;
+    }
+
     long snapshotBytes() {
         return snapshotBytes;
     }

@@ -118,6 +118,11 @@ public final class SnapshotSchedule {
         return interval.snapshotBytes();
     }
 
+    /** Returns the time at which the last snapshot began. */
+    public long begunAt() {
+        return interval.begunAt();
+    }
+
     /** A command of this length was applied. */
     public void onApplied(int commandBytes) {
         interval.onApplied(commandBytes);

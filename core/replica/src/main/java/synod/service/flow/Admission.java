@@ -263,6 +263,11 @@ public final class Admission implements ClientSide {
         waiting.review();
     }
 
+    /** A snapshot has taken this time, from its start until it was on disk. */
+    public void onSnapshotSaved(long nanos) {
+        pace.onSnapshotSaved(nanos);
+    }
+
     /** Returns true if snapshots should wait, because the server is overloaded. */
     public boolean delaysSnapshots() {
         return overload.delaysSnapshots(now);

@@ -96,16 +96,27 @@ public final class WritePace {
         }
     }
 
+    /**
+     * Counts a snapshot that ended before the log needed one. Paced writes may never let the log need another, so a time that a pause or a
+     * full disk has caused would stay. Such a snapshot does not hurry, so it can only shorten the time.
+     */
+    public void onSnapshotSaved(long nanos) {
+        if (neededAt == NEVER) {
+            remember(Math.min(nanos, longestNanos));
+        }
+    }
+
+    private void remember(long nanos) {
+        snapshotNanos[snapshots] = nanos;
+        snapshots = (snapshots + 1) % snapshotNanos.length;
+        longestNanos = Arrays.stream(snapshotNanos).max().orElseThrow();
+    }
+
     private void measure(long now, boolean needsSnapshot) {
         if (needsSnapshot) {
             neededAt = Math.min(neededAt, now);
         } else if (neededAt != NEVER) {
-            snapshotNanos[snapshots] = now - neededAt;
-            snapshots = (snapshots + 1) % snapshotNanos.length;
-            longestNanos = 0;
-            for (long nanos : snapshotNanos) {
-                longestNanos = Math.max(longestNanos, nanos);
-            }
+            remember(now - neededAt);
             neededAt = NEVER;
             savedAt = now;
         } else if (longestNanos > 0 && now - savedAt >= KEPT_NANOS) {

@@ -85,6 +85,25 @@ final class WritePaceTest {
     }
 
     @Test
+    void threeFastSnapshotsEndThePaceOfADelayedOne() {
+        run(7_500, 7_000, 100_000, 0);
+        pace.onSnapshotSaved(3 * MILLI);
+        pace.onSnapshotSaved(3 * MILLI);
+        assertThat(pace.windowBytes()).isEqualTo(ROOM / 8);
+        pace.onSnapshotSaved(3 * MILLI);
+        run(100, 3, 10_000, 0);
+        assertThat(openMillis).isEqualTo(100);
+        assertThat(pace.windowBytes()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aSlowSnapshotThatTheLogDidNotNeedStartsNoPace() {
+        pace.onSnapshotSaved(7_000 * MILLI);
+        run(100, 3, 100_000, 0);
+        assertThat(openMillis).isEqualTo(100);
+    }
+
+    @Test
     void aQuietMinuteEndsThePace() {
         run(10_000, 2_000, 100_000, 0);
         run(65_000, 2_000, 0, 0);
