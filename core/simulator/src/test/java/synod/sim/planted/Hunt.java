@@ -489,6 +489,10 @@ public final class Hunt {
         return MirrorScripts.writeFromBeforeTwoSwitches(seed);
     }
 
+    public static @Nullable String localWriteFromBeforeTwoSwitches(long seed) {
+        return MirrorScripts.localWriteFromBeforeTwoSwitches(seed);
+    }
+
     public static @Nullable String lateBatch(long seed) {
         return MirrorScripts.lateBatch(seed);
     }

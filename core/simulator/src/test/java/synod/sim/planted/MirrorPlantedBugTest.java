@@ -34,6 +34,13 @@ final class MirrorPlantedBugTest {
                                 "")
                         .inScript("writeFromBeforeTwoSwitches"),
                 PlantedBug.of(
+                                "a fenced source keeps its local sessions",
+                                "has seen it absent",
+                                "ZooKeeperCommands",
+                                "state.refusedSessions().refuseAll();",
+                                "")
+                        .inScript("localWriteFromBeforeTwoSwitches"),
+                PlantedBug.of(
                         "a late request promotes the next mirror of its name",
                         "for an earlier mirror",
                         "MirrorMachine",

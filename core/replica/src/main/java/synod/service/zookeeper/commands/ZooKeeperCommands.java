@@ -213,6 +213,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             // Clients have reconnected at the other site, and this log has not heard of that.
             // A write that a server has forwarded before the first switch must not take effect now.
             sessions.detachAll(state.nextAttachment());
+            state.refusedSessions().refuseAll();
         }
     }
 

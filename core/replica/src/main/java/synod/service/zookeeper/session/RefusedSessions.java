@@ -31,6 +31,12 @@ public final class RefusedSessions {
         tags[(int) (count++ % KEPT)] = tag;
     }
 
+    /** Makes all writes that are on the way too old, whatever their session. */
+    public void refuseAll() {
+        tags = new long[KEPT];
+        count += KEPT + 1;
+    }
+
     /** Returns true if a session may have been refused after the first {@code known} refusals. */
     public boolean mayContain(long tag, long known) {
         if (known < Math.max(0, count - KEPT)) {

@@ -388,6 +388,7 @@ final class MirrorPromotionTest {
     @Test
     void writeFromBeforeASwitchHasNoEffectAfterTheSwitchBack() {
         assertThat(MirrorScripts.writeFromBeforeTwoSwitches(1)).isNull();
+        assertThat(MirrorScripts.localWriteFromBeforeTwoSwitches(1)).isNull();
     }
 
     @Test

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.replica.ReplicaSettings;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.tasks.MirrorSettings;
+import synod.service.zookeeper.SessionRules;
+import synod.sim.host.SimServer;
+import synod.sim.world.Workload;
 import synod.tree.ErrorCode;
 import synod.wire.zookeeper.ClientRequest;
 
@@ -58,8 +62,24 @@ public final class MirrorScripts {
      * other site. Returns the first error, or null.
      */
     public static @Nullable String writeFromBeforeTwoSwitches(long seed) {
+        return writeFromBeforeTwoSwitches(seed, false);
+    }
+
+    /** The same for a local session, which the other site declares expired. */
+    public static @Nullable String localWriteFromBeforeTwoSwitches(long seed) {
+        return writeFromBeforeTwoSwitches(seed, true);
+    }
+
+    private static @Nullable String writeFromBeforeTwoSwitches(long seed, boolean isLocal) {
+        SessionRules rules = new SessionRules(isLocal, true, SessionRules.NEVER, SessionRules.DEFAULT_KEPT_CHANGES);
+        Workload sessions = new Workload() {
+            @Override
+            public ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
+                return settings.withZooKeeper(settings.zookeeper().withSessions(rules));
+            }
+        };
         return failureOf(() -> {
-            SitePair pair = new SitePair(seed, 3, 1, MirrorSettings.DEFAULTS).follow(SitePair.WHOLE);
+            SitePair pair = new SitePair(seed, 3, 1, MirrorSettings.DEFAULTS, sessions).follow(SitePair.WHOLE);
             SiteServer leader = pair.source.leader();
             String linked = pair.status().io().server();
             SiteServer follower = pair.source.servers().stream()
@@ -75,7 +95,9 @@ public final class MirrorScripts {
             pair.promote();
             pair.client.moveTo(pair.mirror.servers());
             assertThat(pair.client.call(SitePair.get("/late")).error()).isEqualTo(ErrorCode.NO_NODE.code());
-            assertThat(pair.client.session()).isEqualTo(session);
+            assertThat(pair.client.session() == session)
+                    .as("the session survives")
+                    .isEqualTo(!isLocal);
 
             pair.source.submit(new ShippingCommand.Configure(pair.mirror.config(SitePair.WHOLE, "/", 0, false), true));
             pair.sites.await("the old source follows", () -> pair.source.isIn(MirrorPhase.FOLLOWING, pair.mirror));

@@ -17,6 +17,7 @@ import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorStatus;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.sim.world.SimRequests;
+import synod.sim.world.Workload;
 import synod.sim.world.WorldSettings;
 import synod.tree.CreateMode;
 import synod.tree.Paths;
@@ -39,16 +40,18 @@ final class SitePair {
     }
 
     /** The replicas have tiny limits too, unless the settings are the defaults. */
-    SitePair(long seed, int sourceServers, int mirrorServers, MirrorSettings limits) {
+    SitePair(long seed, int sourceServers, int mirrorServers, MirrorSettings limits, Workload... ofSource) {
         sites = new Sites(seed, Boolean.getBoolean("synod.trace") ? System.out::println : null);
-        source = add(sourceServers, limits);
+        source = add(sourceServers, limits, ofSource);
         mirror = add(mirrorServers, limits);
         client = clientOf(source);
     }
 
-    Site add(int servers, MirrorSettings limits) {
+    Site add(int servers, MirrorSettings limits, Workload... workloads) {
         return sites.add(
-                new WorldSettings(servers, 0, 0, 0, 0, false, !limits.equals(MirrorSettings.DEFAULTS)), limits);
+                new WorldSettings(servers, 0, 0, 0, 0, false, !limits.equals(MirrorSettings.DEFAULTS)),
+                limits,
+                List.of(workloads));
     }
 
     static PathFilter part(String... includes) {
