@@ -98,17 +98,20 @@ public final class WritePace {
 
     /**
      * Counts a snapshot that ended before the log needed one. Paced writes may never let the log need another, so a time that a pause or a
-     * full disk has caused would stay. Such a snapshot does not hurry, so it can only shorten the time.
+     * full disk has caused would stay. Such a snapshot does not hurry, so it only ever shortens the longest time.
      */
     public void onSnapshotSaved(long nanos) {
-        if (neededAt == NEVER) {
-            remember(Math.min(nanos, longestNanos));
+        if (neededAt == NEVER && nanos < longestNanos) {
+            int longest = 0;
+            while (snapshotNanos[longest] != longestNanos) {
+                longest++;
+            }
+            remember(longest, nanos);
         }
     }
 
-    private void remember(long nanos) {
-        snapshotNanos[snapshots] = nanos;
-        snapshots = (snapshots + 1) % snapshotNanos.length;
+    private void remember(int index, long nanos) {
+        snapshotNanos[index] = nanos;
         longestNanos = Arrays.stream(snapshotNanos).max().orElseThrow();
     }
 
@@ -116,7 +119,8 @@ public final class WritePace {
         if (needsSnapshot) {
             neededAt = Math.min(neededAt, now);
         } else if (neededAt != NEVER) {
-            remember(now - neededAt);
+            remember(snapshots, now - neededAt);
+            snapshots = (snapshots + 1) % snapshotNanos.length;
             neededAt = NEVER;
             savedAt = now;
         } else if (longestNanos > 0 && now - savedAt >= KEPT_NANOS) {

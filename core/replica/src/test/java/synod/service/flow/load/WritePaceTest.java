@@ -85,14 +85,31 @@ final class WritePaceTest {
     }
 
     @Test
-    void threeFastSnapshotsEndThePaceOfADelayedOne() {
+    void aFastSnapshotEndsThePaceOfADelayedOne() {
         run(7_500, 7_000, 100_000, 0);
-        pace.onSnapshotSaved(3 * MILLI);
-        pace.onSnapshotSaved(3 * MILLI);
         assertThat(pace.windowBytes()).isEqualTo(ROOM / 8);
         pace.onSnapshotSaved(3 * MILLI);
         run(100, 3, 10_000, 0);
         assertThat(openMillis).isEqualTo(100);
+        assertThat(pace.windowBytes()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void oneFastSnapshotDoesNotOutweighThreeSlowOnes() {
+        run(20_000, 2_000, 100_000, 0);
+        run(3_000, 2_000, 0, 0);
+        pace.onSnapshotSaved(3 * MILLI);
+        assertThat(pace.windowBytes()).isEqualTo(ROOM / 8);
+    }
+
+    @Test
+    void snapshotsThatDoNotHurryKeepNoPaceAlive() {
+        run(3_500, 3_000, 100_000, 0);
+        for (int i = 0; i < 3; i++) {
+            pace.onSnapshotSaved(1_500 * MILLI);
+            pace.update(now += MILLI, chosen, true);
+            pace.update(now += MILLI, chosen, false);
+        }
         assertThat(pace.windowBytes()).isEqualTo(Long.MAX_VALUE);
     }
 
