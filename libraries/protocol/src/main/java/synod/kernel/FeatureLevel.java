@@ -49,6 +49,7 @@ public final class FeatureLevel {
     /**
      * A service replicates the hashes of admin tokens and their revocations. A leader may do without a lease, and a session report may
      * wait for a regular heartbeat. A recovered mirror or fenced source takes the leap of its recovery when it becomes writable.
+     * A site that stops being frozen refuses the writes that were sent before.
      */
     public static final int SIXTH = 6;
 
