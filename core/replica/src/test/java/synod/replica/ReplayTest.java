@@ -41,7 +41,7 @@ final class ReplayTest {
     static final Membership VOTERS = Membership.ofVoters(1, 2, 3);
 
     /** The highest level that is part of a release. The recordings up to this level must never change. */
-    private static final int RELEASED = FeatureLevel.FIFTH;
+    private static final int RELEASED = FeatureLevel.SIXTH;
 
     static final Path RECORDINGS = Path.of("src/test/resources/synod/replica/replay");
     private static final String DIGESTS = "digests.txt";
