@@ -123,6 +123,11 @@ public final class Hunt {
         return Rollbacks.run(seed, 0, null).failure();
     }
 
+    /** Simulates a rollback of disks with ZAB, which every fourth seed has. Returns the first error, or null. */
+    public static @Nullable String zabRollback(long seed) {
+        return rollback(4 * seed);
+    }
+
     /** Simulates a rolling upgrade. Returns the first error, or null. */
     public static @Nullable String upgrade(long seed) {
         return MixedLevelWorld.run(seed, null).failure();

@@ -37,6 +37,13 @@ final class RollbackPlantedBugTest {
                         "isWorking(now) || !canReplaceThisReplica(mask)",
                         "isWorking(now)"),
                 PlantedBug.of(
+                                "a follower of ZAB waits for a leader that votes again",
+                                "fork:",
+                                "Zab",
+                                "learner.onVote(from, message, out);",
+                                "")
+                        .inScript("zabRollback"),
+                PlantedBug.of(
                         "a learner of ZAB takes any history",
                         "without a quarantine",
                         "HistoryMatching",

@@ -87,6 +87,9 @@ public final class Rollbacks {
             restoreThreeLogs();
             return;
         }
+        if (usesZab && majority > 1 && random.nextInt(4) == 0) {
+            reuseAnEmptyEpoch();
+        }
         List<Copy> copies = copyAndRestore();
         if (usesZab && majority > 1 && random.nextInt(3) == 0) {
             restoreBehindNewLeader(copies);
@@ -210,6 +213,36 @@ public final class Rollbacks {
             ensemble.write(5, 1);
             ensemble.pass(15 * SECOND);
         });
+    }
+
+    /**
+     * Restored servers reuse an epoch in which a leader that keeps running has no transaction, so no lineage shows the rollback. Their own
+     * leader then restarts, and can elect the old one while its followers still wait for it.
+     */
+    private void reuseAnEmptyEpoch() {
+        List<Copy> copies = world.nodes().stream()
+                .map(server -> ensemble.copy(server, CrashStyle.KEPT))
+                .toList();
+        for (int i = 0; i < 2; i++) {
+            ensemble.leader().ifPresent(ensemble::restart);
+            ensemble.passUntil(
+                    15 * SECOND,
+                    () -> ensemble.leader().filter(SimServer::isServing).isPresent());
+        }
+        ensemble.write(1, 1);
+        SimServer old = ensemble.leader().orElse(null);
+        List<Copy> others = copies.stream().filter(copy -> copy.server() != old).toList();
+        others.forEach(ensemble::restore);
+        others.forEach(copy -> ensemble.start(copy.server()));
+        ensemble.writers.order(5, 3);
+        ensemble.pass(random.nextLong((isTiny ? 1 : 10) * SECOND));
+        for (Copy copy : others) {
+            if (copy.server().isLeading()) {
+                mark("a restart of a leader that has reused an epoch");
+                ensemble.restart(copy.server());
+            }
+        }
+        ensemble.pass(15 * SECOND);
     }
 
     /** A minority keeps an abandoned log, and the others a prefix of the log of one late server. Only that one can lead. */
