@@ -11,6 +11,7 @@ import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
+import synod.sim.world.DelayedSnapshotScript;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.all.CombinedWorld;
@@ -416,6 +417,10 @@ public final class Hunt {
 
     public static @Nullable String sameElectionAfterARestore(long seed) {
         return RollbackScripts.sameElectionAfterARestore(seed);
+    }
+
+    public static @Nullable String delayedSnapshot(long seed) {
+        return DelayedSnapshotScript.run(seed);
     }
 
     public static @Nullable String snapshotUnderMultis(long seed) {

@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.sim.world.DelayedSnapshotScript;
 import synod.sim.world.zookeeper.PaceScripts;
 import synod.testkit.planted.PlantedBug;
 
@@ -19,6 +20,13 @@ final class PacePlantedBugTest {
                                 "snapshotBytes < SAVED_PER_LOGGED * (logBytes - UNPACED_LOG_BYTES)",
                                 "false")
                         .inScript("snapshotUnderMultis"),
+                PlantedBug.of(
+                                "only snapshots that the log needs are measured",
+                                DelayedSnapshotScript.RULE,
+                                "WritePace",
+                                "neededAt == NEVER && nanos < longestNanos",
+                                "nanos < 0")
+                        .inScript("delayedSnapshot"),
                 PlantedBug.of(
                         "a pass of the expiry chases new containers",
                         PaceScripts.FAIRNESS_RULE,
