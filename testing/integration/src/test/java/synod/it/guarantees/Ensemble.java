@@ -31,6 +31,9 @@ final class Ensemble implements AutoCloseable {
     static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long THIN_BITS_PER_SECOND = 1_000_000;
 
+    /** The release that the benchmarks measure too, so that all published comparisons have one competitor. */
+    private static final String APACHE_RELEASE = "3.10";
+
     final Cluster cluster;
 
     /** False until an upgrade from 0.1.0 is finished. Until then, a client can lose one more connection after a reconnect. */
@@ -49,6 +52,9 @@ final class Ensemble implements AutoCloseable {
         lines.addAll(settings);
         cluster = Cluster.prepare(
                 shape.product() == Product.SYNOD ? new Shape(Product.FAULTY, shape.size()) : shape, lines);
+        if (!isSynod()) {
+            cluster.useApacheRelease(APACHE_RELEASE);
+        }
         network = new PeerNetwork(1, shape.size());
     }
 
