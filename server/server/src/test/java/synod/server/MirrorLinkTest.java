@@ -122,7 +122,8 @@ final class MirrorLinkTest extends ShippingTestCase {
                 .contains("the name of a file in the directory");
         assertThat(command(mirror, "mirror_add?name=main&from=db1:1&exclude=/a"))
                 .contains("name the included subtrees");
-        assertThat(command(mirror, "mirror_control?name=other&io=false")).contains("there is no mirror other");
+        assertThat(command(mirror, "mirror_control?name=other&io=false"))
+                .contains("there is no mirror other", "run synod mirror add first");
         assertThat(command(mirror, "mirror_promote?name=main&step=drain")).contains("position is missing");
         assertThat(getAsSuper(source, "/mirror")).startsWith("HTTP/1.1 400 ").contains("WebSocket");
         add(mirror, "https://", ports(source).adminPort());

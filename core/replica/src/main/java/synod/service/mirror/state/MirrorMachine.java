@@ -123,12 +123,16 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
 
     private String notFollowing(String name) {
         MirrorState mirror = state.mirrors.get(name);
-        return mirror == null
-                ? "there is no mirror " + name + ". The mirrors are " + state.mirrors.keySet()
-                : "the mirror " + name
-                        + (mirror.phase.isWritable()
-                                ? " was promoted"
-                                : " is being promoted: wait for that, or cancel it");
+        if (mirror == null) {
+            return "there is no mirror " + name
+                    + (state.mirrors.isEmpty()
+                            ? ". This ensemble follows no source: run the command at the mirror, or run synod mirror add first"
+                            : ". The mirrors are " + state.mirrors.keySet());
+        }
+        return "the mirror " + name
+                + (mirror.phase.isWritable()
+                        ? " was promoted already, and no longer follows its source"
+                        : " is being promoted: wait for that, or cancel it");
     }
 
     @Nullable
