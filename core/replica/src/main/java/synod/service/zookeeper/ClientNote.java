@@ -223,7 +223,7 @@ public sealed interface ClientNote extends Note {
                 case NORMAL -> LogLine.info("the data has enough room again: it uses {} of {} MiB", used, limit);
                 case HIGH ->
                     LogLine.warn(
-                            "the data uses {} of {} MiB. At this limit, writes that add data are refused. {}",
+                            "the data uses {} of {} MiB. Once it reaches that limit, writes that add data will be refused. {}",
                             used,
                             limit,
                             advice);
