@@ -111,7 +111,9 @@ public sealed interface ConsensusNote extends Note {
         /** The message contains nothing new. */
         NOTHING_NEW,
         /** The log has no room for the values. The leader repeats them. */
-        LOG_FULL
+        LOG_FULL,
+        /** This replica may have lost an earlier slot with its power, and must get that one first. The leader repeats the values. */
+        ABOVE_LOST_SLOT
     }
 
     /**

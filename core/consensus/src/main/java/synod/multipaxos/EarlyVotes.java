@@ -73,6 +73,16 @@ final class EarlyVotes {
         return doubtUpTo;
     }
 
+    /**
+     * Returns true if a vote in this slot could become durable above a lost one. The other voters may still lose that value too, and a
+     * later slot must not outlive it.
+     *
+     * @param lastHeld the highest slot that this replica has accepted or learnt
+     */
+    boolean wouldLeaveHole(long slot, long lastHeld) {
+        return lastHeld < doubtUpTo && slot > lastHeld + 1;
+    }
+
     /** Returns the record that the journal must keep, if there is one. */
     List<Record> standingRecords() {
         return announced.upTo() == 0 ? List.of() : List.of(announced);

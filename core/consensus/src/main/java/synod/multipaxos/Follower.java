@@ -71,6 +71,8 @@ final class Follower {
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
         } else if (!hasRoomFor(message)) {
             out.note(Ignored.of(IgnoreReason.LOG_FULL));
+        } else if (acceptor.earlyVotes().wouldLeaveHole(message.firstSlot(), lastHeld())) {
+            out.note(Ignored.of(IgnoreReason.ABOVE_LOST_SLOT));
         } else {
             long lastBefore = acceptor.log().last();
             accept(message, out);
@@ -82,6 +84,10 @@ final class Follower {
             }
         }
         learner.onWatermark(message.ballot(), message.chosenUpTo(), now, out);
+    }
+
+    private long lastHeld() {
+        return Math.max(acceptor.log().last(), learner.chosenUpTo());
     }
 
     private boolean hasRoomFor(Message.Accept message) {

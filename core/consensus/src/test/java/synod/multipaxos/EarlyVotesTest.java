@@ -195,6 +195,25 @@ final class EarlyVotesTest {
         assertThat(isInDoubt(started(BOOT + 1, open, Record.EarlyVotes.NONE))).isFalse();
     }
 
+    private static boolean accepts(TestReplica replica, long slot) {
+        List<Object> effects = replica.receive(2, new Message.Accept(OF_TWO, slot, List.of(command("a")), 0));
+        return !messages(Message.Accepted.class, effects).isEmpty();
+    }
+
+    /** The others may lose slot 2 too. Slot 3 would then stay, and get the zxids of the lost writes. */
+    @Test
+    void aVoterInDoubtAcceptsNothingAboveASlotThatItMayHaveLost() {
+        Record[] records = {new Record.EarlyVotes(3, BOOT), new Record.Accepted(OF_TWO, 1, command("a"))};
+        assertThat(accepts(started(BOOT, records), 3)).as("without doubt").isTrue();
+
+        TestReplica replica = started(BOOT + 1, records);
+        assertThat(accepts(replica, 3)).isFalse();
+        assertThat(accepts(replica, 5)).as("beyond the announcement").isFalse();
+        assertThat(accepts(replica, 2)).isTrue();
+        assertThat(accepts(replica, 3)).isTrue();
+        assertThat(accepts(replica, 5)).as("above all announced slots").isTrue();
+    }
+
     @Test
     void aVoterInDoubtKeepsItsRecordAndAsksForTheAnnouncedSlots() {
         Record open = new Record.EarlyVotes(5, BOOT);
