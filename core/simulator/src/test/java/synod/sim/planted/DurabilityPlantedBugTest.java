@@ -30,6 +30,12 @@ final class DurabilityPlantedBugTest {
                         "vote.lastSlot() <= storedUpTo && ",
                         ""),
                 PlantedBug.of(
+                        "a voter in doubt accepts above a lost slot",
+                        "that of others",
+                        "multipaxos.EarlyVotes",
+                        "lastHeld < doubtUpTo && slot > lastHeld + 1",
+                        "false"),
+                PlantedBug.of(
                         "a new boot is taken for the same",
                         "that of others",
                         "multipaxos.EarlyVotes",

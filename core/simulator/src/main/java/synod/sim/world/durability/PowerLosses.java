@@ -44,6 +44,7 @@ public final class PowerLosses implements Workload {
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final String EARLY_REPLY = "reply before the disks";
     private static final List<CrashStyle> STYLES = List.of(CrashStyle.LOST, CrashStyle.TORN, CrashStyle.REORDERED);
+    private static final DiskCondition HANGING = new DiskCondition(2 * SECOND, 2 * SECOND, 0, 0);
 
     private record Answered(String path, boolean isPlain) {}
 
@@ -153,7 +154,7 @@ public final class PowerLosses implements Workload {
                 .limit(world.membership().voters().size())
                 .filter(node -> isShared || random.nextInt(3) > 0)
                 .toList();
-        failing.forEach(node -> world.setDisk(node, new DiskCondition(2 * SECOND, 2 * SECOND, 0, 0)));
+        failing.forEach(node -> world.setDisk(node, HANGING));
         world.timeline().after(200 * MILLISECOND, () -> {
             if (!isOver) {
                 pause(world);
@@ -163,13 +164,37 @@ public final class PowerLosses implements Workload {
             if (isOver) {
                 return;
             }
-            for (SimServer node : failing) {
-                node.losePower(CrashStyle.LOST);
-                slowDown(world, node);
-                world.timeline().after(random.nextLong(20 * MILLISECOND, 600 * MILLISECOND), node::start);
-            }
+            failing.forEach(node -> remount(world, node, 600 * MILLISECOND));
             planLoss(world);
         });
+    }
+
+    /** Lets the fsyncs of all voters hang. Some are back, and get further proposals, before the others lose the same writes. */
+    private void failVolumesInTurn(World world) {
+        world.count("volumes mounted again in turn");
+        List<SimServer> later = new ArrayList<>(
+                world.nodes().subList(0, world.membership().voters().size()));
+        later.forEach(node -> world.setDisk(node, HANGING));
+        world.timeline().after(random.nextLong(20 * MILLISECOND, 200 * MILLISECOND), () -> {
+            if (isOver) {
+                return;
+            }
+            for (int count = 1 + random.nextInt(later.size() / 2 + 1); count > 0; count--) {
+                remount(world, later.remove(random.nextInt(later.size())), 100 * MILLISECOND);
+            }
+            world.timeline().after(random.nextLong(200 * MILLISECOND, SECOND), () -> {
+                if (!isOver) {
+                    later.forEach(node -> remount(world, node, 600 * MILLISECOND));
+                    planLoss(world);
+                }
+            });
+        });
+    }
+
+    private void remount(World world, SimServer node, long longestNanos) {
+        node.losePower(CrashStyle.LOST);
+        slowDown(world, node);
+        world.timeline().after(random.nextLong(20 * MILLISECOND, longestNanos), node::start);
     }
 
     /** Waits, and mostly goes on waiting for up to a second for an early reply, because a fault has the most to take then. */
@@ -195,6 +220,10 @@ public final class PowerLosses implements Workload {
             }
             if (random.nextInt(4) == 0) {
                 failVolumes(world);
+                return;
+            }
+            if (random.nextInt(4) == 0) {
+                failVolumesInTurn(world);
                 return;
             }
             int voters = world.membership().voters().size();
