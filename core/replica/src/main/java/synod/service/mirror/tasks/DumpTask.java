@@ -187,7 +187,7 @@ final class DumpTask implements MirrorLink {
         Position wanted = request.lineage().last();
         Position common = commonWith(request);
         MirrorState own = context.state.whole();
-        if (chain.apply(request.filter()).contains(request.ensemble())) {
+        if (chain.apply(request.filter()).contains(request.ensemble()) && !isTakingOver(request)) {
             refuse(Reason.CYCLE, "the source gets these paths from this ensemble: remove one mirror of the cycle");
         } else if (own != null
                 && (own.applied().isNone() || (common.equals(context.position()) && common.isBefore(wanted)))) {
@@ -206,6 +206,20 @@ final class DumpTask implements MirrorLink {
                     "the source does not have the changes after " + common + ". If the source is right, run "
                             + startOver(request.name())));
         }
+    }
+
+    /**
+     * Returns true if this ensemble is fenced for that mirror, which has not gone beyond the fence. An operator may have reversed the
+     * replication already, but neither site takes writes until the mirror has learnt of the fence through a link.
+     */
+    private boolean isTakingOver(MirrorMessage.Follow request) {
+        SourceFence fence = context.state.fences().get(idOf(request));
+        Position wanted = request.lineage().last();
+        // Outside a fenced part, the zxids go on. A promoted part that is added again begins without a position.
+        return fence != null
+                && fence.state() == SourceFence.State.FENCED
+                && !wanted.isNone()
+                && (!fence.filter().isWhole() || wanted.zxid() <= fence.zxid());
     }
 
     private static String startOver(String name) {

@@ -79,9 +79,13 @@ final class SiteLine {
         isCut = servers;
     }
 
-    /** Keeps all mirrors from a source for the rest of the run. The source still serves its own clients. */
+    /** Keeps all mirrors from a source until {@link #regain}. The source still serves its own clients. */
     void lose(Site source) {
         lost = source;
+    }
+
+    void regain() {
+        lost = null;
     }
 
     void heal() {

@@ -18,13 +18,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorPhase;
+import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.state.Subscriber;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorStatus;
 import synod.service.mirror.tasks.MirrorStatus.IoState;
 import synod.service.mirror.tasks.ShippingStatus.Acknowledgement;
+import synod.sim.disk.CrashStyle;
 import synod.sim.world.SimRequests;
 import synod.tree.Paths;
 import synod.wire.zookeeper.ClientRequest;
@@ -71,6 +74,51 @@ final class MirrorChainTest {
         assertThat(io.state()).isEqualTo(IoState.REFUSED);
         assertThat(io.lastError()).contains("cycle");
         assertThat(view(pair.source).znodes()).containsKey("/a");
+    }
+
+    /** The mirror misses the answer about the fence. After its restart, it cannot know that its new follower is its source. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void switchEndsAlthoughTheFencedSourceFollowsAlready(boolean isWhole) {
+        PathFilter filter = isWhole ? WHOLE : part("/a");
+        SitePair pair = new SitePair(1, 1);
+        pair.create("/a");
+        pair.follow(filter).sites.line.delayNanos = 100 * MILLISECOND;
+        pair.beginPromotion();
+        pair.sites.await(
+                "the source is fenced",
+                () -> pair.source.leader().state().fences().values().stream()
+                        .anyMatch(fence -> fence.state() == SourceFence.State.FENCED));
+        pair.sites.line.lose(pair.source);
+        SiteServer mirror = pair.mirror.leader();
+        mirror.node.losePower(CrashStyle.LOST);
+        mirror.node.start();
+        pair.source.submit(new ShippingCommand.Configure(pair.mirror.config(filter, "/", 0, false), true));
+        pair.sites.run(5 * SECOND);
+        assertThat(pair.source.leader().status().mirrors().get(0).io().state()).isEqualTo(IoState.STREAMING);
+        assertThat(pair.state().phase()).isEqualTo(MirrorPhase.FENCING);
+
+        pair.sites.line.regain();
+        pair.awaitPhase(MirrorPhase.FINISHED);
+        assertThat(pair.clientOf(pair.mirror).write(persistent("/a/later")).error())
+                .isZero();
+        pair.awaitEqual(pair.mirror, pair.source);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void cycleAfterASwitchIsRefused(boolean isWhole) {
+        PathFilter filter = isWhole ? WHOLE : part("/a");
+        SitePair pair = new SitePair(1, 1);
+        pair.create("/a");
+        pair.follow(filter).promote();
+        pair.follow(pair.source, pair.mirror, pair.mirror.config(filter, "/", 0, false));
+        pair.sites.run(2 * SECOND);
+        pair.mirror.submit(new ShippingCommand.Remove(pair.source.name));
+        pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(filter, "/", 0, false), true));
+        pair.sites.run(5 * SECOND);
+
+        assertThat(pair.status().io().lastError()).contains("cycle");
     }
 
     @Test
