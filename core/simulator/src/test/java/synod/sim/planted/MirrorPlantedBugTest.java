@@ -41,6 +41,12 @@ final class MirrorPlantedBugTest {
                                 "")
                         .inScript("localWriteFromBeforeTwoSwitches"),
                 PlantedBug.of(
+                        "a fenced source refuses its successor for a cycle",
+                        "the operator finishes",
+                        "DumpTask",
+                        " && !isTakingOver(request)",
+                        ""),
+                PlantedBug.of(
                         "a late request promotes the next mirror of its name",
                         "for an earlier mirror",
                         "MirrorMachine",

@@ -18,8 +18,10 @@ import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.tasks.MirrorStatus;
 import synod.service.mirror.tasks.MirrorTasks;
+import synod.sim.disk.CrashStyle;
 import synod.sim.host.ViolationException;
 import synod.tree.Paths;
 
@@ -139,14 +141,16 @@ final class MirrorOperator {
         return isCareless && sites.now() < idleUntil;
     }
 
+    /** Clients with both sites in their connect strings must reach the one that takes writes. */
+    private MirrorConfig.Serve serve() {
+        return plan.isShared() && plan.switchesBack() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
+    }
+
     private void add() {
-        // Clients with both sites in their connect strings must reach the one that takes writes.
-        MirrorConfig.Serve serve =
-                plan.isShared() && plan.switchesBack() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
         long delayMillis = isCareless && promotions == 0 ? plan.delayMillis() : 0;
         Site site = standby();
         ShippingCommand add = new ShippingCommand.Configure(
-                source().config(filter, plan.under(), delayMillis, isSemiSync, serve), true);
+                source().config(filter, plan.under(), delayMillis, isSemiSync, serve()), true);
         submit(site, add);
         repeatLater(site, add);
     }
@@ -179,6 +183,12 @@ final class MirrorOperator {
 
     private void whileFollowing(MirrorState mirror) {
         if (promotions > 0 && dropBranch()) {
+            return;
+        }
+        if (promotions == 0 && first.mirrorOf(second) != null) {
+            // The switch was cancelled after the operator had reversed it. The status asks for the removal of one
+            // mirror.
+            submit(first, new ShippingCommand.Remove(second.name));
             return;
         }
         if (promotions == 2 && latePromotion != null) {
@@ -230,6 +240,9 @@ final class MirrorOperator {
             sites.all.forEach(site -> site.servers().forEach(server -> server.node.input(PaxosReplica::finishUpgrade)));
         } else if (plan.promotion() == MirrorPlan.Promotion.PLANNED || promotions > 0) {
             tasks.promote(source().name, then);
+            if (isCareless && promotions == 0 && plan.switchesBack() && random.nextInt(3) == 0) {
+                reverseOnceFenced(sites.now() + 3 * SECOND);
+            }
         } else if (!all.isEmpty() && (hasFirstCopy || !plan.separates())) {
             if (plan.separates()) {
                 sites.line.lose(first);
@@ -240,6 +253,29 @@ final class MirrorOperator {
                     asItIs ? all.get(0).apply().applied() : all.get(0).io().received();
             tasks.promoteWithLoss(first.name, accepted.zxid(), asItIs, then);
         }
+    }
+
+    /** The mirror misses the answer about the fence and restarts. The operator sees the fence, and reverses the replication already. */
+    private void reverseOnceFenced(long until) {
+        SiteServer source = first.newest();
+        boolean isFenced = source != null
+                && source.state().fences().values().stream()
+                        .anyMatch(fence -> fence.state() == SourceFence.State.FENCED);
+        if (!isCareless || sites.now() >= until || first.mirrorOf(second) != null) {
+            return;
+        }
+        if (!isFenced || !second.isIn(MirrorPhase.FENCING, first)) {
+            sites.timeline.after(Sites.MILLISECOND, () -> reverseOnceFenced(until));
+            return;
+        }
+        first.world.count("reversed during a switch");
+        sites.line.lose(first);
+        sites.timeline.after(random.nextLong(6 * SECOND), sites.line::regain);
+        for (SiteServer server : second.servers()) {
+            server.node.losePower(CrashStyle.LOST);
+            sites.timeline.after(random.nextLong(SECOND), server.node::start);
+        }
+        submit(first, new ShippingCommand.Configure(second.config(filter, plan.under(), 0, isSemiSync, serve()), true));
     }
 
     /** At feature level 1, a source does not end the sessions of its lock service, and no registry can be handed over. */
