@@ -75,12 +75,13 @@ final class EarlyVotes {
 
     /**
      * Returns true if a vote in this slot could become durable above a lost one. The other voters may still lose that value too, and a
-     * later slot must not outlive it.
+     * later slot must not outlive it. A chosen slot beyond the announcement has waited for an fsync, so a disk has the earlier ones.
      *
      * @param lastHeld the highest slot that this replica has accepted or learnt
+     * @param watermark the leader's last chosen slot
      */
-    boolean wouldLeaveHole(long slot, long lastHeld) {
-        return lastHeld < doubtUpTo && slot > lastHeld + 1;
+    boolean wouldLeaveHole(long slot, long lastHeld, long watermark) {
+        return lastHeld < doubtUpTo && slot > lastHeld + 1 && watermark <= doubtUpTo;
     }
 
     /** Returns the record that the journal must keep, if there is one. */

@@ -71,7 +71,7 @@ final class Follower {
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
         } else if (!hasRoomFor(message)) {
             out.note(Ignored.of(IgnoreReason.LOG_FULL));
-        } else if (acceptor.earlyVotes().wouldLeaveHole(message.firstSlot(), lastHeld())) {
+        } else if (acceptor.earlyVotes().wouldLeaveHole(message.firstSlot(), lastHeld(), message.chosenUpTo())) {
             out.note(Ignored.of(IgnoreReason.ABOVE_LOST_SLOT));
         } else {
             long lastBefore = acceptor.log().last();

@@ -215,6 +215,16 @@ final class EarlyVotesTest {
     }
 
     @Test
+    void aVoterInDoubtVotesAtOnceIfTheLogHasGoneBeyondItsAnnouncement() {
+        TestReplica replica = started(BOOT + 1, new Record.EarlyVotes(3, BOOT));
+        List<Value> values = List.of(command("a"));
+        assertThat(messages(Message.Accepted.class, replica.receive(2, new Message.Accept(OF_TWO, 5, values, 3))))
+                .isEmpty();
+        assertThat(messages(Message.Accepted.class, replica.receive(2, new Message.Accept(OF_TWO, 5, values, 4))))
+                .hasSize(1);
+    }
+
+    @Test
     void aVoterInDoubtKeepsItsRecordAndAsksForTheAnnouncedSlots() {
         Record open = new Record.EarlyVotes(5, BOOT);
         TestReplica replica = started(BOOT + 1, open);
