@@ -218,6 +218,7 @@ final class DumpTask implements MirrorLink {
         // Outside a fenced part, the zxids go on. A promoted part that is added again begins without a position.
         return fence != null
                 && fence.state() == SourceFence.State.FENCED
+                && fence.filter().equals(request.filter())
                 && !wanted.isNone()
                 && (!fence.filter().isWhole() || wanted.zxid() <= fence.zxid());
     }

@@ -124,10 +124,11 @@ final class PromotionTask {
                     : context.registry.check(answer.registry(), context.featureLevel());
             if (refusal != null) {
                 cancel(refusal);
-            } else if (next.isWritable()) {
-                advance(next, answer.zxid(), answer.lockDelayMillis(), answer.registry());
-            } else {
+            } else if (!next.isWritable()) {
                 advance(next, answer.zxid());
+            } else if (mirror.copy() == null) {
+                // During a copy, the step would be refused and cancel the switch, although the source is fenced.
+                advance(next, answer.zxid(), answer.lockDelayMillis(), answer.registry());
             }
         }
     }

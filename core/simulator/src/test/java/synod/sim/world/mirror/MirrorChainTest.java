@@ -83,6 +83,8 @@ final class MirrorChainTest {
         PathFilter filter = isWhole ? WHOLE : part("/a");
         SitePair pair = new SitePair(1, 1);
         pair.create("/a");
+        // A part is copied again in both directions, which must outlast the answer about the fence.
+        IntStream.range(0, 40).forEach(i -> pair.create("/a/" + i));
         pair.follow(filter).sites.line.delayNanos = 100 * MILLISECOND;
         pair.beginPromotion();
         pair.sites.await(
@@ -94,7 +96,7 @@ final class MirrorChainTest {
         mirror.node.losePower(CrashStyle.LOST);
         mirror.node.start();
         pair.source.submit(new ShippingCommand.Configure(pair.mirror.config(filter, "/", 0, false), true));
-        pair.sites.run(5 * SECOND);
+        pair.sites.run(15 * SECOND);
         assertThat(pair.source.leader().status().mirrors().get(0).io().state()).isEqualTo(IoState.STREAMING);
         assertThat(pair.state().phase()).isEqualTo(MirrorPhase.FENCING);
 
@@ -116,6 +118,21 @@ final class MirrorChainTest {
         pair.sites.run(2 * SECOND);
         pair.mirror.submit(new ShippingCommand.Remove(pair.source.name));
         pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(filter, "/", 0, false), true));
+        pair.sites.run(5 * SECOND);
+
+        assertThat(pair.status().io().lastError()).contains("cycle");
+    }
+
+    @Test
+    void fenceOfAnEarlierSwitchExcusesNoCycleOfAWiderMirror() {
+        SitePair pair = new SitePair(1, 1);
+        pair.create("/a");
+        pair.create("/b");
+        pair.follow(part("/a")).promote();
+        pair.follow(pair.source, pair.mirror, pair.mirror.config(part("/a"), "/", 0, false));
+        pair.mirror.submit(new ShippingCommand.Remove(pair.source.name));
+        pair.follow(part("/b"));
+        pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(part("/a", "/b"), "/", 0, false), true));
         pair.sites.run(5 * SECOND);
 
         assertThat(pair.status().io().lastError()).contains("cycle");
