@@ -176,7 +176,7 @@ public record RecoveryPreview(
                 && node.featureLevel() < FeatureLevel.FIFTH
                 && copies.stream()
                         .anyMatch(copy -> copy.condition != Condition.KEPT && copy.lastSlot > node.appliedSlot())) {
-            return "another server has later writes, and the copies cannot be compared before the upgrade is finished. Try that server, or use synod recover inspect";
+            return "another server may have later writes, and the copies cannot be compared before the upgrade is finished. Try that server. If it refuses too, use synod recover inspect";
         }
         Copy best = Collections.max(
                 copies, Comparator.comparingLong(copy -> copy.condition == Condition.AHEAD ? copy.lastSlot : 0));

@@ -318,7 +318,13 @@ final class Remedies {
         if (cluster.hosts().stream().allMatch(Remedies::hasNoData)) {
             return wipe(cluster.hosts());
         }
-        if (cluster.hosts().stream().allMatch(host -> obstacleOf(host).contains("synod recover inspect"))) {
+        // A server with less data only names one of the others.
+        List<String> obstacles = cluster.hosts().stream()
+                .map(Remedies::obstacleOf)
+                .filter(obstacle -> !obstacle.contains("has more of the data"))
+                .toList();
+        if (!obstacles.isEmpty()
+                && obstacles.stream().allMatch(obstacle -> obstacle.contains("synod recover inspect"))) {
             return recoverOffline(advising);
         }
         if (!recover(advising)
