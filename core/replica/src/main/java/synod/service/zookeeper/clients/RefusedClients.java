@@ -21,6 +21,7 @@ final class RefusedClients {
     /** The attempts of a client since it last had a connection, as far as this server knows. */
     private static final class Attempts {
         final long attachment;
+        final long seenZxid;
         final long timeoutNanos;
         int count;
         long lastAt;
@@ -30,8 +31,9 @@ final class RefusedClients {
 
         long renewsUntil;
 
-        Attempts(long attachment, long timeoutNanos) {
+        Attempts(long attachment, long seenZxid, long timeoutNanos) {
             this.attachment = attachment;
+            this.seenZxid = seenZxid;
             this.timeoutNanos = timeoutNanos;
         }
     }
@@ -45,13 +47,20 @@ final class RefusedClients {
         this.abandoned = abandoned;
     }
 
-    /** The client of an existing session was refused. */
-    void onAttempt(long session, long now) {
+    /**
+     * The client of an existing session was refused.
+     *
+     * @param seenZxid the client's last zxid. If it has grown, the time since the last attempt was a connection elsewhere, and no backoff.
+     *     ZAB has no attachments that would show that
+     */
+    void onAttempt(long session, long seenZxid, long now) {
         Attempts attempts = bySession.compute(
                 session,
-                (id, known) -> known != null && known.attachment == sessions.attachment(id)
-                        ? known
-                        : new Attempts(sessions.attachment(id), sessions.timeoutMillis(id) * MILLISECOND));
+                (id, known) ->
+                        known != null && known.attachment == sessions.attachment(id) && known.seenZxid >= seenZxid
+                                ? known
+                                : new Attempts(
+                                        sessions.attachment(id), seenZxid, sessions.timeoutMillis(id) * MILLISECOND));
         attempts.count++;
         long pauseNanos = attempts.count > 2 ? Math.min(MAX_PAUSE_NANOS, BACKOFF * (now - attempts.lastAt)) : 0;
         attempts.lastAt = now;

@@ -187,7 +187,7 @@ final class SessionHandshake {
         // A client can also be ahead of a whole ensemble that was restored. That never ends.
         boolean lags = reason != CloseReason.CLIENT_AHEAD || leases.isTooFarBehindFor(timeoutOf(request));
         if (lags && state.sessions().contains(request.sessionId()) && hasPassword(request)) {
-            leases.onRefused(request.sessionId());
+            leases.onRefused(request.sessionId(), request.lastZxidSeen());
         }
         clients.close(connection, reason);
     }

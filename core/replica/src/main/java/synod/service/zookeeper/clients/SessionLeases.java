@@ -101,11 +101,11 @@ public final class SessionLeases {
      * A client with the password of a session was refused, because this server lags. Its attempt keeps the session while this server is
      * catching up. That has a limit: the session must not hold its locks for ever without service.
      */
-    void onRefused(long session) {
+    void onRefused(long session, long seenZxid) {
         long maxAgeNanos = server.settings.maxAgeNanos();
         if (server.now - caughtUpAt
                 < (server.now - progressAt < maxAgeNanos ? Math.max(maxAgeNanos, MAX_LAG_NANOS) : maxAgeNanos)) {
-            refused.onAttempt(session, server.now);
+            refused.onAttempt(session, seenZxid, server.now);
         }
     }
 

@@ -178,7 +178,7 @@ final class LeaseLagTest extends LeaseFixture {
         at(progressMillis);
         leases.onProgress();
         at(millis);
-        leases.onRefused(client.session);
+        leases.onRefused(client.session, 0);
         assertThat(reportAt(millis).refusedSessions()).hasSize(count);
     }
 }

@@ -18,7 +18,7 @@ final class RefusedClientsTest extends SessionFixture {
 
     private void attemptAt(long... seconds) {
         for (long second : seconds) {
-            refused.onAttempt(session, nanos(second * 1_000));
+            refused.onAttempt(session, 0, nanos(second * 1_000));
         }
     }
 
@@ -53,6 +53,13 @@ final class RefusedClientsTest extends SessionFixture {
     void laterAttemptsAllowForThreeTimesTheLastPause() {
         attemptAt(0, 4, 10);
         assertThat(renewalsFrom(10)).containsExactly(10L, 14L, 18L, 22L);
+    }
+
+    @Test
+    void timeWithAConnectionElsewhereIsNoBackoff() {
+        attemptAt(0, 1);
+        refused.onAttempt(session, 7, nanos(10_000));
+        assertThat(renewalsFrom(10)).isEmpty();
     }
 
     @Test
