@@ -155,6 +155,20 @@ public final class LogMatching {
         return isDiverged(now, peer) && ofWorkingQuorum(now, peer, settings.longestSilenceNanos()) == null;
     }
 
+    /**
+     * Returns true if so many voters work on another history that this replica can have no quorum. It may still believe in one after a
+     * pause, because old answers then look new.
+     */
+    public boolean isOutnumbered(long now) {
+        long mask = 0;
+        for (NodeId voter : members.otherVoters()) {
+            if (ofWorkingQuorum(now, voter, 2L * SLOW_REPEAT * settings.retransmitNanos()) != null) {
+                mask |= members.bit(voter);
+            }
+        }
+        return mask != 0 && canReplaceThisReplica(mask);
+    }
+
     /** Returns the diverged peers, members or not, that work in a quorum. Quorums of different members need not intersect, so this replica may have one too. */
     public List<OtherQuorum> otherQuorums(long now) {
         List<OtherQuorum> found = new ArrayList<>();

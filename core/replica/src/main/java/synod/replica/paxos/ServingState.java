@@ -56,7 +56,7 @@ final class ServingState {
     /** True if this server knows that its ensemble exists, but has none of its data. */
     private boolean awaitsData;
 
-    /** See {@link SplitBrain}. */
+    /** See {@link SplitBrain} and {@link LogMatching#isOutnumbered}. */
     private boolean isOvertaken;
 
     private long checkedAtNanos;
@@ -177,10 +177,17 @@ final class ServingState {
         return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
     }
 
+    /** Stops serving as soon as the messages of a batch show that the others have left this history. It does not wait for {@link #check}. */
+    void stopIfOutnumbered(LogMatching matching, long now) {
+        if (serving && matching.isOutnumbered(now)) {
+            checkHistory(matching, true, now);
+        }
+    }
+
     /** Returns true if a divergence has ended that has kept clients away despite a quorum. */
     private boolean checkHistory(LogMatching matching, boolean overtaken, long now) {
         boolean wasOvertaken = isOvertaken;
-        isOvertaken = overtaken;
+        isOvertaken = overtaken || matching.isOutnumbered(now);
         isDiverged = isOvertaken || (!serving && !matching.divergedMembers(now).isEmpty());
         if (isDiverged && (serving || isReadOnly || isDraining)) {
             isReadOnly = false;

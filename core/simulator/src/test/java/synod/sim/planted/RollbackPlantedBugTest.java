@@ -12,6 +12,12 @@ final class RollbackPlantedBugTest {
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
+                        "a leader that wakes up serves although its voters have another history",
+                        "fork",
+                        "multipaxos.LogMatching",
+                        "return mask != 0 && canReplaceThisReplica(mask);",
+                        "return false;"),
+                PlantedBug.of(
                         "a server adopts a lineage that contradicts its log",
                         "fork:",
                         "LogMatching",

@@ -90,6 +90,9 @@ public final class Rollbacks {
         if (usesZab && majority > 1 && random.nextInt(4) == 0) {
             reuseAnEmptyEpoch();
         }
+        if (!usesZab && majority > 1 && random.nextInt(6) == 0) {
+            pauseTheOnlyWholeLog();
+        }
         List<Copy> copies = copyAndRestore();
         if (usesZab && majority > 1 && random.nextInt(3) == 0) {
             restoreBehindNewLeader(copies);
@@ -243,6 +246,29 @@ public final class Rollbacks {
             }
         }
         ensemble.pass(15 * SECOND);
+    }
+
+    /** A leader pauses before its restored followers have learnt its log. They go on without it, and it wakes up with another history. */
+    private void pauseTheOnlyWholeLog() {
+        List<SimServer> order = shuffled(world.nodes());
+        order.sort(Comparator.comparing(server -> world.membership().indexOf(server.id) < 0));
+        SimServer keeper = order.get(0);
+        List<SimServer> losers = order.subList(1, order.size());
+        List<Copy> copies = losers.stream()
+                .map(server -> ensemble.copy(server, CrashStyle.KEPT))
+                .toList();
+        ensemble.write(random.nextInt(20, 80), 1);
+        ensemble.stop(keeper);
+        copies.forEach(ensemble::restore);
+        order.forEach(ensemble::start);
+        ensemble.passUntil(15 * SECOND, keeper::isServing);
+        if (keeper.isLeading()) {
+            mark("a pause of the only server with the whole log");
+            keeper.pause(random.nextLong(2 * SECOND, 6 * SECOND));
+        }
+        ensemble.pass(SECOND);
+        ensemble.write(random.nextInt(1, 12), 1);
+        ensemble.pass(6 * SECOND);
     }
 
     /** A minority keeps an abandoned log, and the others a prefix of the log of one late server. Only that one can lead. */

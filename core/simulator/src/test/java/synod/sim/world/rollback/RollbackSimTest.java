@@ -47,6 +47,7 @@ final class RollbackSimTest {
                                 "an abandoned log, a prefix, and a late server with the whole log",
                                 "a new leader that keeps running",
                                 "a server that starts much later",
+                                "a pause of the only server with the whole log",
                                 "a restart of a leader that has reused an epoch",
                                 "abandoned writes that a late server knows as chosen",
                                 "values that a late server has only accepted, under a higher ballot")
