@@ -21,19 +21,18 @@ final class RefusedClients {
     /** The attempts of a client since it last had a connection, as far as this server knows. */
     private static final class Attempts {
         final long attachment;
-        final long seenZxid;
         final long timeoutNanos;
         int count;
         long lastAt;
+        long seenZxid;
 
         /** The session is renewed again at the first time, unless that is after the second. */
         long renewsAt;
 
         long renewsUntil;
 
-        Attempts(long attachment, long seenZxid, long timeoutNanos) {
+        Attempts(long attachment, long timeoutNanos) {
             this.attachment = attachment;
-            this.seenZxid = seenZxid;
             this.timeoutNanos = timeoutNanos;
         }
     }
@@ -47,20 +46,18 @@ final class RefusedClients {
         this.abandoned = abandoned;
     }
 
-    /**
-     * The client of an existing session was refused.
-     *
-     * @param seenZxid the client's last zxid. If it has grown, the time since the last attempt was a connection elsewhere, and no backoff.
-     *     ZAB has no attachments that would show that
-     */
+    /** The client of an existing session was refused, and has named this zxid as its last. */
     void onAttempt(long session, long seenZxid, long now) {
         Attempts attempts = bySession.compute(
                 session,
-                (id, known) ->
-                        known != null && known.attachment == sessions.attachment(id) && known.seenZxid >= seenZxid
-                                ? known
-                                : new Attempts(
-                                        sessions.attachment(id), seenZxid, sessions.timeoutMillis(id) * MILLISECOND));
+                (id, known) -> known != null && known.attachment == sessions.attachment(id)
+                        ? known
+                        : new Attempts(sessions.attachment(id), sessions.timeoutMillis(id) * MILLISECOND));
+        if (seenZxid > attempts.seenZxid) {
+            // The client had a connection meanwhile, so that time was no backoff. ZAB has no attachments to show it.
+            attempts.seenZxid = seenZxid;
+            attempts.count = Math.min(attempts.count, 1);
+        }
         attempts.count++;
         long pauseNanos = attempts.count > 2 ? Math.min(MAX_PAUSE_NANOS, BACKOFF * (now - attempts.lastAt)) : 0;
         attempts.lastAt = now;

@@ -59,7 +59,7 @@ final class RefusedClientsTest extends SessionFixture {
     void timeWithAConnectionElsewhereIsNoBackoff() {
         attemptAt(0, 1);
         refused.onAttempt(session, 7, nanos(10_000));
-        assertThat(renewalsFrom(10)).isEmpty();
+        assertThat(renewalsFrom(10)).containsExactly(10L);
     }
 
     @Test
