@@ -179,7 +179,7 @@ final class ServingState {
 
     /** Stops serving as soon as the messages of a batch show that the others have left this history. It does not wait for {@link #check}. */
     void stopIfOutnumbered(LogMatching matching, long now) {
-        if (serving && matching.isOutnumbered(now)) {
+        if (!isOvertaken && matching.isOutnumbered(now)) {
             checkHistory(matching, true, now);
         }
     }
