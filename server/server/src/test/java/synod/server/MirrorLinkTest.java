@@ -113,6 +113,20 @@ final class MirrorLinkTest extends ShippingTestCase {
     }
 
     @Test
+    void sourceThatIsAskedToFollowSuggestsASwitchover() throws Exception {
+        Server source = single("a", "");
+        Server mirror = single("b", "");
+        client(source).call(creation("/app", "content"));
+        String reverse = "mirror_add?name=back&from=127.0.0.1:" + ports(mirror).adminPort();
+        assertThat(command(source, reverse)).contains("--replace").doesNotContain("mirror switch");
+
+        login(token("a", AdminRole.MIRROR));
+        add(mirror, "", ports(source).adminPort());
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+        assertThat(command(source, reverse)).contains("is the source of main@", "synod mirror switch");
+    }
+
+    @Test
     void wrongAddressesAndArgumentsAreExplained() throws Exception {
         Server source = single("a", "");
         Server mirror = single("b", "");

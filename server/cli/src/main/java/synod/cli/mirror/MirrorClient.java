@@ -76,7 +76,7 @@ final class MirrorClient {
                 return;
             }
             if (mirror.is("io", "refused") && !mirror.flag("receives")) {
-                throw failure(mirror.shown("lastIoError"));
+                throw copyFailure(mirror, mirror.shown("lastIoError"));
             }
             if (mirror.is("io", "stopped")) {
                 throw failure("the copy waits for the I/O task: run synod mirror start " + name);
@@ -88,8 +88,10 @@ final class MirrorClient {
             if (mirror.has("lastIoError")
                     && mirror.number("retries")
                             > allowed + mirror.at("source").texts().size() + 1) {
-                throw failure(mirror.shown("lastIoError") + ". The mirror " + name
-                        + " goes on trying, see synod mirror status");
+                throw copyFailure(
+                        mirror,
+                        mirror.shown("lastIoError") + ". The mirror " + name
+                                + " goes on trying, see synod mirror status");
             }
             if (polls % POLLS_PER_PROGRESS == 0) {
                 out.println(mirror.is("io", "connecting") ? "connecting" : MirrorText.progress(mirror));
@@ -99,6 +101,15 @@ final class MirrorClient {
             }
             Thread.sleep(POLL_MILLIS);
         }
+    }
+
+    /** A mirror stays after its first copy has failed, which matters if it was added to the wrong ensemble. */
+    private static AdminException copyFailure(JsonPart mirror, String reason) {
+        if (mirror.has("applied")) {
+            return failure(reason);
+        }
+        return failure(reason + ". This ensemble now refuses writes to the mirrored paths. synod mirror remove "
+                + mirror.shown("name") + " allows them again, but restores no overwritten znodes");
     }
 
     /** Prints each step of a promotion until its end. */

@@ -93,6 +93,17 @@ class MirrorVerbTest {
     }
 
     @Test
+    void failedFirstCopySaysHowToAllowWritesAgain() {
+        mirror.putAll(Map.of("io", "refused", "receives", false, "lastIoError", "a cycle"));
+        assertThat(run("add main --from db1:8080")).isEqualTo(1);
+        assertThat(out.toString()).contains("a cycle").doesNotContain("mirror remove");
+
+        mirror.remove("applied");
+        assertThat(run("add main --from db1:8080")).isEqualTo(1);
+        assertThat(out.toString()).contains("refuses writes", "synod mirror remove main");
+    }
+
+    @Test
     void planDoesNotOfferCommandThatIsRefused() {
         mirror.put("apply", "failed");
         assertThat(run("promote main")).isEqualTo(1);

@@ -79,7 +79,8 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
         }
         boolean isWhole = command.config().filter().isWhole();
         if (state.isReadOnly() && !(isWhole && state.isFrozen())) {
-            return "this ensemble is paused or fenced. When it is fenced, it can become a whole mirror";
+            return "this ensemble is paused or fenced. When it is fenced, it can become a whole mirror:"
+                    + " if a switchover is running, wait for its end";
         }
         for (Bytes above = Paths.parent(root); above.length() > 1; above = Paths.parent(above)) {
             ZnodeRow ancestor = host.tree().rows().find(above);
@@ -90,10 +91,18 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
         boolean hasData = isWhole
                 ? host.tree().nodeCount() > ZNODES_OF_EMPTY_TREE && !keepsPosition(command.config())
                 : host.tree().rows().find(root) != null;
-        return hasData && !command.replacesData()
-                ? "the mirror would overwrite the znodes that this ensemble has at " + Paths.text(root)
-                        + ". If you want that, save them with synod backup save, and add --replace"
-                : null;
+        return hasData && !command.replacesData() ? overwriteRefusal(root) : null;
+    }
+
+    /** An operator who reverses the replication too early would leave no site writable with {@code --replace}. */
+    private String overwriteRefusal(Bytes root) {
+        String effect = "the mirror would overwrite the znodes that this ensemble has at " + Paths.text(root);
+        List<String> followers = state.mirrorsToAwait();
+        return followers.isEmpty()
+                ? effect + ". If you want that, save them with synod backup save, and add --replace"
+                : effect + ", and this ensemble is the source of " + String.join(", ", followers)
+                        + ". To reverse the replication, run synod mirror switch at the mirror first."
+                        + " To overwrite the znodes, save them with synod backup save, and add --replace";
     }
 
     /** A fenced source follows from its own position. Its successor refuses it if it has a branch. */
