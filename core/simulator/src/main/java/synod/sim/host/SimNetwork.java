@@ -365,6 +365,13 @@ public final class SimNetwork implements Peers {
         return near;
     }
 
+    /** Returns true if a server still waits on a connection that a cut has destroyed without a notification. */
+    public boolean hasDeadStream(NodeId server) {
+        return paths.stream()
+                .filter(path -> path.from.equals(server))
+                .anyMatch(path -> path.sockets.stream().anyMatch(SimSocket::isDead));
+    }
+
     private static void keep(Path path, SimSocket socket) {
         path.sockets.removeIf(SimSocket::isClosed);
         path.sockets.add(socket);

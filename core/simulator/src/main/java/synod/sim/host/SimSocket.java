@@ -71,6 +71,11 @@ public final class SimSocket {
         return isClosed;
     }
 
+    /** Returns true if this end is open, although its connection has lost bytes and never delivers again. */
+    boolean isDead() {
+        return isBroken && !isClosed;
+    }
+
     /** Sends bytes, which arrive in one piece. */
     public void write(Bytes bytes) {
         if (!isClosed) {

@@ -19,6 +19,7 @@ import synod.sim.host.SimServer;
 import synod.sim.world.DiskCondition;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
+import synod.zab.ZabSettings;
 
 /** Gives one server after the other a {@link FaultEpisode}. In some runs two servers have one at the same time. */
 public final class Episodes implements Workload {
@@ -47,6 +48,9 @@ public final class Episodes implements Workload {
     private static final long POLL_NANOS = 50_000_000L;
     private static final long LONG_LINK_NANOS = 30_000_000L;
 
+    /** The longest read timeout of ZAB, which is {@code initLimit}. */
+    private static final int DEAD_STREAM_TICKS = ZabSettings.defaults().initTicks();
+
     private final SplittableRandom random;
     private final long tickNanos;
     private final Listener listener;
@@ -54,6 +58,9 @@ public final class Episodes implements Workload {
 
     /** The bytes that have queued before a thin link keep its server out of the quorum beyond the episode. */
     private final Map<NodeId, Long> congestedUntil = new TreeMap<>();
+
+    /** A connection of ZAB that an episode has destroyed keeps its follower out of the quorum, at most until this time. */
+    private long deadStreamsUntil;
 
     private boolean isOver;
 
@@ -165,10 +172,16 @@ public final class Episodes implements Workload {
             Membership members = world.membership();
             long faulty = world.nodes().stream()
                     .filter(node -> members.indexOf(node.id) >= 0)
-                    .filter(node ->
-                            hasEpisode(node) || !node.isUp() || world.now() < congestedUntil.getOrDefault(node.id, 0L))
+                    .filter(node -> hasEpisode(node) || !node.isUp() || suffersFromEndedEpisode(node))
                     .count();
             return 2 * faulty < members.voters().size();
+        }
+
+        private boolean suffersFromEndedEpisode(SimServer node) {
+            return world.now() < congestedUntil.getOrDefault(node.id, 0L)
+                    || (world.now() < deadStreamsUntil
+                            && !leads(node)
+                            && world.network().hasDeadStream(node.id));
         }
 
         private void cause(Kind kind) {
@@ -263,6 +276,9 @@ public final class Episodes implements Workload {
             server.applyDiskFaults();
             if (episode.kinds().contains(Kind.THIN_LINK)) {
                 congestedUntil.put(server.id, world.network().busyUntil(server.id));
+            }
+            if (losesBytes) {
+                deadStreamsUntil = world.now() + DEAD_STREAM_TICKS * tickNanos;
             }
             listener.onEnded(server, episode, from, hitsQuorum);
             if (plansNext) {
