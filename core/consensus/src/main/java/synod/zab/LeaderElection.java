@@ -25,6 +25,7 @@ final class LeaderElection {
     private ServerState state = ServerState.LOOKING;
     private long round;
     private boolean hasData;
+    private boolean isFirstElection = true;
     private ElectionVote firstVote;
     private ElectionVote proposal;
 
@@ -219,6 +220,7 @@ final class LeaderElection {
 
     private void settle(ElectionVote vote) {
         settledVote = vote;
+        isFirstElection = false;
         if (members.isObserver(self)) {
             state = ServerState.OBSERVING;
         } else {
@@ -234,6 +236,14 @@ final class LeaderElection {
         for (NodeId voter : members.voters()) {
             if (!voter.equals(self)) {
                 send(voter, proposal, out);
+            }
+        }
+        if (isFirstElection && isVoter(self)) {
+            // This server may have led before its restart, and its observers may still wait on their old connections.
+            for (NodeId observer : members.active().membership().observers()) {
+                if (!isVoter(observer)) {
+                    send(observer, proposal, out);
+                }
             }
         }
     }

@@ -18,11 +18,14 @@ final class ServerScript implements Effects<Message, Record, Transaction> {
     private long now;
 
     ServerScript(int number, Record... records) {
+        this(number, Membership.ofVoters(1, 2, 3), records);
+    }
+
+    ServerScript(int number, Membership members, Record... records) {
         core = new Zab(
                 NodeId.of(number),
                 SETTINGS,
-                new RestoredHistory(
-                        new ZabMembers(0, Membership.ofVoters(1, 2, 3)), 0, List.of(records), CONNECTION - 1));
+                new RestoredHistory(new ZabMembers(0, members), 0, List.of(records), CONNECTION - 1));
         tick();
     }
 

@@ -9,6 +9,8 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
 
 /** Tests of the rules that a single server can keep, named after the rules. The simulation checks the others. */
 class ZabRulesTest {
@@ -53,6 +55,22 @@ class ZabRulesTest {
         assertBroken(ZabRule.EPOCHS_GROW, () -> epochs.accept(4, OUT));
         assertBroken(ZabRule.EPOCHS_GROW, () -> epochs.enter(2, OUT));
         assertBroken(ZabRule.EPOCHS_GROW, () -> epochs.enter(5, OUT));
+    }
+
+    @Test
+    void observersGetOnlyTheVotesOfTheFirstElection() {
+        Membership voters = Membership.ofVoters(1, 2, 3);
+        ServerScript voter =
+                new ServerScript(3, new Membership(voters.voters(), List.of(NodeId.of(4)), voters.quorums()));
+        assertThat(voter.pass(ServerScript.SETTINGS.resendMinNanos()))
+                .anyMatch(line -> line.startsWith("send ahead n4"));
+
+        voter.receive(2, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 1, 0)));
+        voter.pass(ServerScript.SETTINGS.finalizeNanos());
+        assertThat(voter.core().state()).isEqualTo(ServerState.LEADING);
+        assertThat(voter.pass(2 * ServerScript.SETTINGS.initNanos()))
+                .anyMatch(line -> line.startsWith("send ahead n2"))
+                .noneMatch(line -> line.startsWith("send ahead n4"));
     }
 
     @Test
