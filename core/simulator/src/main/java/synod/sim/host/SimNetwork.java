@@ -365,11 +365,11 @@ public final class SimNetwork implements Peers {
         return near;
     }
 
-    /** Returns true if a server still waits on a connection that a cut has destroyed without a notification. */
-    public boolean hasDeadStream(NodeId server) {
+    /** Returns true if a server still waits on a connection that it has dialled, and that a cut has silently destroyed within the given time. */
+    public boolean hasDeadStream(NodeId server, long withinNanos) {
         return paths.stream()
                 .filter(path -> path.from.equals(server))
-                .anyMatch(path -> path.sockets.stream().anyMatch(SimSocket::isDead));
+                .anyMatch(path -> path.sockets.stream().anyMatch(socket -> socket.isNewlyDead(withinNanos)));
     }
 
     private static void keep(Path path, SimSocket socket) {

@@ -42,6 +42,8 @@ public final class SimSocket {
     private long lastArrival;
     private boolean isClosed;
     private boolean isBroken;
+    private long brokenAt;
+    private boolean hasDialled;
 
     private SimSocket(Timeline timeline, Path path) {
         this.timeline = timeline;
@@ -51,6 +53,7 @@ public final class SimSocket {
     /** Creates a connection, and returns the end that sends over {@code there}. */
     public static SimSocket pair(Timeline timeline, Path there, Path back) {
         SimSocket near = new SimSocket(timeline, there);
+        near.hasDialled = true;
         near.other = new SimSocket(timeline, back);
         near.other.other = near;
         return near;
@@ -71,9 +74,9 @@ public final class SimSocket {
         return isClosed;
     }
 
-    /** Returns true if this end is open, although its connection has lost bytes and never delivers again. */
-    boolean isDead() {
-        return isBroken && !isClosed;
+    /** Returns true if this end has dialled and is still open, although its connection has lost bytes within the given time. */
+    boolean isNewlyDead(long withinNanos) {
+        return hasDialled && isBroken && !isClosed && timeline.now() - brokenAt <= withinNanos;
     }
 
     /** Sends bytes, which arrive in one piece. */
@@ -122,12 +125,19 @@ public final class SimSocket {
         lastArrival = Math.max(lastArrival, timeline.now() + path.delayNanos());
         timeline.after(lastArrival - timeline.now(), () -> {
             if (path.isCut()) {
-                isBroken = true;
-                other.isBroken = true;
+                markBroken();
+                other.markBroken();
             }
             if (!isBroken && !other.isClosed) {
                 arrival.run();
             }
         });
+    }
+
+    private void markBroken() {
+        if (!isBroken) {
+            isBroken = true;
+            brokenAt = timeline.now();
+        }
     }
 }

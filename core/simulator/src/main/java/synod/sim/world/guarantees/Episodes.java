@@ -48,9 +48,6 @@ public final class Episodes implements Workload {
     private static final long POLL_NANOS = 50_000_000L;
     private static final long LONG_LINK_NANOS = 30_000_000L;
 
-    /** The longest read timeout of ZAB, which is {@code initLimit}. */
-    private static final int DEAD_STREAM_TICKS = ZabSettings.defaults().initTicks();
-
     private final SplittableRandom random;
     private final long tickNanos;
     private final Listener listener;
@@ -58,9 +55,6 @@ public final class Episodes implements Workload {
 
     /** The bytes that have queued before a thin link keep its server out of the quorum beyond the episode. */
     private final Map<NodeId, Long> congestedUntil = new TreeMap<>();
-
-    /** A connection of ZAB that an episode has destroyed keeps its follower out of the quorum, at most until this time. */
-    private long deadStreamsUntil;
 
     private boolean isOver;
 
@@ -177,11 +171,12 @@ public final class Episodes implements Workload {
             return 2 * faulty < members.voters().size();
         }
 
+        /** A follower of ZAB notices a silently destroyed connection only by its read timeout. */
         private boolean suffersFromEndedEpisode(SimServer node) {
+            ZabSettings zab = ZabSettings.defaults();
+            long timeoutNanos = (node.isServing() ? zab.syncTicks() : zab.initTicks()) * tickNanos;
             return world.now() < congestedUntil.getOrDefault(node.id, 0L)
-                    || (world.now() < deadStreamsUntil
-                            && !leads(node)
-                            && world.network().hasDeadStream(node.id));
+                    || world.network().hasDeadStream(node.id, timeoutNanos);
         }
 
         private void cause(Kind kind) {
@@ -276,9 +271,6 @@ public final class Episodes implements Workload {
             server.applyDiskFaults();
             if (episode.kinds().contains(Kind.THIN_LINK)) {
                 congestedUntil.put(server.id, world.network().busyUntil(server.id));
-            }
-            if (losesBytes) {
-                deadStreamsUntil = world.now() + DEAD_STREAM_TICKS * tickNanos;
             }
             listener.onEnded(server, episode, from, hitsQuorum);
             if (plansNext) {
