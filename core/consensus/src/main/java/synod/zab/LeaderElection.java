@@ -12,6 +12,8 @@ import synod.kernel.NodeId;
  * <p>The election only finds a suitable leader. Discovery then checks that the leader has the newest history.
  */
 final class LeaderElection {
+    private record Answered(Message.Notification question, long at) {}
+
     private final NodeId self;
     private final MemberVersions members;
     private final ZabSettings settings;
@@ -21,6 +23,9 @@ final class LeaderElection {
 
     /** Votes of the servers that follow or lead, from any round. */
     private final Map<NodeId, Message.Notification> settledVotes = new TreeMap<>();
+
+    /** The notifications of servers without a vote that were answered a moment ago. */
+    private final Map<NodeId, Answered> answered = new TreeMap<>();
 
     private ServerState state = ServerState.LOOKING;
     private long round;
@@ -109,7 +114,7 @@ final class LeaderElection {
                     && (isVoter(self)
                             || (known != null
                                     && known.version() < members.active().version()))) {
-                send(from, settledVote.withRound(round), out);
+                answerNonVoter(now, from, received, out);
             }
         } else if (state != ServerState.LOOKING) {
             if (isSenderLooking) {
@@ -121,6 +126,17 @@ final class LeaderElection {
             } else if (hasData) {
                 onVote(now, from, received, out);
             }
+        }
+    }
+
+    /** An Apache observer that does not know this server as a voter answers each answer, so an immediate repetition gets none. */
+    private void answerNonVoter(
+            long now, NodeId from, Message.Notification received, Effects<Message, Record, Transaction> out) {
+        answered.values().removeIf(old -> now - old.at() >= settings.resendMinNanos() / 2);
+        Answered last = answered.get(from);
+        if (last == null || !last.question().equals(received)) {
+            answered.put(from, new Answered(received, now));
+            send(from, settledVote.withRound(round), out);
         }
     }
 

@@ -74,6 +74,19 @@ class ZabRulesTest {
     }
 
     @Test
+    void observerThatAnswersEachAnswerGetsNoEndlessExchange() {
+        ServerScript leader = ServerScript.establishedLeader();
+        Message vote = new Message.Notification(ServerState.LOOKING, ElectionVote.ofObserver(1));
+        assertThat(leader.receive(4, vote)).hasSize(1);
+        assertThat(leader.receive(4, vote)).isEmpty();
+        assertThat(leader.receive(4, new Message.Notification(ServerState.LOOKING, ElectionVote.ofObserver(2))))
+                .hasSize(1);
+        assertThat(leader.receive(4, vote)).hasSize(1);
+        leader.pass(ServerScript.SETTINGS.resendMinNanos());
+        assertThat(leader.receive(4, vote)).hasSize(1);
+    }
+
+    @Test
     void followerLeavesALeaderThatVotesAgain() {
         ServerScript follower = servingFollower();
         follower.receive(3, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 7, 0)));
