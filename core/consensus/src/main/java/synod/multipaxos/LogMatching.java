@@ -156,13 +156,13 @@ public final class LogMatching {
     }
 
     /**
-     * Returns true if so many voters work on another history that this replica can have no quorum. It may still believe in one after a
-     * pause, because old answers then look new.
+     * Returns true if so many voters have another history that this replica can have no quorum. It may still believe in one, because
+     * delayed answers look new.
      */
     public boolean isOutnumbered(long now) {
         long mask = 0;
         for (NodeId voter : members.otherVoters()) {
-            if (ofWorkingQuorum(now, voter, 2L * SLOW_REPEAT * settings.retransmitNanos()) != null) {
+            if (isDiverged(now, voter)) {
                 mask |= members.bit(voter);
             }
         }

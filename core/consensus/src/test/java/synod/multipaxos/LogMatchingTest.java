@@ -136,6 +136,16 @@ class LogMatchingTest {
     }
 
     @Test
+    void divergedVotersOutnumberAReplicaEvenIfOneStillCatchesUp() {
+        TestReplica replica = withThreeValues(2);
+        Lineage newer = child(Lineage.EMPTY, ballot(2, 2), 9, new SlotRange(2, 2));
+        report(replica, 2, newer, true);
+        assertThat(replica.core.matching().isOutnumbered(replica.now)).isFalse();
+        report(replica, 3, newer, false);
+        assertThat(replica.core.matching().isOutnumbered(replica.now)).isTrue();
+    }
+
+    @Test
     void laggingVoterKeepsCommandsOfALeaderThatTheNewerLineageLacks() {
         Lineage own = child(Lineage.EMPTY, ballot(2, 2), 5);
         TestReplica replica = TestReplica.voter(adopted(own), accepted(own.id(), 6, command("answered")));

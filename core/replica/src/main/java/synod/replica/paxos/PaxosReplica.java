@@ -285,7 +285,7 @@ public final class PaxosReplica implements Node {
         if (divergence.isFound()) {
             return;
         }
-        serving.stopIfOutnumbered(log.core().matching(), now);
+        serving.stopIfAbandoned(log.core().matching(), now);
         admission.release();
         outgoing.seal(applier.appliedBatches(), batches::send);
         contact.endOfBatch(now);

@@ -56,8 +56,13 @@ final class ServingState {
     /** True if this server knows that its ensemble exists, but has none of its data. */
     private boolean awaitsData;
 
-    /** See {@link SplitBrain} and {@link LogMatching#isOutnumbered}. */
+    /** See {@link SplitBrain} and {@link #mayBeAbandoned}. */
     private boolean isOvertaken;
+
+    private long lastBatchNanos;
+
+    /** Until this time, a quorum proves nothing: its answers may have waited during a pause of this server. */
+    private long doubtsQuorumUntil;
 
     private long checkedAtNanos;
 
@@ -88,6 +93,8 @@ final class ServingState {
         this.checkNanos = settings.paxos().electionTimeoutNanos() / 2;
         this.stall = new DiskStall(2 * checkNanos);
         this.checkedAtNanos = now;
+        this.lastBatchNanos = now;
+        this.doubtsQuorumUntil = now;
     }
 
     boolean isServing() {
@@ -177,17 +184,28 @@ final class ServingState {
         return (isCounting || isStalled) && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
     }
 
-    /** Stops serving as soon as the messages of a batch show that the others have left this history. It does not wait for {@link #check}. */
-    void stopIfOutnumbered(LogMatching matching, long now) {
-        if (!isOvertaken && matching.isOutnumbered(now)) {
+    /** Stops serving as soon as the messages of a batch suggest that the others have left this history. It does not wait for {@link #check}. */
+    void stopIfAbandoned(LogMatching matching, long now) {
+        // The others do not give up a connected server after a shorter pause.
+        if (now - lastBatchNanos >= settings.paxos().silenceNanos()) {
+            doubtsQuorumUntil = now + settings.paxos().longestSilenceNanos();
+        }
+        lastBatchNanos = now;
+        if (!isOvertaken && mayBeAbandoned(matching, now)) {
             checkHistory(matching, true, now);
         }
+    }
+
+    /** After a pause, one member with another history is enough, because the rest of its quorum may be out of reach. */
+    private boolean mayBeAbandoned(LogMatching matching, long now) {
+        return matching.isOutnumbered(now)
+                || (now < doubtsQuorumUntil && !matching.divergedMembers(now).isEmpty());
     }
 
     /** Returns true if a divergence has ended that has kept clients away despite a quorum. */
     private boolean checkHistory(LogMatching matching, boolean overtaken, long now) {
         boolean wasOvertaken = isOvertaken;
-        isOvertaken = overtaken || matching.isOutnumbered(now);
+        isOvertaken = overtaken || mayBeAbandoned(matching, now);
         isDiverged = isOvertaken || (!serving && !matching.divergedMembers(now).isEmpty());
         if (isDiverged && (serving || isReadOnly || isDraining)) {
             isReadOnly = false;

@@ -12,11 +12,11 @@ final class RollbackPlantedBugTest {
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
-                        "a leader that wakes up serves although its voters have another history",
+                        "a leader that wakes up serves although a member has another history",
                         "fork",
-                        "multipaxos.LogMatching",
-                        "return mask != 0 && canReplaceThisReplica(mask);",
-                        "return false;"),
+                        "paxos.ServingState",
+                        "now < doubtsQuorumUntil &&",
+                        "false &&"),
                 PlantedBug.of(
                         "a server adopts a lineage that contradicts its log",
                         "fork:",

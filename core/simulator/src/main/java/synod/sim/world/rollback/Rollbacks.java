@@ -262,12 +262,20 @@ public final class Rollbacks {
         copies.forEach(ensemble::restore);
         order.forEach(ensemble::start);
         ensemble.passUntil(15 * SECOND, keeper::isServing);
+        long wakesAt = world.now();
         if (keeper.isLeading()) {
             mark("a pause of the only server with the whole log");
-            keeper.pause(random.nextLong(2 * SECOND, 6 * SECOND));
+            wakesAt += random.nextLong(2 * SECOND, 6 * SECOND);
+            keeper.pause(wakesAt - world.now());
         }
         ensemble.pass(SECOND);
         ensemble.write(random.nextInt(1, 12), 1);
+        if (world.now() < wakesAt - SECOND / 10 && random.nextBoolean()) {
+            // The woken leader then hears of no whole quorum.
+            mark("a follower that restarts as a paused leader wakes up");
+            ensemble.pass(wakesAt - world.now() - random.nextLong(SECOND / 10));
+            losers.stream().filter(server -> !server.isLeading()).findFirst().ifPresent(ensemble::restart);
+        }
         ensemble.pass(6 * SECOND);
     }
 

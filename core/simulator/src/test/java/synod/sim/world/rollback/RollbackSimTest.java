@@ -48,6 +48,7 @@ final class RollbackSimTest {
                                 "a new leader that keeps running",
                                 "a server that starts much later",
                                 "a pause of the only server with the whole log",
+                                "a follower that restarts as a paused leader wakes up",
                                 "a restart of a leader that has reused an epoch",
                                 "abandoned writes that a late server knows as chosen",
                                 "values that a late server has only accepted, under a higher ballot")
