@@ -69,6 +69,9 @@ public final class LogMatching {
 
     private long confirmedAt = Progress.NEVER;
 
+    /** The time of the last report of a member with another history. Unlike a verdict, it outlasts the connection. */
+    private long memberDivergedAt = Progress.NEVER;
+
     /** No report is due before this time. */
     private long dueAt = Long.MAX_VALUE;
 
@@ -148,6 +151,11 @@ public final class LogMatching {
             }
         }
         return diverged;
+    }
+
+    /** Returns true if a member has recently reported another history, even if its connection has ended since. */
+    public boolean hasMetDivergedMember(long now) {
+        return now - memberDivergedAt < settings.longestSilenceNanos();
     }
 
     /** Returns true if a peer is diverged, and works in no quorum by its recent report. */
@@ -348,6 +356,9 @@ public final class LogMatching {
     }
 
     private void onDiverged(long now, NodeId from, Message.LineageReport report, Effects<Message, Record, Value> out) {
+        if (members.isMember(from)) {
+            memberDivergedAt = now;
+        }
         Lineage own = store.orEmpty();
         LineageNote.Diverged divergence = new LineageNote.Diverged(
                 from,

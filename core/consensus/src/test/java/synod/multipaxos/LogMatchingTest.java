@@ -146,6 +146,18 @@ class LogMatchingTest {
     }
 
     @Test
+    void divergenceOfAMemberIsRememberedForAWhileAfterItsConnectionEnds() {
+        TestReplica replica = withThreeValues(2);
+        LogMatching matching = replica.core.matching();
+        assertThat(matching.hasMetDivergedMember(replica.now)).isFalse();
+        report(replica, 2, child(Lineage.EMPTY, ballot(2, 2), 9, new SlotRange(2, 2)), true);
+        matching.onLink(new NodeId(2), false);
+        assertThat(matching.divergedMembers(replica.now)).isEmpty();
+        assertThat(matching.hasMetDivergedMember(replica.now)).isTrue();
+        assertThat(matching.hasMetDivergedMember(replica.now + 60_000_000_000L)).isFalse();
+    }
+
+    @Test
     void laggingVoterKeepsCommandsOfALeaderThatTheNewerLineageLacks() {
         Lineage own = child(Lineage.EMPTY, ballot(2, 2), 5);
         TestReplica replica = TestReplica.voter(adopted(own), accepted(own.id(), 6, command("answered")));

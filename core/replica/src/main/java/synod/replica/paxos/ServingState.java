@@ -198,8 +198,7 @@ final class ServingState {
 
     /** After a pause, one member with another history is enough, because the rest of its quorum may be out of reach. */
     private boolean mayBeAbandoned(LogMatching matching, long now) {
-        return matching.isOutnumbered(now)
-                || (now < doubtsQuorumUntil && !matching.divergedMembers(now).isEmpty());
+        return matching.isOutnumbered(now) || (now < doubtsQuorumUntil && matching.hasMetDivergedMember(now));
     }
 
     /** Returns true if a divergence has ended that has kept clients away despite a quorum. */

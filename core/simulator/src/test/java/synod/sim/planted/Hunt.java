@@ -419,6 +419,10 @@ public final class Hunt {
         return RollbackScripts.sameElectionAfterARestore(seed);
     }
 
+    public static @Nullable String leaderWakesAfterARestore(long seed) {
+        return RollbackScripts.leaderWakesAfterARestore(seed);
+    }
+
     public static @Nullable String delayedSnapshot(long seed) {
         return DelayedSnapshotScript.run(seed);
     }

@@ -12,11 +12,19 @@ final class RollbackPlantedBugTest {
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
-                        "a leader that wakes up serves although a member has another history",
-                        "fork",
-                        "paxos.ServingState",
-                        "now < doubtsQuorumUntil &&",
-                        "false &&"),
+                                "a leader that wakes up serves although a member has another history",
+                                "fork",
+                                "paxos.ServingState",
+                                "now < doubtsQuorumUntil &&",
+                                "false &&")
+                        .inScript("leaderWakesAfterARestore"),
+                PlantedBug.of(
+                                "a leader that wakes up forgets another history when the connection ends",
+                                "fork",
+                                "paxos.ServingState",
+                                "matching.hasMetDivergedMember(now)",
+                                "!matching.divergedMembers(now).isEmpty()")
+                        .inScript("leaderWakesAfterARestore"),
                 PlantedBug.of(
                         "a server adopts a lineage that contradicts its log",
                         "fork:",

@@ -39,7 +39,7 @@ public final class Rollbacks {
     private final boolean usesZab;
     private final int majority;
 
-    private record FewerFaults(Set<FaultPlan.Group> spared) implements Workload {
+    record FewerFaults(Set<FaultPlan.Group> spared) implements Workload {
         @Override
         public FaultPlan faults(FaultPlan drawn) {
             return drawn.without(spared);
@@ -265,7 +265,8 @@ public final class Rollbacks {
         long wakesAt = world.now();
         if (keeper.isLeading()) {
             mark("a pause of the only server with the whole log");
-            wakesAt += random.nextLong(2 * SECOND, 6 * SECOND);
+            // In a long pause, the others also close their connections to it.
+            wakesAt += random.nextLong(2 * SECOND, (random.nextBoolean() ? 6 : 14) * SECOND);
             keeper.pause(wakesAt - world.now());
         }
         ensemble.pass(SECOND);
@@ -276,7 +277,7 @@ public final class Rollbacks {
             ensemble.pass(wakesAt - world.now() - random.nextLong(SECOND / 10));
             losers.stream().filter(server -> !server.isLeading()).findFirst().ifPresent(ensemble::restart);
         }
-        ensemble.pass(6 * SECOND);
+        ensemble.pass(Math.max(6 * SECOND, wakesAt - world.now() + SECOND));
     }
 
     /** A minority keeps an abandoned log, and the others a prefix of the log of one late server. Only that one can lead. */

@@ -1,14 +1,19 @@
 package synod.sim.world.rollback;
 
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
+import synod.sim.world.FaultPlan;
+import synod.sim.world.Workload;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.rollback.RollbackWorld.Copy;
 
 /** Scripts for planted bugs that need a rarer order of events than seeds draw. */
 public final class RollbackScripts {
+    private static final long SECOND = 1_000_000_000L;
+
     private RollbackScripts() {}
 
     /** A server wins an election twice from the same copy of its disk. A voter of the first time then meets the log of the second. */
@@ -32,6 +37,35 @@ public final class RollbackScripts {
                         }
                     }
                     ensemble.write(10, 1);
+                })
+                .failure();
+    }
+
+    /** A leader pauses, and its restored followers write another history. One of them restarts as it wakes up. */
+    public static @Nullable String leaderWakesAfterARestore(long seed) {
+        // Two restored disks and a bad one would leave no whole log.
+        Workload faults = new Rollbacks.FewerFaults(Set.of(FaultPlan.Group.BAD_DISKS));
+        RollbackWorld ensemble =
+                new RollbackWorld(new WorldSettings(3, 0, 0, 0, 0, true, true), seed, null, List.of(faults));
+        List<SimServer> servers = ensemble.world.nodes();
+        SimServer keeper = servers.get(0);
+        List<SimServer> losers = servers.subList(1, 3);
+        return ensemble.run(() -> {
+                    List<Copy> copies = losers.stream()
+                            .map(server -> ensemble.copy(server, CrashStyle.KEPT))
+                            .toList();
+                    ensemble.write(50, 1);
+                    ensemble.stop(keeper);
+                    copies.forEach(ensemble::restore);
+                    servers.forEach(ensemble::start);
+                    ensemble.passUntil(15 * SECOND, keeper::isServing);
+                    long wakesAt = ensemble.world.now() + 12 * SECOND;
+                    keeper.pause(12 * SECOND);
+                    ensemble.pass(SECOND);
+                    ensemble.write(5, 1);
+                    ensemble.pass(wakesAt - ensemble.world.now() - SECOND / 100);
+                    losers.stream().filter(server -> !server.isLeading()).forEach(ensemble::restart);
+                    ensemble.pass(6 * SECOND);
                 })
                 .failure();
     }
