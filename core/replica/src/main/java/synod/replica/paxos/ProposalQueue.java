@@ -68,6 +68,10 @@ public final class ProposalQueue {
         if (!requestBatch.incarnation().equals(incarnations[origin]) && !follow(requestBatch, appliedBatches)) {
             return AppliedBatches.Verdict.PAST_LIFE;
         }
+        if (requestBatch.incarnation().equals(appliedBatches.incarnation(requestBatch.origin()))) {
+            // Batches that were proposed before a reset are applied later, and their server does not send them again.
+            next[origin] = Math.max(next[origin], appliedBatches.next(requestBatch.origin()));
+        }
         if (requestBatch.sequence() < next[origin]) {
             return AppliedBatches.Verdict.REPEATED;
         }

@@ -41,6 +41,21 @@ final class ProposalQueueTest {
     }
 
     @Test
+    void continuesAfterBatchesThatWereProposedBeforeAReset() {
+        for (long first : new long[] {1, 3}) {
+            assertThat(proposals.offer(requestBatch(LIFE, first, 10), appliedBatches))
+                    .isEqualTo(NEXT);
+            proposals.reset();
+            assertThat(proposals.offer(requestBatch(LIFE, first + 1, 10), appliedBatches))
+                    .isEqualTo(EARLY);
+            appliedBatches.set(ORIGIN, LIFE, first + 1);
+            assertThat(proposals.offer(requestBatch(LIFE, first + 1, 10), appliedBatches))
+                    .isEqualTo(NEXT);
+            appliedBatches.set(ORIGIN, LIFE, first + 2);
+        }
+    }
+
+    @Test
     void followsALaterLifeAndNoEarlierOne() {
         Incarnation later = new Incarnation(2, 9);
         assertThat(proposals.offer(requestBatch(LIFE, 1, 10), appliedBatches)).isEqualTo(NEXT);

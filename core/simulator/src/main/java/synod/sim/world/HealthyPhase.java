@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import synod.replica.Status;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
@@ -48,6 +49,7 @@ final class HealthyPhase {
             }
             world.runUntil(world.now() + 20 * MILLISECOND);
         }
+        awaitOwnWrites(end);
         world.trace(null, "the healthy nodes have made progress");
         world.judge(Check.PROGRESS);
         if (world.settings().faults()) {
@@ -61,6 +63,26 @@ final class HealthyPhase {
             }
             world.runUntil(world.now() + 20 * MILLISECOND);
         }
+    }
+
+    /** Clients leave a server whose writes hang, so their progress does not show that. A later election would repair it. */
+    private void awaitOwnWrites(long end) {
+        List<SimServer> waiting = new ArrayList<>(healthy);
+        while (true) {
+            waiting.removeIf(node -> !hasUnappliedWrites(node));
+            if (waiting.isEmpty()) {
+                return;
+            }
+            if (world.now() >= end) {
+                throw new ViolationException("the writes of " + waiting + " do not reach the log: " + describe());
+            }
+            world.runUntil(world.now() + MILLISECOND);
+        }
+    }
+
+    private static boolean hasUnappliedWrites(SimServer server) {
+        PaxosReplica replica = server.replica();
+        return replica != null && replica.figures().hasUnappliedBatches();
     }
 
     /** Draws a majority of the voters and some observers. It prefers voters whose disks cannot lose data. */
