@@ -98,6 +98,17 @@ public sealed interface ReplicaNote extends Note {
         }
     }
 
+    /** This server renews its link to the leader, to discard reports about sessions that have waited in it for too long. */
+    record CongestedLink(NodeId leader) implements ReplicaNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "the leader, server {}, has not answered a session report for longer than a session timeout: connecting again."
+                            + " Check the bandwidth between the servers",
+                    leader.value());
+        }
+    }
+
     /**
      * This leader gives leadership to another voter because of its disk.
      *

@@ -69,6 +69,10 @@ final class LeaderContact {
         reports.onLeaderMissed(now, peer);
     }
 
+    void onLinkDown(NodeId peer) {
+        reports.onLinkDown(peer);
+    }
+
     /** Does something here if this server leads, and otherwise asks the leader for it. */
     void toLeader(Runnable own, PeerMessage message) {
         NodeId leader = log.leader();

@@ -234,6 +234,7 @@ final class PeerRouter {
         members.onLinkDown(peer);
         switcher.onLinkDown(peer);
         fetch.onLinkDown(peer);
+        contact.onLinkDown(peer);
         log.step(now, new Event.LinkDown(peer));
         contact.releaseReads();
     }

@@ -1,7 +1,11 @@
 package synod.replica.paxos;
 
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.replica.ReplicaNote;
 import synod.replica.log.LogApplier;
 import synod.replica.log.PeerPort;
 import synod.replica.log.ReadBarriers;
@@ -23,6 +27,7 @@ final class SessionReports {
 
     private final NodeId self;
     private final PeerPort peers;
+    private final Consumer<Note> notes;
     private final PaxosLog log;
     private final LogApplier applier;
     private final ReadBarriers barriers;
@@ -30,12 +35,18 @@ final class SessionReports {
     private final LeaderAbsence absence;
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
+    /** The reports with sessions that may still be in the queue of the link to {@link #receiver}, oldest first. */
+    private final ArrayDeque<Sent> inTransit = new ArrayDeque<>();
+
+    private @Nullable NodeId receiver;
+
     /** A leader that is heard before this time ends a failover, because a quorum has just missed the last one. */
     private long failoverUntil = Long.MIN_VALUE;
 
     SessionReports(
             NodeId self,
             PeerPort peers,
+            Consumer<Note> notes,
             PaxosLog log,
             LogApplier applier,
             ReadBarriers barriers,
@@ -44,6 +55,7 @@ final class SessionReports {
         this.absence = absence;
         this.self = self;
         this.peers = peers;
+        this.notes = notes;
         this.log = log;
         this.applier = applier;
         this.barriers = barriers;
@@ -56,6 +68,14 @@ final class SessionReports {
         clients.onTouched(sessions);
         Sent next = new Sent(report);
         sent.addLast(next);
+        NodeId leader = log.leader();
+        if (sessions.length > 0 && leader != null && !leader.equals(self)) {
+            if (!leader.equals(receiver)) {
+                inTransit.clear();
+                receiver = leader;
+            }
+            inTransit.addLast(next);
+        }
         next.token = barriers.askOnce(sessions, report.mayWait(), slot -> onAnswer(next, slot));
     }
 
@@ -69,6 +89,10 @@ final class SessionReports {
     }
 
     private void onAnswer(Sent answered, long slot) {
+        // A link keeps the order.
+        while (!inTransit.isEmpty() && inTransit.getFirst().token <= answered.token) {
+            inTransit.removeFirst();
+        }
         if (slot >= 0) {
             answered.slot = slot;
             answered.report.onConfirmed();
@@ -92,7 +116,25 @@ final class SessionReports {
         absence.onMissed(now, peer);
     }
 
+    void onLinkDown(NodeId peer) {
+        if (peer.equals(receiver)) {
+            inTransit.clear();
+        }
+    }
+
+    /** A congested link delivers old reports one by one, and each restarts the timers of dead clients. Only a new link discards them. */
+    private void discardOutdated() {
+        if (inTransit.stream().anyMatch(each -> each.report.isOutdated())) {
+            inTransit.clear();
+            if (receiver != null && receiver.equals(log.leader())) {
+                notes.accept(new ReplicaNote.CongestedLink(receiver));
+                peers.relink(receiver);
+            }
+        }
+    }
+
     void onTick(long now) {
+        discardOutdated();
         boolean isMissed = absence.check(now);
         if (isMissed) {
             failoverUntil = now + 2 * log.core().roundNanos();

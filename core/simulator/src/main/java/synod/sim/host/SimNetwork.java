@@ -28,6 +28,11 @@ public final class SimNetwork implements Peers {
 
     private static final long SLOW_READER_NANOS = 200 * MILLISECOND;
 
+    /** The messages of one connection that wait for the bandwidth of a thin link. Those that have not left when it closes are lost. */
+    private static final class SendQueue {
+        long closedAt = Long.MAX_VALUE;
+    }
+
     /** The way from one server to another. */
     private final class Path implements SimSocket.Path {
         final NodeId from;
@@ -49,6 +54,8 @@ public final class SimNetwork implements Peers {
 
         /** The time at which the last byte of the sent messages has left the sender. */
         long busyUntil;
+
+        SendQueue queue = new SendQueue();
 
         Path(NodeId from, NodeId to) {
             this.from = from;
@@ -232,6 +239,8 @@ public final class SimNetwork implements Peers {
     /** Directions that are not cut are connected again after a short time. */
     @Override
     public void relink(SimServer from, NodeId peer) {
+        discardQueue(path(from.id, peer));
+        discardQueue(path(peer, from.id));
         linkDown(peer, from.id);
         linkDown(from.id, peer);
         timeline.after(RELINK_NANOS, () -> {
@@ -239,6 +248,16 @@ public final class SimNetwork implements Peers {
             linkUp(from.id, peer);
             linkUp(peer, from.id);
         });
+    }
+
+    private void discardQueue(Path path) {
+        if (path.busyUntil > timeline.now()) {
+            log.count("queue of a thin link discarded");
+            path.queue.closedAt = timeline.now();
+            path.queue = new SendQueue();
+            path.lastArrival = Math.max(timeline.now(), path.lastArrival - (path.busyUntil - timeline.now()));
+            path.busyUntil = timeline.now();
+        }
     }
 
     // ---- messages
@@ -251,13 +270,15 @@ public final class SimNetwork implements Peers {
             return;
         }
         PeerMessage sent = ++carried % ENCODED_EVERY == 0 ? encodedAndDecoded(message) : message;
+        transmit(path, message);
+        SendQueue queue = path.queue;
+        long leavesAt = path.busyUntil;
         Runnable arrival = () -> {
-            if (path.isLinked()) {
+            if (path.isLinked() && leavesAt <= queue.closedAt) {
                 log.mix(from.id.value(), to.value());
                 server(to).input(replica -> replica.onPeerMessage(from.id, sent));
             }
         };
-        transmit(path, message);
         carry(path, now, arrival);
         if (happens(now.repeatPerMille())) {
             log.count("message repeated");
@@ -274,9 +295,10 @@ public final class SimNetwork implements Peers {
         PeerCodec.encode(message, out);
         long start = Math.max(timeline.now(), path.busyUntil);
         path.occupy(out.length());
+        SendQueue queue = path.queue;
         for (long at = start + PART_NANOS; at < path.busyUntil; at += PART_NANOS) {
             timeline.after(at + path.condition.delayNanos() - timeline.now(), () -> {
-                if (path.isLinked() && path.cloggedUntil <= timeline.now()) {
+                if (path.isLinked() && path.queue == queue && path.cloggedUntil <= timeline.now()) {
                     server(path.to).input(replica -> replica.onPeerBytes(path.from));
                 }
             });

@@ -22,6 +22,7 @@ import synod.sim.world.conditions.DiskScripts;
 import synod.sim.world.conditions.LastingFaultScripts;
 import synod.sim.world.durability.PowerLosses;
 import synod.sim.world.guarantees.ClientScripts;
+import synod.sim.world.guarantees.CongestionScript;
 import synod.sim.world.guarantees.GuaranteeWorkload;
 import synod.sim.world.guarantees.Timers;
 import synod.sim.world.identity.FileCrashesTest;
@@ -529,6 +530,10 @@ public final class Hunt {
 
     public static @Nullable String burstAboveRequestMemory(long seed) {
         return ClientScripts.burstAboveRequestMemory(seed);
+    }
+
+    public static @Nullable String congestedLink(long seed) {
+        return CongestionScript.run(seed);
     }
 
     public static @Nullable String expiryChosenAfterElection(long seed) {

@@ -127,6 +127,19 @@ final class ReplicaPlantedBugTest {
                         .and("SessionExpiry", "        if (isFollowed) {", "        if (leading) {")
                         .inScript("expiryChosenAfterElection"),
                 PlantedBug.of(
+                                "old reports in a congested link keep the session of a dead client",
+                                "the end of a dead session",
+                                "SessionReports",
+                                "peers.relink(receiver);",
+                                "")
+                        .inScript("congestedLink"),
+                PlantedBug.of(
+                        "a leader never takes the writes of one server",
+                        "do not reach the log",
+                        "BatchRouter",
+                        "        if (!leads) {",
+                        "        if (!leads || from.value() == 3) {"),
+                PlantedBug.of(
                         "a sync is answered by whoever is asked",
                         "linearizability",
                         "RequestRouter",

@@ -297,6 +297,7 @@ public final class SessionLeases {
         private final long sentByPortClock = port.clock.nanos();
         private final List<ClientState> connections;
         private final long[] unconnected;
+        private final long outdatedAfterNanos;
         final boolean mayWait;
         boolean isConfirmed;
         private boolean isRepeated;
@@ -306,6 +307,10 @@ public final class SessionLeases {
             this.mayWait = mayWait;
             this.unconnected = unconnected;
             this.connections = connections;
+            this.outdatedAfterNanos = connections.stream()
+                    .mapToLong(connection -> times.silenceNanos(connection.timeoutMillis))
+                    .min()
+                    .orElse(Long.MAX_VALUE);
             connections.forEach(connection -> connection.isReported = true);
         }
 
@@ -324,6 +329,11 @@ public final class SessionLeases {
         @Override
         public boolean mayWait() {
             return mayWait;
+        }
+
+        @Override
+        public boolean isOutdated() {
+            return server.now - Math.max(sentAt, expiryResumesAt) >= outdatedAfterNanos;
         }
 
         @Override

@@ -17,6 +17,12 @@ public interface SessionReport {
     /** This server has applied everything that the confirming leader had chosen. */
     void onCaughtUp();
 
+    /**
+     * Returns true if the leader has had time to end a session of this report since it was sent. The report can then renew no lease for
+     * that session, and its arrival would only restart the timer of a client that may be dead.
+     */
+    boolean isOutdated();
+
     /** Returns false if no answer matters any more. */
     boolean isOpen();
 }
