@@ -15,6 +15,12 @@ import synod.service.zookeeper.clients.ZooKeeperClients;
 
 /** Brings the reports about sessions to the leader. Each one is a read barrier that carries the sessions, and that is asked only once. */
 final class SessionReports {
+    /** After a pause of this server, the answer to an outdated report may still be unread. */
+    private static final long PATIENCE_NANOS = 1_000_000_000L;
+
+    /** A broken link can start an election, so short session timeouts must not end it sooner than silence does. */
+    private static final long MIN_AGE_NANOS = SilentLinks.SILENT_NANOS - PATIENCE_NANOS;
+
     private static final class Sent {
         final SessionReport report;
         long token;
@@ -39,6 +45,7 @@ final class SessionReports {
     private final ArrayDeque<Sent> inTransit = new ArrayDeque<>();
 
     private @Nullable NodeId receiver;
+    private long relinksAt = Long.MAX_VALUE;
 
     /** A leader that is heard before this time ends a failover, because a quorum has just missed the last one. */
     private long failoverUntil = Long.MIN_VALUE;
@@ -123,18 +130,24 @@ final class SessionReports {
     }
 
     /** A congested link delivers old reports one by one, and each restarts the timers of dead clients. Only a new link discards them. */
-    private void discardOutdated() {
-        if (inTransit.stream().anyMatch(each -> each.report.isOutdated())) {
+    private void discardOutdated(long now) {
+        NodeId leader = log.leader();
+        if (inTransit.stream().noneMatch(each -> each.report.isOutdated(MIN_AGE_NANOS))) {
+            relinksAt = Long.MAX_VALUE;
+            return;
+        }
+        relinksAt = Math.min(relinksAt, now + PATIENCE_NANOS);
+        if (now >= relinksAt && leader != null) {
             inTransit.clear();
-            if (receiver != null && receiver.equals(log.leader())) {
-                notes.accept(new ReplicaNote.CongestedLink(receiver));
-                peers.relink(receiver);
+            if (leader.equals(receiver)) {
+                notes.accept(new ReplicaNote.CongestedLink(leader));
+                peers.relink(leader);
             }
         }
     }
 
     void onTick(long now) {
-        discardOutdated();
+        discardOutdated(now);
         boolean isMissed = absence.check(now);
         if (isMissed) {
             failoverUntil = now + 2 * log.core().roundNanos();

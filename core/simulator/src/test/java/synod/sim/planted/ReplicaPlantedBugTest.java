@@ -130,7 +130,7 @@ final class ReplicaPlantedBugTest {
                                 "old reports in a congested link keep the session of a dead client",
                                 "the end of a dead session",
                                 "SessionReports",
-                                "peers.relink(receiver);",
+                                "peers.relink(leader);",
                                 "")
                         .inScript("congestedLink"),
                 PlantedBug.of(

@@ -308,7 +308,9 @@ public final class SessionLeases {
             this.unconnected = unconnected;
             this.connections = connections;
             this.outdatedAfterNanos = connections.stream()
-                    .mapToLong(connection -> times.silenceNanos(connection.timeoutMillis))
+                    // These clients stay while this server catches up, so they would interrupt that again and again.
+                    .filter(connection -> !connection.isReadOnly)
+                    .mapToLong(connection -> times.leaseNanos(connection.timeoutMillis))
                     .min()
                     .orElse(Long.MAX_VALUE);
             connections.forEach(connection -> connection.isReported = true);
@@ -332,8 +334,9 @@ public final class SessionLeases {
         }
 
         @Override
-        public boolean isOutdated() {
-            return server.now - Math.max(sentAt, expiryResumesAt) >= outdatedAfterNanos;
+        public boolean isOutdated(long minAgeNanos) {
+            return server.now - sentAt >= Math.max(minAgeNanos, outdatedAfterNanos)
+                    && server.now - expiryResumesAt >= times.graceNanos();
         }
 
         @Override

@@ -18,10 +18,12 @@ public interface SessionReport {
     void onCaughtUp();
 
     /**
-     * Returns true if the leader has had time to end a session of this report since it was sent. The report can then renew no lease for
-     * that session, and its arrival would only restart the timer of a client that may be dead.
+     * Returns true if this report is too old to renew the lease of one of its sessions, and no election or long step of the leader explains
+     * that. Its arrival would only restart the timer of a client that may be dead.
+     *
+     * @param minAgeNanos a younger report is never outdated
      */
-    boolean isOutdated();
+    boolean isOutdated(long minAgeNanos);
 
     /** Returns false if no answer matters any more. */
     boolean isOpen();
