@@ -65,6 +65,10 @@ public final class RollbackScripts {
                     ensemble.write(5, 1);
                     ensemble.pass(wakesAt - ensemble.world.now() - SECOND / 100);
                     losers.stream().filter(server -> !server.isLeading()).forEach(ensemble::restart);
+                    // The new leader replaces its silent link, so the last news that the old one reads is a new
+                    // connection.
+                    ensemble.leader()
+                            .ifPresent(leader -> ensemble.world.network().relink(leader, keeper.id));
                     ensemble.pass(6 * SECOND);
                 })
                 .failure();
