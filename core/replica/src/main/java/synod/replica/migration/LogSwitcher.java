@@ -339,8 +339,10 @@ public final class LogSwitcher implements Switcher {
             if (isMigrating()) {
                 peers.send(member, own);
             }
-            // A server that knows a later switch answers with that one.
-            if (isBlank() || (!isFinished() && !reports.containsKey(member))) {
+            // A server that knows a later switch answers with that one. It has no address to tell a removed learner
+            // first.
+            boolean mayHaveLeft = !reports.containsKey(member) || (hasStored(member) && applied == null);
+            if (isBlank() || (!isFinished() && mayHaveLeft)) {
                 back.port().sendToElection(member, new ElectionMessage.Switched(back.since()));
             }
         }

@@ -3,6 +3,7 @@ package synod.replica.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +52,7 @@ class LogSwitcherTest {
     private final ByteWriter submitted = new ByteWriter(64);
     private final Map<String, Object> log = new TreeMap<>(
             Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L, "ensembleId", 9L));
+    private final List<Object> askedForASwitch = new ArrayList<>();
     private int appliedBytes;
 
     /** Applies the commands that were submitted since the last call. */
@@ -101,6 +103,15 @@ class LogSwitcherTest {
                 (proxy, method, arguments) -> results.get(method.getName())));
     }
 
+    private SwitchPort electionPort() {
+        return (SwitchPort) Proxy.newProxyInstance(
+                SwitchPort.class.getClassLoader(), new Class<?>[] {SwitchPort.class}, (proxy, method, arguments) -> {
+                    assertThat(method.getName()).isEqualTo("sendToElection");
+                    askedForASwitch.add(arguments[0]);
+                    return null;
+                });
+    }
+
     private static Membership members(String one, String two) {
         return ServerList.parse("server.1=" + one + ":1:2\nserver.2=" + two + ":1:2")
                 .membership();
@@ -116,7 +127,7 @@ class LogSwitcherTest {
         LogSwitcher switcher = new LogSwitcher(
                 NodeId.of(1),
                 5,
-                new WayBack(since, inFile, stub(SwitchPort.class, Map.of())),
+                new WayBack(since, inFile, electionPort()),
                 stub(PeerPort.class, Map.of()),
                 stub(OrderedLog.class, log),
                 new LogApplier(StateMachines.of(commands), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
@@ -136,6 +147,20 @@ class LogSwitcherTest {
         assertThat(switcher.obstacle(Set.of("locks"))).startsWith("server 2 is not in sync");
         switcher.onLinkDown(OTHER);
         assertThat(switcher.obstacle(Set.of("locks"))).startsWith("server 2 is not connected");
+    }
+
+    @Test
+    void serverThatLacksTheEndOfTheLogAsksThoseThatHaveStoredIt() {
+        LogSwitcher switcher = leader(MEMBERS);
+        askedForASwitch.clear();
+        switcher.endOfBatch(Switcher.REPEAT_NANOS, true);
+        assertThat(askedForASwitch).isEmpty();
+
+        switcher.onReport(OTHER, new PeerMessage.SwitchReport(7, true, true, true));
+        switcher.onLinkDown(OTHER);
+        switcher.endOfBatch(2 * Switcher.REPEAT_NANOS, true);
+
+        assertThat(askedForASwitch).containsExactly(OTHER);
     }
 
     /** Without reconfiguration, ZAB takes the members from the files. Old files could make a second majority. */
