@@ -98,6 +98,9 @@ final class HistoryChecker {
     void onState(SimServer server, Node node) {
         WatchedServer watched = of(server);
         watched.onState(node, world.now());
+        if (node.status().serving() && hasNewLeader(server)) {
+            watched.joinedAt = world.now();
+        }
         if (world.now() > restoredAt) {
             servers.stream().filter(other -> other != watched).forEach(other -> compare(watched, other));
         }

@@ -36,7 +36,12 @@ final class WatchedServer {
     long campaignedAt = NEVER;
     long ledAt = NEVER;
     long notServingAt;
+
+    /** The last time at which it served. After a restart, only {@link #joinedAt} counts: the others have never seen its earlier service. */
     long servedAt = NEVER;
+
+    /** The last time at which it served under a leader that was elected after a restore. */
+    long joinedAt = NEVER;
 
     /** The last election of ZAB that a late server has won, if its abandoned epoch could outrank the one of this server. */
     long outrankedAt = NEVER;
@@ -80,6 +85,7 @@ final class WatchedServer {
     }
 
     void onEnded(long now) {
+        servedAt = joinedAt;
         received.forEach(write -> write.closedAt = Math.min(write.closedAt, now));
         received.clear();
         isInDoubt = false;
