@@ -524,6 +524,31 @@ final class PeerLinksTest {
         }
     }
 
+    /** A proxy keeps the end of the higher server open while it delivers a backlog. */
+    @Test
+    void lowerServerReplacesAConnectionThatOnlyItHasClosed() throws Exception {
+        try (ServerSocket one = Ports.listen()) {
+            int port = Ports.free();
+            Side two = side(TWO, port, ENSEMBLE, ONE, one.getLocalPort());
+            try (Socket old = one.accept()) {
+                ByteWriter answer = new ByteWriter(PeerHello.LENGTH);
+                said(ENSEMBLE, ONE, TWO).encode(answer);
+                old.getOutputStream().write(answer.array(), 0, answer.length());
+                assertThat(two.next()).isEqualTo("up n1");
+                try (Socket mute = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    mute.setSoTimeout(30_000);
+                    assertThat(isClosed(mute))
+                            .as("the time for a hello is over")
+                            .isTrue();
+                }
+                try (Socket next = hello(port, said(ENSEMBLE, ONE, TWO))) {
+                    assertThat(List.of(two.next(), two.next())).as("%s", next).containsExactly("down n1", "up n1");
+                    assertThat(isClosed(old)).isTrue();
+                }
+            }
+        }
+    }
+
     @Test
     void endOfAnAcceptedConnectionBeginsNoSecondAttempt() throws Exception {
         try (ServerSocket silent = Ports.listen()) {

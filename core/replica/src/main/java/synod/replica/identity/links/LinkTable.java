@@ -307,9 +307,16 @@ public final class LinkTable {
     }
 
     /** Returns true if the lower server of a pair has dialled although there is a connection. */
-    boolean isSurplus(NodeId peer, PeerChannel connection) {
-        PeerLink link = links.get(peer);
-        return link != null && link.isOpen() && connection.isDialled() != isDialledByUs(peer);
+    boolean isSurplus(PeerHello said, PeerChannel connection) {
+        PeerLink link = links.get(said.from());
+        if (link == null || !link.isOpen() || connection.isDialled() == isDialledByUs(said.from())) {
+            return false;
+        }
+        // Two attempts cross only within the time of a hello. A later one shows that the peer has closed its end,
+        // although a proxy may still deliver its old messages.
+        return connection.isDialled()
+                || said.linked() != 0
+                || loop.now() - link.openSince < PeerChannel.HELLO_MILLIS * 1_000_000L;
     }
 
     private void dialAfter(long millis, NodeId peer, PeerLink link) {

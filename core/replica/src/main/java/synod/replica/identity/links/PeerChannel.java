@@ -11,7 +11,7 @@ import synod.replica.wire.peer.UnverifiedMessages;
  * nothing from connecting.
  */
 public final class PeerChannel {
-    private static final int HELLO_MILLIS = 5_000;
+    static final int HELLO_MILLIS = 5_000;
 
     private final LinkTable links;
     private final PeerAdmission admission;
@@ -158,7 +158,7 @@ public final class PeerChannel {
             links.onRefused(this, said, objection);
         } else if (isDoubted) {
             links.onDoubted(said, this);
-        } else if (!links.isSurplus(said.from(), this)) {
+        } else if (!links.isSurplus(said, this)) {
             peer = said.from();
             admitted = said;
             isOpen = true;
