@@ -27,6 +27,8 @@ class LauncherOptionsTest {
     @TempDir
     Path home;
 
+    private String javaHome = System.getProperty("java.home");
+
     private record Outcome(int code, String output) {}
 
     @BeforeEach
@@ -51,7 +53,7 @@ class LauncherOptionsTest {
     private Outcome run(String verb, String variable, String options) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("sh", "bin/synod", verb).directory(home.toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_HOME", javaHome);
         builder.environment().put("SYNOD_CACHE", "");
         builder.environment().put("SYNOD_CLASSPATH", "probe");
         builder.environment().put(variable, options);
@@ -99,7 +101,7 @@ class LauncherOptionsTest {
         "server, SYNOD_OPTS, @bad, UseConcMarkSweepGC",
         "server, SYNOD_OPTS, @missing, options in missing",
         "server, SYNOD_OPTS, @loop, options in loop",
-        "server, SYNOD_OPTS, \"-Xmx1g\", -Xmx1g",
+        "server, SYNOD_OPTS, \"-Xmx1g\", Quotes have no effect",
         "ensemble, SYNOD_OPTS, -Xms200m -Xmx100m, heap size",
         "get, JDK_JAVA_OPTIONS, --nothing, --nothing",
         "get, _JAVA_OPTIONS, -Xss1, options in _JAVA_OPTIONS:"
@@ -125,6 +127,26 @@ class LauncherOptionsTest {
     })
     void acceptedOptionStarts(String variable, String options) throws Exception {
         assertThat(run("server", variable, options).output()).contains(STARTED).doesNotContain("synod: ");
+    }
+
+    @Test
+    void refusalDoesNotRepeatTheRestOfAPassword() throws Exception {
+        assertThat(run("server", "SYNOD_OPTS", "-Dpassword='half hidden'").output())
+                .contains("a word is not an option")
+                .doesNotContain("hidden");
+    }
+
+    /** The shim of a version manager has no release file next to it. */
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void versionOfAWrappedJavaIsFoundNextToOptions(String variable) throws Exception {
+        Path java = Files.writeString(
+                home.resolve("bin/java"),
+                "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/java' \"$@\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        javaHome = home.toString();
+
+        assertThat(run("server", variable, "-Xss1m").output()).contains(STARTED);
     }
 
     @Test
