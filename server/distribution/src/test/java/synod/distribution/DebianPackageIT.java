@@ -35,6 +35,21 @@ final class DebianPackageIT extends PodTestCase {
         assertThat(result.code()).as(result.output()).isEqualTo(result.output().contains("WARNING") ? 1 : 0);
     }
 
+    private static void assertSettingsCheckSeesTheNextStart(Pod machine) throws Exception {
+        String check = "setpriv --reuid synod --regid synod --clear-groups env SYNOD_CACHE="
+                + " synod upgrade check --config /etc/synod/zoo.cfg";
+        machine.succeed("""
+                cp /etc/default/synod /shared/default
+                install -D /bin/true /opt/old/bin/java
+                echo 'JAVA_VERSION="17.0.15"' >/opt/old/release
+                echo JAVA_HOME=/opt/old >>/etc/default/synod
+                """);
+        assertThat(machine.succeed("! " + check)).contains("the version of /opt/old/bin/java is 17");
+
+        assertThat(machine.succeed("cp /shared/default /etc/default/synod; " + check))
+                .contains("Checked the Java of process", "accepts these settings");
+    }
+
     @Test
     void unitIsReadyWithoutAQuorumAndOpensTheDnsPort() throws Exception {
         Pod machine = machine();
@@ -136,6 +151,7 @@ final class DebianPackageIT extends PodTestCase {
         assertThat(machine.succeed(INSTALL + "; synod create /meanwhile"))
                 .contains("Restart one server after the other");
         assertThat(property(machine, "MainPID")).isEqualTo(pid);
+        assertSettingsCheckSeesTheNextStart(machine);
         assertThat(machine.succeed(
                         "systemctl restart synod; systemctl is-enabled synod; synod create /new; synod ls /"))
                 .contains("former", "meanwhile");

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +17,7 @@ import synod.cli.service.PackageLayout;
 import synod.client.text.TypedText;
 
 /**
- * Finds the JVM options and the working directory with which a server of this machine will start next. The options of the running
+ * Finds the Java, the JVM options and the working directory with which a server of this machine will start next. The options of the running
  * server come first. Those of the package and of {@code SYNOD_OPTS} follow, so that a correction counts before the restart.
  */
 final class ServerLaunch {
@@ -46,9 +47,11 @@ final class ServerLaunch {
     private final List<String> sources = new ArrayList<>();
     private final List<String> unknowns = new ArrayList<>();
     private Path directory = Path.of("").toAbsolutePath();
+    private final LauncherVariables launcherVariables;
     private boolean hasVariables;
+    private boolean isOfAnotherUser;
 
-    ServerLaunch(Path config, Machine machine) {
+    ServerLaunch(Path config, @Nullable Path javaHome, Machine machine) {
         this.machine = machine;
         this.config = config.toAbsolutePath();
         boolean isOfPackage = isSameFile(this.config, machine.packageConfig());
@@ -56,6 +59,9 @@ final class ServerLaunch {
             directory = PackageLayout.DATA;
         }
         Path process = findProcess();
+        launcherVariables = isOfPackage
+                ? new LauncherVariables(Map.of("PATH", PackageLayout.SERVICE_PATH), PackageLayout.UNIT)
+                : new LauncherVariables(machine.variables(), "this command");
         if (process != null) {
             addProcess(process);
         }
@@ -64,6 +70,12 @@ final class ServerLaunch {
         }
         if (machine.variables().containsKey(OPTIONS)) {
             addVariables(machine.variables(), OPTIONS);
+            // The operator's JAVA_HOME says nothing about the server: this command would not start without it.
+            launcherVariables.override(Map.of(OPTIONS, machine.variables().getOrDefault(OPTIONS, "")), "this command");
+        }
+        if (javaHome != null) {
+            launcherVariables.override(
+                    Map.of("JAVA_HOME", javaHome.toAbsolutePath().toString()), "--java-home");
         }
         if (!hasVariables) {
             unknowns.add("the JVM options, because "
@@ -88,6 +100,15 @@ final class ServerLaunch {
         return directory;
     }
 
+    LauncherVariables launcherVariables() {
+        return launcherVariables;
+    }
+
+    /** Returns true if another user has chosen the Java and its options, and could so run code in a trial of this user. */
+    boolean isOfAnotherUser() {
+        return isOfAnotherUser;
+    }
+
     /** Returns the places from which the options come. */
     List<String> sources() {
         return sources;
@@ -102,7 +123,7 @@ final class ServerLaunch {
         try (Stream<Path> all = Files.list(machine.processes())) {
             return all.filter(process -> process.getFileName().toString().matches("[0-9]+"))
                     .filter(this::runsWithConfig)
-                    .findFirst()
+                    .max(Comparator.comparing(this::isOwn))
                     .orElse(null);
         } catch (IOException e) {
             // Only Linux has this directory.
@@ -142,18 +163,31 @@ final class ServerLaunch {
             variables.put(parts[0], parts.length == 2 ? parts[1] : "");
         }
         hasVariables = !variables.isEmpty();
-        add(variables, words(process.resolve("cmdline")), "process " + process.getFileName());
-        String user = user(process);
-        if (!user.equals(user(machine.processes().resolve("self")))) {
-            unknowns.add("whether the server may read its files, because it runs as another user."
-                    + " Repeat this command with sudo -u '#" + user + "'");
+        List<String> commandLine = words(process.resolve("cmdline"));
+        String source = "process " + process.getFileName();
+        add(variables, commandLine, source);
+        if (hasVariables) {
+            launcherVariables.replace(variables, source);
+        } else {
+            launcherVariables.inferFrom(commandLine, source);
         }
+        isOfAnotherUser = !isOwn(process);
+        if (isOfAnotherUser) {
+            unknowns.add("the settings, because the server runs as another user."
+                    + " Repeat this command with sudo -u '#" + user(process) + "'");
+        }
+    }
+
+    private boolean isOwn(Path process) {
+        return user(process).equals(user(machine.processes().resolve("self")));
     }
 
     private void addPackage() {
         Path file = machine.packageVariables();
         try {
-            addVariables(Files.notExists(file) ? Map.of() : PackageLayout.variables(file), file.toString());
+            Map<String, String> variables = Files.notExists(file) ? Map.of() : PackageLayout.variables(file);
+            addVariables(variables, file.toString());
+            launcherVariables.override(variables, file.toString());
         } catch (IOException e) {
             if (!machine.variables().containsKey(OPTIONS)) {
                 unknowns.add("the JVM options in " + file + ", because it cannot be read. Set " + OPTIONS + " to them");

@@ -13,11 +13,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminException;
+import synod.cli.output.HumanText;
 import synod.server.SettingsTrial;
 import synod.server.state.Release;
 
-/** Decides whether this release starts with the settings of a server on this machine, by a {@link SettingsTrial} with its JVM options. */
+/**
+ * Decides whether this release starts with the settings of a server on this machine. The launcher tries the server's Java and its
+ * options, and a {@link SettingsTrial} in that Java tries the rest.
+ */
 final class SettingsCheck {
     /** Enough for a Kerberos login to time out. */
     private static final int TRIAL_SECONDS = 300;
@@ -31,12 +36,22 @@ final class SettingsCheck {
     private static final Pattern INTRUSIVE =
             Pattern.compile("(?s)-D(com\\.sun\\.management|logback\\.|java\\.util\\.logging\\.).*");
 
-    private final Path config;
-    private final ServerLaunch launch;
+    private static final Charset NATIVE = Charset.forName(System.getProperty("native.encoding"));
 
-    SettingsCheck(Path config, ServerLaunch.Machine machine) {
+    /** The exit code of {@code bin/synod} if it refuses a Java or an option. */
+    private static final int LAUNCHER_REFUSAL = 2;
+
+    private final Path config;
+    private final @Nullable String launcher;
+    private final ServerLaunch launch;
+    private final List<String> refusals = new ArrayList<>();
+    private final List<String> unknowns;
+
+    SettingsCheck(Path config, @Nullable Path javaHome, ServerLaunch.Machine machine) {
         this.config = config.toAbsolutePath();
-        this.launch = new ServerLaunch(config, machine);
+        this.launcher = machine.variables().get("SYNOD_LAUNCHER");
+        this.launch = new ServerLaunch(config, javaHome, machine);
+        this.unknowns = new ArrayList<>(launch.unknowns());
     }
 
     /** Prints the findings, and returns the exit code: 0 only if everything was checked, and nothing is refused. */
@@ -45,18 +60,8 @@ final class SettingsCheck {
             throw new AdminException(
                     AdminException.USAGE, "there is no file " + config + " that this user can see: correct --config");
         }
-        List<String> unknowns = new ArrayList<>(launch.unknowns());
-        List<String> refusals = List.of();
-        try {
-            refusals = trial();
-            out.println("Checked " + config
-                    + (launch.sources().isEmpty()
-                            ? " without JVM options."
-                            : " with the system properties and the heap size of "
-                                    + String.join(" and ", launch.sources())
-                                    + ". Other JVM options and JAVA_HOME are not checked."));
-        } catch (IOException e) {
-            unknowns.add(config + ", because the trial has failed: " + e.getMessage());
+        if (!launch.isOfAnotherUser()) {
+            checkSettings(checkJava(out), out);
         }
         refusals.forEach(refusal -> out.println("Problem: " + refusal));
         unknowns.stream().distinct().forEach(unknown -> out.println("Not checked: " + unknown + "."));
@@ -72,48 +77,90 @@ final class SettingsCheck {
         return refusals.isEmpty() && unknowns.isEmpty() ? 0 : AdminException.FAILED;
     }
 
-    private List<String> trial() throws IOException, InterruptedException {
-        // The options can have secrets, so they stay off the command line. Only its owner can read a temporary
-        // directory.
-        Path folder = Files.createTempDirectory("synod-check").toAbsolutePath();
-        Path options = folder.resolve("options");
-        Path result = folder.resolve("result");
-        try {
-            Files.write(options, argumentFile().getBytes(Charset.forName(System.getProperty("native.encoding"))));
+    /** Returns the Java for the trial of the settings: the server's if it starts, or else that of this command. */
+    private String checkJava(PrintWriter out) throws InterruptedException {
+        String ownJava = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        if (launcher == null) {
+            unknowns.add("the server's Java, because that needs the start script. Run this command with bin/synod");
+            return ownJava;
+        }
+        try (TrialFolder folder = new TrialFolder()) {
+            Path java = folder.file("java");
+            Path errors = folder.file("errors");
+            ProcessBuilder builder = new ProcessBuilder(launcher, "--server-trial")
+                    .redirectOutput(java.toFile())
+                    .redirectError(errors.toFile());
+            builder.environment().clear();
+            builder.environment().putAll(launch.launcherVariables().values());
+            int code = await(builder, "Run java -version with the JVM options");
+            String sources = launch.launcherVariables().describe();
+            if (code == 0) {
+                out.println("Checked " + sources + ".");
+                return text(java);
+            }
+            // A warning about the size of the heap can precede the refusal.
+            String said = text(errors);
+            String reason =
+                    HumanText.escaped(said.replaceFirst("(?ms).*^synod: ", "").replaceAll("\\s*\\n\\s*", " "));
+            if (code != LAUNCHER_REFUSAL) {
+                throw new IOException(launcher + " ended with code " + code + ": " + reason);
+            }
+            refusals.add(reason + "\n  These are " + sources + "."
+                    + " If the next start has others, give them to this command with --java-home and SYNOD_OPTS.");
+        } catch (IOException e) {
+            unknowns.add("the server's Java, because the trial has failed: " + e.getMessage());
+        }
+        return ownJava;
+    }
+
+    private void checkSettings(String java, PrintWriter out) throws InterruptedException {
+        try (TrialFolder folder = new TrialFolder()) {
+            // The options can have secrets, so they stay off the command line.
+            Path options = Files.write(folder.file("options"), argumentFile().getBytes(NATIVE));
+            Path result = folder.file("result");
             ProcessBuilder builder = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
+                            java,
                             "@" + options,
                             "-cp",
                             classPath(),
                             SettingsTrial.class.getName(),
                             config.toString(),
                             result.toString())
-                    .directory(launch.directory().toFile())
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD);
             builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
-            await(builder.start());
-            return Files.readAllLines(result);
-        } finally {
-            Files.deleteIfExists(options);
-            Files.deleteIfExists(result);
-            Files.delete(folder);
+            int code = await(builder, "Check the KDC and the key stores");
+            if (code != 0) {
+                throw new IOException("Java ended with code " + code + ". Check the JVM options");
+            }
+            refusals.addAll(Files.readAllLines(result));
+            out.println("Checked " + config
+                    + (launch.sources().isEmpty()
+                            ? " without JVM options."
+                            : " with the system properties and the heap size of "
+                                    + String.join(" and ", launch.sources()) + "."));
+        } catch (IOException e) {
+            unknowns.add(config + ", because the trial has failed: " + e.getMessage());
         }
     }
 
-    private static void await(Process trial) throws IOException, InterruptedException {
+    /** Runs a trial in the server's working directory, and returns its exit code. */
+    private int await(ProcessBuilder builder, String adviceAfterTimeout) throws IOException, InterruptedException {
+        Process trial = builder.directory(launch.directory().toFile()).start();
         try {
             trial.getOutputStream().close();
             if (!trial.waitFor(TRIAL_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("it did not end in " + TRIAL_SECONDS + " s. Check the KDC and the key stores");
+                throw new IOException("it did not end in " + TRIAL_SECONDS + " s. " + adviceAfterTimeout);
             }
-            if (trial.exitValue() != 0) {
-                throw new IOException("Java ended with code " + trial.exitValue() + ". Check the JVM options");
-            }
+            return trial.exitValue();
         } finally {
+            trial.descendants().forEach(ProcessHandle::destroyForcibly);
             trial.destroyForcibly();
         }
+    }
+
+    private static String text(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), NATIVE).strip();
     }
 
     /** Returns the options that can decide a start: the properties and the memory limits. Agents and logs stay with the server. */
@@ -145,5 +192,28 @@ final class SettingsCheck {
         Stream<String> own = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> new File(entry).getAbsolutePath());
         return Stream.concat(own, launch.classPath().stream()).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** A temporary directory, which only its owner can read. */
+    private static final class TrialFolder implements AutoCloseable {
+        private final Path path;
+        private final List<Path> files = new ArrayList<>();
+
+        TrialFolder() throws IOException {
+            path = Files.createTempDirectory("synod-check").toAbsolutePath();
+        }
+
+        Path file(String name) {
+            files.add(path.resolve(name));
+            return files.getLast();
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
+            Files.delete(path);
+        }
     }
 }

@@ -87,13 +87,23 @@ public final class UpgradeVerb {
                             paramLabel = "ZOO.CFG",
                             description =
                                     "Checks instead that this release starts with the settings of the server on this"
-                                            + " machine: this file, its JVM options, JAAS file and key stores.")
+                                            + " machine: this file, its Java, JVM options, JAAS file and key stores.")
                     @Nullable
                     Path config,
+            @Option(
+                            names = "--java-home",
+                            paramLabel = "DIR",
+                            description = "With --config: the JAVA_HOME of the server's next start."
+                                    + " Default: that of the package or the running server.")
+                    @Nullable
+                    Path javaHome,
             @Mixin AdminLogin login)
             throws InterruptedException {
         return run(() -> {
             if (config == null) {
+                if (javaHome != null) {
+                    throw new AdminException(AdminException.USAGE, "--java-home needs --config");
+                }
                 return checkEnsemble(addresses == null ? List.of() : addresses, login);
             }
             if (addresses != null || login.ensemble().isGiven()) {
@@ -101,7 +111,7 @@ public final class UpgradeVerb {
                         AdminException.USAGE,
                         "--config checks only this machine: use --admin or --server in a separate check");
             }
-            return new SettingsCheck(config, ServerLaunch.Machine.local()).run(out());
+            return new SettingsCheck(config, javaHome, ServerLaunch.Machine.local()).run(out());
         });
     }
 

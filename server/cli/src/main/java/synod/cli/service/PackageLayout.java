@@ -22,6 +22,9 @@ public final class PackageLayout {
     public static final Path ENVIRONMENT = Path.of("/etc/default/synod");
     public static final Path UNITS = Path.of("/etc/systemd/system");
 
+    /** The {@code PATH} that systemd gives to a service. */
+    public static final String SERVICE_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
     /** As in systemd, quotes at the start of a value can span lines, and a backslash at the end of a line continues it. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^[ \\t]*(?:export )?(\\w+)[ \\t]*=[ \\t]*"
             + "((?:\"(?:[^\"\\\\]++|\\\\(?s:.))*+\"|'[^']*+')?(?:[^\\\\\\n]++|\\\\\\R|\\\\.?)*+)");

@@ -8,23 +8,29 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code synod upgrade check --config}. The running server is a directory in the format of {@code /proc}; the trials are real. */
 @Tag("full")
 class SettingsCheckTest {
     private static final String SECRET = "s3cr3t-value";
+    private static final String NEW_JAVA = System.getProperty("java.home");
+    private static final String OLD_JAVA_PROBLEM = "Problem: Synod needs Java 25 or newer, but the version of ";
+    private static final String PATH = System.getenv().getOrDefault("PATH", "");
     private static final String JAAS = "-Djava.security.auth.login.config=jaas.conf";
     private static final String FIPS = "-Dzookeeper.fips-mode=true";
     private static final String FIPS_PROBLEM = "Problem: fips-mode forbids DIGEST-MD5, which section Server";
@@ -36,6 +42,7 @@ class SettingsCheckTest {
 
     private final Map<String, String> variables = new TreeMap<>();
     private boolean isPackage;
+    private @Nullable Path javaHome;
 
     private record Outcome(int code, String text) {}
 
@@ -46,6 +53,31 @@ class SettingsCheckTest {
         Files.writeString(
                 home.resolve("jaas.conf"), "Server { a.DigestLoginModule required user_a=\"" + SECRET + "\"; };");
         Files.writeString(Files.createDirectories(home.resolve("proc/self")).resolve("status"), "Uid:\t100\t100\n");
+        Files.createDirectory(home.resolve("lib"));
+        Path launcher = Files.createDirectory(home.resolve("bin")).resolve("synod");
+        Files.copy(Path.of("..", "..", "bin", "synod"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
+        variables.putAll(Map.of("SYNOD_LAUNCHER", launcher.toString(), "JAVA_HOME", NEW_JAVA, "PATH", PATH));
+    }
+
+    /** Returns the directory of a Java that only tells its version. */
+    private Path oldJava() throws IOException {
+        Path java = Files.createDirectories(home.resolve("old java/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"17.0.15\" 2025-04-15' >&2\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        return home.resolve("old java");
+    }
+
+    private static void setEnvironment(Path process, String... variables) throws IOException {
+        Files.writeString(process.resolve("environ"), "PATH=" + PATH + "\0" + String.join("\0", variables));
+    }
+
+    /** As for the package's service, only the command line shows. */
+    private void runningHidden(Object javaHome, String... options) throws IOException {
+        Path process = running(options);
+        Files.delete(process.resolve("environ"));
+        Path commandLine = process.resolve("cmdline");
+        Files.writeString(commandLine, javaHome + "/bin/" + Files.readString(commandLine));
+        isPackage = true;
     }
 
     private Path config() {
@@ -63,7 +95,7 @@ class SettingsCheckTest {
         words.addAll(List.of(options));
         words.addAll(List.of("-cp", "old/*", "synod.server.Main", "zoo.cfg", ""));
         Files.writeString(process.resolve("cmdline"), String.join("\0", words));
-        Files.writeString(process.resolve("environ"), "HOME=/\0");
+        setEnvironment(process, "JAVA_HOME=" + NEW_JAVA);
         Files.writeString(process.resolve("status"), "Name:\tjava\nUid:\t100\t100\n");
         Files.createSymbolicLink(process.resolve("cwd"), home);
         return process;
@@ -73,7 +105,7 @@ class SettingsCheckTest {
         ServerLaunch.Machine machine = new ServerLaunch.Machine(
                 home.resolve("proc"), variables, isPackage ? config() : home.resolve("none"), home.resolve("default"));
         StringWriter out = new StringWriter();
-        int code = new SettingsCheck(config(), machine).run(new PrintWriter(out, true));
+        int code = new SettingsCheck(config(), javaHome, machine).run(new PrintWriter(out, true));
         assertThat(out.toString()).doesNotContain(SECRET);
         return new Outcome(code, out.toString());
     }
@@ -88,7 +120,7 @@ class SettingsCheckTest {
         Outcome outcome = check();
         assertThat(outcome.text())
                 .contains("and the heap size of " + sources + ".", "accepts these settings.")
-                .hasLineCount(2);
+                .hasLineCount(3);
         assertThat(outcome.code()).isZero();
     }
 
@@ -121,7 +153,7 @@ class SettingsCheckTest {
     @Test
     void optionsComeFromArgumentFilesAndTheEnvironmentOfTheServer() throws Exception {
         Files.writeString(home.resolve("java.options"), "# From a takeover\n\"" + FIPS + "\"\n");
-        Files.writeString(running("@java.options").resolve("environ"), "JAVA_TOOL_OPTIONS=" + JAAS + "\0");
+        setEnvironment(running("@java.options"), "JAVA_TOOL_OPTIONS=" + JAAS);
 
         assertFails(FIPS_PROBLEM);
     }
@@ -174,14 +206,16 @@ class SettingsCheckTest {
 
     @Test
     void trialLeavesTheAgentsAndLogsOfTheServerAlone() throws Exception {
-        running(
-                "-javaagent:missing.jar",
+        Files.writeString(home.resolve("agent.jar"), "Java would stop if it loaded this file");
+        runningHidden(
+                NEW_JAVA,
+                "-javaagent:agent.jar",
                 "-Xlog:gc:gc.log",
                 "-Dcom.sun.management.config.file=missing",
                 "-Xms2g",
                 "-Xmx2g");
 
-        assertPasses("process 42");
+        assertPasses("process 42 and " + home.resolve("default"));
         assertThat(home.resolve("gc.log")).doesNotExist();
         assertThat(home.resolve("data").toFile().list()).containsExactly("myid");
     }
@@ -208,8 +242,81 @@ class SettingsCheckTest {
 
     @Test
     void trialThatDoesNotStartIsNeverFine() throws Exception {
-        variables.put("SYNOD_OPTS", "-Xmx" + SECRET);
+        variables.put("SYNOD_OPTS", "-Djava.system.class.loader=" + SECRET);
 
         assertFails("because the trial has failed: Java ended with code 1");
+    }
+
+    @Test
+    void javaOfAnotherUsersProcessDoesNotRun() throws Exception {
+        Path java = oldJava();
+        Files.writeString(java.resolve("bin/java"), "#!/bin/sh\n: >ran\n");
+        Path process = running();
+        setEnvironment(process, "JAVA_HOME=" + java);
+        Files.writeString(process.resolve("status"), "Uid:\t7\t7\n");
+        Files.move(process, home.resolve("proc/41"));
+
+        assertFails("Not checked: the settings, because the server runs as another user");
+        assertThat(check().text()).doesNotContain("Checked");
+
+        running();
+        assertPasses("process 42");
+        assertThat(home.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void oldJavaOfTheServerIsRefusedUntilAnotherOneIsNamed() throws Exception {
+        Path java = oldJava();
+        setEnvironment(running(JAAS, FIPS), "JAVA_HOME=" + java);
+        variables.put("SYNOD_OPTS", "");
+        assertFails(OLD_JAVA_PROBLEM + java + "/bin/java is 17", "the Java of process 42", FIPS_PROBLEM);
+
+        set("fips-mode=false");
+        javaHome = Path.of(NEW_JAVA);
+        assertPasses("process 42 and SYNOD_OPTS");
+    }
+
+    @Test
+    void oldJavaOnThePathOfTheServerIsRefused() throws Exception {
+        setEnvironment(running(), "PATH=" + oldJava() + "/bin:" + PATH);
+
+        assertFails(OLD_JAVA_PROBLEM);
+    }
+
+    @Test
+    void oldJavaOfTheServiceIsRefusedUntilThePackageNamesAnotherOne() throws Exception {
+        runningHidden(oldJava());
+        assertFails(OLD_JAVA_PROBLEM, "the Java of process 42");
+
+        Files.writeString(home.resolve("default"), "JAVA_HOME=\"" + NEW_JAVA + "\"\r\n");
+        assertPasses("process 42 and " + home.resolve("default"));
+
+        Files.writeString(home.resolve("default"), "JAVA_HOME=/missing\n");
+        assertFails("Problem: JAVA_HOME is /missing, which does not contain bin/java");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:+UseConcMarkSweepGC, Unrecognized VM option 'UseConcMarkSweepGC'",
+        "-XX:-UseBiasedLocking, Unrecognized VM option 'UseBiasedLocking'",
+        "-Djava.security.manager=allow, Security Manager",
+        "-javaagent:missing.jar=SECRET, Java cannot read the agent missing.jar",
+        "-Xlog:gc:missing/gc.log, Java cannot write its log to missing/gc.log",
+        "-Dpassword='a SECRET', a word is not an option"
+    })
+    void optionThatTheNewJavaRefusesIsAProblemUntilThePackageDropsIt(String option, String reason) throws Exception {
+        runningHidden(NEW_JAVA, option.replace("SECRET", SECRET));
+        assertFails("Problem: ", reason, "the JVM options of process 42");
+
+        Files.writeString(home.resolve("default"), "SYNOD_OPTS=\"-Xmx200m -Djava.security.manager=disallow\"\n");
+        assertPasses("process 42 and " + home.resolve("default"));
+    }
+
+    @Test
+    void javaIsUnknownWithoutTheLauncher() throws Exception {
+        running();
+        variables.remove("SYNOD_LAUNCHER");
+
+        assertFails("Not checked: the server's Java, because that needs the start script");
     }
 }

@@ -163,7 +163,12 @@ class UpgradeVerbTest {
 
         assertThat(run("check", "--config", missing)).isEqualTo(2);
         assertThat(verb.execute("check", "--config", missing)).isEqualTo(2);
-        assertThat(err.toString()).contains("--config checks only this machine", "there is no file " + missing);
+        assertThat(run("check", "--java-home", folder.toString())).isEqualTo(2);
+        assertThat(err.toString())
+                .contains(
+                        "--java-home needs --config",
+                        "--config checks only this machine",
+                        "there is no file " + missing);
     }
 
     @Test
