@@ -52,7 +52,13 @@ public final class JavaCommand {
 
     /** Returns the command of {@code bin/synod}. It lacks the resources of the tests, which would configure its log. */
     public static List<String> ofSynod() {
-        return withClasspath(String.join(File.pathSeparator, JARS), Archive.OPTION, "-Xmx128m", "synod.cli.Main");
+        return withClasspath(
+                String.join(File.pathSeparator, JARS),
+                Archive.OPTION,
+                "-Xmx128m",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "synod.cli.Main");
     }
 
     /**
