@@ -56,7 +56,6 @@ public final class JavaCommand {
                 String.join(File.pathSeparator, JARS),
                 Archive.OPTION,
                 "-Xmx128m",
-                "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "synod.cli.Main");
     }
@@ -86,8 +85,9 @@ public final class JavaCommand {
     /** Returns a command with other classes, which cannot use the archive. */
     static List<String> withClasspath(String classpath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command =
-                new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classpath));
+        List<String> command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        // Java reports an error on the standard output unless an archive was created with the same permission.
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp", classpath));
         command.addAll(List.of(arguments));
         return command;
     }
