@@ -47,7 +47,7 @@ final class DebianPackageIT extends PodTestCase {
         assertThat(machine.succeed("! " + check)).contains("the version of /opt/old/bin/java is 17");
 
         assertThat(machine.succeed("cp /shared/default /etc/default/synod; " + check))
-                .contains("Checked the Java of process", "accepts these settings");
+                .contains("the Java of process", "accepts these settings");
     }
 
     @Test

@@ -25,6 +25,9 @@ import synod.server.security.TlsSettings;
  * the result depends on the heap, the system properties and the working directory of the server.
  */
 public final class SettingsTrial {
+    /** The start of a line that has no refusal, but says what the trial cannot judge. */
+    public static final String UNKNOWN = "unknown: ";
+
     private final List<String> refusals = new ArrayList<>();
 
     private SettingsTrial() {}
@@ -33,13 +36,20 @@ public final class SettingsTrial {
      * Writes one line for each refusal into a file, which exists only after a complete trial. The standard output would not do:
      * with their debug options, Java's login modules print keys there.
      *
-     * @param args the path of {@code zoo.cfg}, and that of the result
+     * @param args the path of {@code zoo.cfg}, that of the result, and whether the server runs as this user
      */
     public static void main(String[] args) throws IOException {
         Libraries.settle();
         Logs.installForCommand();
         SettingsTrial trial = new SettingsTrial();
-        trial.attempt(() -> trial.rehearse(Main.read(List.of(args[0]))));
+        trial.attempt(() -> {
+            ServerConfiguration configuration = Main.read(List.of(args[0]));
+            trial.rehearse(configuration);
+            if (!Boolean.parseBoolean(args[2])) {
+                trial.checkUser(configuration.dataDirectory());
+                trial.checkUser(configuration.journalDirectory());
+            }
+        });
         Files.write(
                 Path.of(args[1]),
                 trial.refusals.stream()
@@ -69,6 +79,26 @@ public final class SettingsTrial {
         attempt(() -> new PeerProtection(configuration, Runnable::run).close());
         if (refusals.isEmpty()) {
             attempt(() -> Server.rehearse(configuration));
+        }
+    }
+
+    /** Without a running server, only its directories show which user it needs. */
+    private void checkUser(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        if (!Files.isWritable(directory)) {
+            refusals.add("this user may not write to " + directory + ": run the server and this check as its owner");
+            return;
+        }
+        try {
+            String owner = Files.getOwner(directory).getName();
+            if ("root".equals(System.getProperty("user.name")) && !owner.equals("root")) {
+                refusals.add(UNKNOWN + "whether the server may read its files, because the data belongs to " + owner
+                        + ". Repeat this command as that user");
+            }
+        } catch (IOException e) {
+            refusals.add(UNKNOWN + "the owner of " + directory + ", because it cannot be read");
         }
     }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@code bin/synod} checks the options of the real Java. The release has no jars, so a start ends at the main class. */
 @EnabledOnOs(LINUX)
@@ -51,7 +52,7 @@ class LauncherOptionsTest {
     }
 
     private Outcome run(String verb, String variable, String options) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "bin/synod", verb).directory(home.toFile());
+        ProcessBuilder builder = new ProcessBuilder(("sh bin/synod " + verb).split(" ", -1)).directory(home.toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
         builder.environment().put("JAVA_HOME", javaHome);
         builder.environment().put("SYNOD_CACHE", "");
@@ -129,9 +130,10 @@ class LauncherOptionsTest {
         assertThat(run("server", variable, options).output()).contains(STARTED).doesNotContain("synod: ");
     }
 
-    @Test
-    void refusalDoesNotRepeatTheRestOfAPassword() throws Exception {
-        assertThat(run("server", "SYNOD_OPTS", "-Dpassword='half hidden'").output())
+    @ParameterizedTest
+    @ValueSource(strings = {"-Dkey=half hidden", "-Dkey='half hidden'", "-Dkey=\"a -hidden b\"", "\"-Dkey=a -hidden\""})
+    void refusalDoesNotRepeatTheRestOfAPassword(String options) throws Exception {
+        assertThat(run("server", "SYNOD_OPTS", options).output())
                 .contains("a word is not an option")
                 .doesNotContain("hidden");
     }
@@ -147,6 +149,16 @@ class LauncherOptionsTest {
         javaHome = home.toString();
 
         assertThat(run("server", variable, "-Xss1m").output()).contains(STARTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SYNOD_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void optionsForTheSettingsCheckDoNotApplyToItsOwnJava(String variable) throws Exception {
+        assertThat(run("upgrade check --config zoo.cfg", variable, "-Xlog:gc:logs/gc.log")
+                        .output())
+                .contains(STARTED);
+
+        assertThat(home.resolve("logs")).isEmptyDirectory();
     }
 
     @Test

@@ -1,5 +1,10 @@
 package synod.cli.members;
 
+import static synod.cli.members.ServerEnvironment.CLASS_PATH;
+import static synod.cli.members.ServerEnvironment.JAVA_HOME;
+import static synod.cli.members.ServerEnvironment.OPTIONS;
+import static synod.cli.members.ServerEnvironment.WITH_OPTIONS;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.service.JavaWords;
@@ -17,12 +23,12 @@ import synod.cli.service.PackageLayout;
 import synod.client.text.TypedText;
 
 /**
- * Finds the Java, the JVM options and the working directory with which a server of this machine will start next. The options of the running
- * server come first. Those of the package and of {@code SYNOD_OPTS} follow, so that a correction counts before the restart.
+ * Finds the environment and the working directory with which a server of this machine will start next. The variables of the running
+ * server come first. Those of the package and of this command replace them, so that a correction counts before the restart.
  */
 final class ServerLaunch {
     private static final String MAIN_CLASS = "synod.server.Main";
-    private static final String OPTIONS = "SYNOD_OPTS";
+    private static final String COMMAND = "this command";
     private static final String OPTIONS_FILE = "-XX:VMOptionsFile=";
 
     /** An argument file can name a file of options, which cannot name another one. */
@@ -35,21 +41,27 @@ final class ServerLaunch {
      * @param variables the environment of this command
      */
     record Machine(Path processes, Map<String, String> variables, Path packageConfig, Path packageVariables) {
+        /** The launcher renames the variables with JVM options, so that they do not apply to this process. */
         static Machine local() {
-            return new Machine(Path.of("/proc"), System.getenv(), PackageLayout.CONFIG, PackageLayout.ENVIRONMENT);
+            Map<String, String> variables = new TreeMap<>(System.getenv());
+            for (String name : WITH_OPTIONS) {
+                String value = variables.remove("SYNOD_NEXT_" + name);
+                if (value != null) {
+                    variables.put(name, value);
+                }
+            }
+            return new Machine(Path.of("/proc"), variables, PackageLayout.CONFIG, PackageLayout.ENVIRONMENT);
         }
     }
 
     private final Machine machine;
     private final Path config;
+    private final ServerEnvironment environment = new ServerEnvironment();
     private final List<String> options = new ArrayList<>();
-    private final List<String> classPath = new ArrayList<>();
-    private final List<String> sources = new ArrayList<>();
     private final List<String> unknowns = new ArrayList<>();
+    private final @Nullable Path process;
     private Path directory = Path.of("").toAbsolutePath();
-    private final LauncherVariables launcherVariables;
     private boolean hasVariables;
-    private boolean isOfAnotherUser;
 
     ServerLaunch(Path config, @Nullable Path javaHome, Machine machine) {
         this.machine = machine;
@@ -58,10 +70,12 @@ final class ServerLaunch {
         if (isOfPackage && Files.isExecutable(PackageLayout.DATA)) {
             directory = PackageLayout.DATA;
         }
-        Path process = findProcess();
-        launcherVariables = isOfPackage
-                ? new LauncherVariables(Map.of("PATH", PackageLayout.SERVICE_PATH), PackageLayout.UNIT)
-                : new LauncherVariables(machine.variables(), "this command");
+        if (isOfPackage) {
+            environment.override(Map.of("PATH", PackageLayout.SERVICE_PATH), PackageLayout.UNIT);
+        } else {
+            environment.override(ownVariables(name -> !isForServer(name)), COMMAND);
+        }
+        process = findProcess();
         if (process != null) {
             addProcess(process);
         }
@@ -69,13 +83,15 @@ final class ServerLaunch {
             addPackage();
         }
         if (machine.variables().containsKey(OPTIONS)) {
-            addVariables(machine.variables(), OPTIONS);
-            // The operator's JAVA_HOME says nothing about the server: this command would not start without it.
-            launcherVariables.override(Map.of(OPTIONS, machine.variables().getOrDefault(OPTIONS, "")), "this command");
+            hasVariables = true;
+            environment.override(ownVariables(ServerLaunch::isForServer), COMMAND);
         }
+        // The operator's JAVA_HOME says nothing about the server, because this command would not start with an old one.
         if (javaHome != null) {
-            launcherVariables.override(
-                    Map.of("JAVA_HOME", javaHome.toAbsolutePath().toString()), "--java-home");
+            environment.override(Map.of(JAVA_HOME, javaHome.toAbsolutePath().toString()), "--java-home");
+        } else if (process == null && !isOfPackage && !machine.variables().containsKey("SYNOD_CONTAINER")) {
+            unknowns.add("the server's Java, because no server was found that runs with this file."
+                    + " Name it with --java-home");
         }
         if (!hasVariables) {
             unknowns.add("the JVM options, because "
@@ -84,6 +100,7 @@ final class ServerLaunch {
                             : "the environment of the server cannot be read")
                     + ". Set " + OPTIONS + " to them, or to an empty text if there are none");
         }
+        expand(environment.options(), 0);
     }
 
     /** Returns the options, with the content of argument files. The last one counts. They can have secrets. */
@@ -91,32 +108,36 @@ final class ServerLaunch {
         return options;
     }
 
-    /** Returns the values of {@code SYNOD_CLASSPATH}. */
-    List<String> classPath() {
-        return classPath;
+    ServerEnvironment environment() {
+        return environment;
     }
 
     Path directory() {
         return directory;
     }
 
-    LauncherVariables launcherVariables() {
-        return launcherVariables;
+    boolean isRunning() {
+        return process != null;
     }
 
     /** Returns true if another user has chosen the Java and its options, and could so run code in a trial of this user. */
     boolean isOfAnotherUser() {
-        return isOfAnotherUser;
-    }
-
-    /** Returns the places from which the options come. */
-    List<String> sources() {
-        return sources;
+        return process != null && !isOwn(process);
     }
 
     /** Returns what cannot be seen from here, each with the reason and the next step. */
     List<String> unknowns() {
         return unknowns;
+    }
+
+    private static boolean isForServer(String variable) {
+        return WITH_OPTIONS.contains(variable) || variable.equals(CLASS_PATH);
+    }
+
+    private Map<String, String> ownVariables(Predicate<String> names) {
+        Map<String, String> variables = new TreeMap<>(machine.variables());
+        variables.keySet().removeIf(names.negate());
+        return variables;
     }
 
     private @Nullable Path findProcess() {
@@ -163,16 +184,8 @@ final class ServerLaunch {
             variables.put(parts[0], parts.length == 2 ? parts[1] : "");
         }
         hasVariables = !variables.isEmpty();
-        List<String> commandLine = words(process.resolve("cmdline"));
-        String source = "process " + process.getFileName();
-        add(variables, commandLine, source);
-        if (hasVariables) {
-            launcherVariables.replace(variables, source);
-        } else {
-            launcherVariables.inferFrom(commandLine, source);
-        }
-        isOfAnotherUser = !isOwn(process);
-        if (isOfAnotherUser) {
+        environment.follow(words(process.resolve("cmdline")), variables, "process " + process.getFileName());
+        if (!isOwn(process)) {
             unknowns.add("the settings, because the server runs as another user."
                     + " Repeat this command with sudo -u '#" + user(process) + "'");
         }
@@ -186,33 +199,13 @@ final class ServerLaunch {
         Path file = machine.packageVariables();
         try {
             Map<String, String> variables = Files.notExists(file) ? Map.of() : PackageLayout.variables(file);
-            addVariables(variables, file.toString());
-            launcherVariables.override(variables, file.toString());
+            environment.override(variables, file.toString());
+            hasVariables = true;
         } catch (IOException e) {
             if (!machine.variables().containsKey(OPTIONS)) {
                 unknowns.add("the JVM options in " + file + ", because it cannot be read. Set " + OPTIONS + " to them");
             }
         }
-    }
-
-    private void addVariables(Map<String, String> variables, String source) {
-        hasVariables = true;
-        add(variables, JavaWords.split(variables.getOrDefault(OPTIONS, ""), false), source);
-    }
-
-    /** Adds options in the order in which Java reads them. */
-    private void add(Map<String, String> variables, List<String> commandLine, String source) {
-        List<String> words = new ArrayList<>();
-        words.addAll(JavaWords.split(variables.getOrDefault("JAVA_TOOL_OPTIONS", ""), false));
-        words.addAll(JavaWords.split(variables.getOrDefault("JDK_JAVA_OPTIONS", ""), false));
-        words.addAll(commandLine);
-        words.addAll(JavaWords.split(variables.getOrDefault("_JAVA_OPTIONS", ""), false));
-        expand(words, 0);
-        String jars = variables.getOrDefault("SYNOD_CLASSPATH", "");
-        if (!jars.isEmpty()) {
-            classPath.add(jars);
-        }
-        sources.add(source);
     }
 
     private void expand(List<String> words, int nesting) {

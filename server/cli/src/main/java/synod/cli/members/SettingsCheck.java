@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminException;
 import synod.cli.output.HumanText;
+import synod.cli.service.PackageLayout;
 import synod.server.SettingsTrial;
 import synod.server.state.Release;
 
@@ -61,7 +62,9 @@ final class SettingsCheck {
                     AdminException.USAGE, "there is no file " + config + " that this user can see: correct --config");
         }
         if (!launch.isOfAnotherUser()) {
-            checkSettings(checkJava(out), out);
+            out.println("Checking " + config + " with " + launch.environment().describe() + ".");
+            out.println("The check loads no agent, no class archive and no data.");
+            checkSettings(checkJava());
         }
         refusals.forEach(refusal -> out.println("Problem: " + refusal));
         unknowns.stream().distinct().forEach(unknown -> out.println("Not checked: " + unknown + "."));
@@ -78,7 +81,7 @@ final class SettingsCheck {
     }
 
     /** Returns the Java for the trial of the settings: the server's if it starts, or else that of this command. */
-    private String checkJava(PrintWriter out) throws InterruptedException {
+    private String checkJava() throws InterruptedException {
         String ownJava = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         if (launcher == null) {
             unknowns.add("the server's Java, because that needs the start script. Run this command with bin/synod");
@@ -90,12 +93,9 @@ final class SettingsCheck {
             ProcessBuilder builder = new ProcessBuilder(launcher, "--server-trial")
                     .redirectOutput(java.toFile())
                     .redirectError(errors.toFile());
-            builder.environment().clear();
-            builder.environment().putAll(launch.launcherVariables().values());
+            setEnvironment(builder);
             int code = await(builder, "Run java -version with the JVM options");
-            String sources = launch.launcherVariables().describe();
             if (code == 0) {
-                out.println("Checked " + sources + ".");
                 return text(java);
             }
             // A warning about the size of the heap can precede the refusal.
@@ -105,15 +105,16 @@ final class SettingsCheck {
             if (code != LAUNCHER_REFUSAL) {
                 throw new IOException(launcher + " ended with code " + code + ": " + reason);
             }
-            refusals.add(reason + "\n  These are " + sources + "."
-                    + " If the next start has others, give them to this command with --java-home and SYNOD_OPTS.");
+            refusals.add(
+                    reason + "\n  Correct it where the server is started. Unless that is " + PackageLayout.ENVIRONMENT
+                            + ", also give the new values to this command, with --java-home and SYNOD_OPTS.");
         } catch (IOException e) {
             unknowns.add("the server's Java, because the trial has failed: " + e.getMessage());
         }
         return ownJava;
     }
 
-    private void checkSettings(String java, PrintWriter out) throws InterruptedException {
+    private void checkSettings(String java) throws InterruptedException {
         try (TrialFolder folder = new TrialFolder()) {
             // The options can have secrets, so they stay off the command line.
             Path options = Files.write(folder.file("options"), argumentFile().getBytes(NATIVE));
@@ -125,23 +126,33 @@ final class SettingsCheck {
                             classPath(),
                             SettingsTrial.class.getName(),
                             config.toString(),
-                            result.toString())
+                            result.toString(),
+                            Boolean.toString(launch.isRunning()))
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD);
-            builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+            setEnvironment(builder);
+            builder.environment().keySet().removeAll(ServerEnvironment.WITH_OPTIONS);
             int code = await(builder, "Check the KDC and the key stores");
             if (code != 0) {
                 throw new IOException("Java ended with code " + code + ". Check the JVM options");
             }
-            refusals.addAll(Files.readAllLines(result));
-            out.println("Checked " + config
-                    + (launch.sources().isEmpty()
-                            ? " without JVM options."
-                            : " with the system properties and the heap size of "
-                                    + String.join(" and ", launch.sources()) + "."));
+            for (String line : Files.readAllLines(result)) {
+                if (line.startsWith(SettingsTrial.UNKNOWN)) {
+                    unknowns.add(line.substring(SettingsTrial.UNKNOWN.length()));
+                } else {
+                    refusals.add(line);
+                }
+            }
         } catch (IOException e) {
             unknowns.add(config + ", because the trial has failed: " + e.getMessage());
         }
+    }
+
+    private void setEnvironment(ProcessBuilder builder) {
+        builder.environment().clear();
+        builder.environment().putAll(launch.environment().values());
+        // With these, the trial could report to systemd in the name of the server, or record a data directory for it.
+        builder.environment().keySet().removeAll(List.of("NOTIFY_SOCKET", "SYNOD_DATA_MARK"));
     }
 
     /** Runs a trial in the server's working directory, and returns its exit code. */
@@ -191,7 +202,8 @@ final class SettingsCheck {
     private String classPath() {
         Stream<String> own = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> new File(entry).getAbsolutePath());
-        return Stream.concat(own, launch.classPath().stream()).collect(Collectors.joining(File.pathSeparator));
+        String jars = launch.environment().value(ServerEnvironment.CLASS_PATH);
+        return own.collect(Collectors.joining(File.pathSeparator)) + (jars.isEmpty() ? "" : File.pathSeparator + jars);
     }
 
     /** A temporary directory, which only its owner can read. */

@@ -1,6 +1,7 @@
 package synod.cli.members;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -110,6 +111,10 @@ public final class UpgradeVerb {
                 throw new AdminException(
                         AdminException.USAGE,
                         "--config checks only this machine: use --admin or --server in a separate check");
+            }
+            if (javaHome != null && !Files.isExecutable(javaHome.resolve("bin/java"))) {
+                throw new AdminException(
+                        AdminException.USAGE, "--java-home must be a directory with bin/java, unlike " + javaHome);
             }
             return new SettingsCheck(config, javaHome, ServerLaunch.Machine.local()).run(out());
         });

@@ -1,6 +1,7 @@
 package synod.cli.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -101,6 +102,14 @@ class SettingsCheckTest {
         return process;
     }
 
+    private void writeKeyStore(String password) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (OutputStream file = Files.newOutputStream(home.resolve("keys.p12"))) {
+            store.store(file, password.toCharArray());
+        }
+    }
+
     private Outcome check() throws InterruptedException {
         ServerLaunch.Machine machine = new ServerLaunch.Machine(
                 home.resolve("proc"), variables, isPackage ? config() : home.resolve("none"), home.resolve("default"));
@@ -118,9 +127,7 @@ class SettingsCheckTest {
 
     private void assertPasses(String sources) throws InterruptedException {
         Outcome outcome = check();
-        assertThat(outcome.text())
-                .contains("and the heap size of " + sources + ".", "accepts these settings.")
-                .hasLineCount(3);
+        assertThat(outcome.text()).contains(sources, "accepts these settings.").hasLineCount(3);
         assertThat(outcome.code()).isZero();
     }
 
@@ -131,7 +138,7 @@ class SettingsCheckTest {
 
         isPackage = true;
         Files.writeString(home.resolve("default"), "SYNOD_OPTS=\"-Dzookeeper.fips-mode=false\"\n");
-        assertPasses("process 42 and " + home.resolve("default"));
+        assertPasses("SYNOD_OPTS of " + home.resolve("default"));
     }
 
     @ParameterizedTest
@@ -182,11 +189,7 @@ class SettingsCheckTest {
     void refusalsAfterTheReaderAreListedTogether() throws Exception {
         running(JAAS, "-Xmx64m", "-Djute.maxbuffer=20000000");
         Files.writeString(home.resolve("jaas.conf"), "Server { a.B required user_a=\"" + SECRET + "\" }");
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        try (OutputStream file = Files.newOutputStream(home.resolve("keys.p12"))) {
-            store.store(file, "another".toCharArray());
-        }
+        writeKeyStore("another");
         set("secureClientPort=2281", "ssl.clientAuth=none", "ssl.keyStore.location=keys.p12");
         set("ssl.keyStore.password=" + SECRET);
 
@@ -215,7 +218,7 @@ class SettingsCheckTest {
                 "-Xms2g",
                 "-Xmx2g");
 
-        assertPasses("process 42 and " + home.resolve("default"));
+        assertPasses("process 42");
         assertThat(home.resolve("gc.log")).doesNotExist();
         assertThat(home.resolve("data").toFile().list()).containsExactly("myid");
     }
@@ -225,7 +228,48 @@ class SettingsCheckTest {
         assertFails("Not checked: the JVM options, because no server was found", "It is unknown whether");
 
         variables.put("SYNOD_OPTS", "");
-        assertPasses("SYNOD_OPTS");
+        assertFails("Not checked: the server's Java, because no server was found");
+
+        javaHome = Path.of(NEW_JAVA);
+        assertPasses("SYNOD_OPTS of this command");
+    }
+
+    @Test
+    void rootCannotCheckAStoppedServerOfAnotherUser() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+        variables.put("SYNOD_OPTS", "");
+        javaHome = Path.of(NEW_JAVA);
+        Files.writeString(config(), "clientPort=2181\ndataDir=" + home.resolve("data"));
+        Files.setAttribute(home.resolve("data"), "unix:uid", 65534);
+
+        assertFails("Not checked: whether the server may read its files", "Repeat this command as that user");
+    }
+
+    @Test
+    void newOptionsReplaceThoseOfTheRunningServer() throws Exception {
+        set("secureClientPort=2281", "ssl.clientAuth=none", "ssl.keyStore.location=keys.p12");
+        writeKeyStore(SECRET);
+        Path process = running("-Dzookeeper.ssl.keyStore.password=" + SECRET);
+        String wrongPassword = "ssl.keyStore.password does not open";
+        assertThat(check().text()).doesNotContain(wrongPassword);
+
+        variables.put("SYNOD_OPTS", "-Xmx256m");
+        assertFails(wrongPassword);
+
+        setEnvironment(process, "JAVA_HOME=" + NEW_JAVA, "JAVA_TOOL_OPTIONS=-XX:MaxRAMFraction=2");
+        assertFails("JAVA_TOOL_OPTIONS of process 42", "MaxRAMFraction");
+
+        variables.put("JAVA_TOOL_OPTIONS", "");
+        assertThat(check().text()).doesNotContain("MaxRAMFraction");
+    }
+
+    @Test
+    void wrapperOfJavaGetsTheEnvironmentOfTheServer() throws Exception {
+        Path wrapper = oldJava();
+        Files.writeString(wrapper.resolve("bin/java"), "#!/bin/sh\nexec \"$CURRENT/bin/java\" \"$@\"\n");
+        setEnvironment(running(), "JAVA_HOME=" + wrapper, "CURRENT=" + NEW_JAVA);
+
+        assertPasses("the Java of process 42");
     }
 
     @Test
@@ -257,7 +301,7 @@ class SettingsCheckTest {
         Files.move(process, home.resolve("proc/41"));
 
         assertFails("Not checked: the settings, because the server runs as another user");
-        assertThat(check().text()).doesNotContain("Checked");
+        assertThat(check().text()).doesNotContain("Checking");
 
         running();
         assertPasses("process 42");
@@ -268,12 +312,11 @@ class SettingsCheckTest {
     void oldJavaOfTheServerIsRefusedUntilAnotherOneIsNamed() throws Exception {
         Path java = oldJava();
         setEnvironment(running(JAAS, FIPS), "JAVA_HOME=" + java);
-        variables.put("SYNOD_OPTS", "");
         assertFails(OLD_JAVA_PROBLEM + java + "/bin/java is 17", "the Java of process 42", FIPS_PROBLEM);
 
         set("fips-mode=false");
         javaHome = Path.of(NEW_JAVA);
-        assertPasses("process 42 and SYNOD_OPTS");
+        assertPasses("the Java of --java-home");
     }
 
     @Test
@@ -289,7 +332,7 @@ class SettingsCheckTest {
         assertFails(OLD_JAVA_PROBLEM, "the Java of process 42");
 
         Files.writeString(home.resolve("default"), "JAVA_HOME=\"" + NEW_JAVA + "\"\r\n");
-        assertPasses("process 42 and " + home.resolve("default"));
+        assertPasses("the Java of " + home.resolve("default"));
 
         Files.writeString(home.resolve("default"), "JAVA_HOME=/missing\n");
         assertFails("Problem: JAVA_HOME is /missing, which does not contain bin/java");
@@ -306,10 +349,10 @@ class SettingsCheckTest {
     })
     void optionThatTheNewJavaRefusesIsAProblemUntilThePackageDropsIt(String option, String reason) throws Exception {
         runningHidden(NEW_JAVA, option.replace("SECRET", SECRET));
-        assertFails("Problem: ", reason, "the JVM options of process 42");
+        assertFails("Problem: ", reason, "SYNOD_OPTS of process 42");
 
-        Files.writeString(home.resolve("default"), "SYNOD_OPTS=\"-Xmx200m -Djava.security.manager=disallow\"\n");
-        assertPasses("process 42 and " + home.resolve("default"));
+        Files.writeString(home.resolve("default"), "SYNOD_OPTS=\"-Xmx200m\"\n");
+        assertPasses("SYNOD_OPTS of " + home.resolve("default"));
     }
 
     @Test

@@ -163,6 +163,9 @@ class UpgradeVerbTest {
 
         assertThat(run("check", "--config", missing)).isEqualTo(2);
         assertThat(verb.execute("check", "--config", missing)).isEqualTo(2);
+        assertThat(verb.execute("check", "--config", missing, "--java-home", missing))
+                .isEqualTo(2);
+        assertThat(err.toString()).contains("--java-home must be a directory with bin/java");
         assertThat(run("check", "--java-home", folder.toString())).isEqualTo(2);
         assertThat(err.toString())
                 .contains(
