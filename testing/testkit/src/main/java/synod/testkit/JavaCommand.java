@@ -52,12 +52,7 @@ public final class JavaCommand {
 
     /** Returns the command of {@code bin/synod}. It lacks the resources of the tests, which would configure its log. */
     public static List<String> ofSynod() {
-        return withClasspath(
-                String.join(File.pathSeparator, JARS),
-                Archive.OPTION,
-                "-Xmx128m",
-                "--sun-misc-unsafe-memory-access=allow",
-                "synod.cli.Main");
+        return withClasspath(String.join(File.pathSeparator, JARS), Archive.OPTION, "-Xmx128m", "synod.cli.Main");
     }
 
     /**
@@ -86,8 +81,12 @@ public final class JavaCommand {
     static List<String> withClasspath(String classpath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        // Java reports an error on the standard output unless an archive was created with the same permission.
-        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp", classpath));
+        // As in bin/synod, these keep Java's warnings out of the output. The archive must be created with them too.
+        command.add("--enable-native-access=ALL-UNNAMED");
+        if (Runtime.version().feature() >= 25) {
+            command.add("--sun-misc-unsafe-memory-access=allow");
+        }
+        command.addAll(List.of("-cp", classpath));
         command.addAll(List.of(arguments));
         return command;
     }
