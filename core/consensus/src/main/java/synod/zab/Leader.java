@@ -34,6 +34,9 @@ final class Leader {
     /** The last proposal that each follower, and this server, has acknowledged. */
     private final Map<NodeId, Long> acknowledged = new TreeMap<>();
 
+    /** The last vote of each voter that has looked for a leader during this leadership. */
+    private final Map<NodeId, ElectionVote> lastVotes = new TreeMap<>();
+
     private final EpochDiscovery discovery;
 
     /** Epoch of this leadership. It is a candidate until a quorum has connected. */
@@ -134,31 +137,64 @@ final class Leader {
         }
         if (!isEstablished && now > quorumDeadline) {
             failure = "no quorum has followed in time";
-        } else if (isEstablished && !members.isQuorum(this::isFollowing)) {
+        }
+        checkQuorum();
+    }
+
+    private void checkQuorum() {
+        if (isEstablished && !members.isQuorum(server -> isFollowing(server) && !hasVoted(server))) {
             failure = "the quorum is lost";
         }
+    }
+
+    private boolean hasVoted(NodeId server) {
+        LearnerLink link = links.get(server);
+        return link != null && link.hasVoted;
     }
 
     void onClosed(NodeId from, long connection) {
         LearnerLink link = links.get(from);
         if (link != null && link.connection == connection) {
             links.remove(from);
+            checkQuorum();
         }
+    }
+
+    void onVote(NodeId from, Message.Notification message) {
+        if (message.state() != ServerState.LOOKING || !members.voters().contains(from)) {
+            return;
+        }
+        // A new connection to the election port repeats the last vote, even if its sender has followed since.
+        boolean isRepeated = message.vote().equals(lastVotes.put(from, message.vote()));
+        if (!isEstablished) {
+            yieldToLongerHistory(from, message.vote());
+        } else if (!isRepeated && message.vote().peerEpoch() >= epoch) {
+            onFollowerInElection(from);
+        }
+    }
+
+    /**
+     * After a restart of a follower's machine, its old connection may never close, and the follower can help to elect another leader. The
+     * connection stays, because the vote may only be delayed.
+     */
+    private void onFollowerInElection(NodeId follower) {
+        LearnerLink link = links.get(follower);
+        if (link != null) {
+            link.hasVoted = true;
+        }
+        checkQuorum();
     }
 
     /**
      * Gives up for a voter that has refused the synchronization and taken this epoch; see {@link Zab#adoptEpoch}. That voter needs
      * this server as a follower. Without it, the others could hold one futile election after another, and miss each other in turn.
      */
-    void onVote(NodeId from, Message.Notification message) {
-        ElectionVote vote = message.vote();
-        boolean hasAdopted = discovery.newToEpoch.contains(from)
-                && message.state() == ServerState.LOOKING
-                && vote.leader() == from.value()
-                && vote.peerEpoch() == epoch;
+    private void yieldToLongerHistory(NodeId from, ElectionVote vote) {
+        boolean hasAdopted =
+                discovery.newToEpoch.contains(from) && vote.leader() == from.value() && vote.peerEpoch() == epoch;
         // Apache ZooKeeper names the start of an empty epoch, which is no transaction.
         boolean isLonger = vote.zxid() > history.last() && Zxid.counter(vote.zxid()) != 0;
-        if (hasAdopted && isLonger && !isEstablished && members.active().mayLead(from)) {
+        if (hasAdopted && isLonger && members.active().mayLead(from)) {
             failure = from + " has a newer history";
         }
     }
@@ -469,6 +505,7 @@ final class Leader {
         if (link == null || link.connection != message.connection()) {
             return null;
         }
+        link.hasVoted = false;
         // The rest of initLimit ends with the synchronization, as in ZooKeeper.
         boolean isUpToDate = isEstablished && link.phase == LearnerLink.Phase.SYNCED;
         link.deadline = Math.max(isUpToDate ? now : link.deadline, now + settings.syncNanos());

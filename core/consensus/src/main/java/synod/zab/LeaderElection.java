@@ -33,7 +33,10 @@ final class LeaderElection {
     private ServerState state = ServerState.LOOKING;
     private long round;
     private boolean hasData;
-    private boolean isFirstElection = true;
+
+    /** True in the first election after a start or a leadership. The observers of this server may still wait on connections that are dead. */
+    private boolean mayHaveLed = true;
+
     private ElectionVote firstVote;
     private ElectionVote proposal;
 
@@ -242,7 +245,7 @@ final class LeaderElection {
 
     private void settle(ElectionVote vote) {
         settledVote = vote;
-        isFirstElection = false;
+        mayHaveLed = vote.leader() == self.value();
         if (members.isObserver(self)) {
             state = ServerState.OBSERVING;
         } else {
@@ -260,8 +263,7 @@ final class LeaderElection {
                 send(voter, proposal, out);
             }
         }
-        if (isFirstElection && isVoter(self)) {
-            // This server may have led before its restart, and its observers may still wait on their old connections.
+        if (mayHaveLed && isVoter(self)) {
             for (NodeId observer : members.active().membership().observers()) {
                 if (!isVoter(observer)) {
                     send(observer, proposal, out);

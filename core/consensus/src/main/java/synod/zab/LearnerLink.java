@@ -36,6 +36,9 @@ final class LearnerLink {
     /** Time at which the learner had stored the initial history. It answers proposals only afterwards. */
     long syncedAt;
 
+    /** True if the learner has voted in an election since its last message on this connection. */
+    boolean hasVoted;
+
     private record Sent(long zxid, long at) {}
 
     private final ArrayDeque<Sent> unacknowledged = new ArrayDeque<>();

@@ -58,7 +58,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void observersGetOnlyTheVotesOfTheFirstElection() {
+    void observersGetOnlyTheVotesOfAServerThatMayHaveLed() {
         Membership voters = Membership.ofVoters(1, 2, 3);
         ServerScript voter =
                 new ServerScript(3, new Membership(voters.voters(), List.of(NodeId.of(4)), voters.quorums()));
@@ -69,7 +69,14 @@ class ZabRulesTest {
         voter.pass(ServerScript.SETTINGS.finalizeNanos());
         assertThat(voter.core().state()).isEqualTo(ServerState.LEADING);
         assertThat(voter.pass(2 * ServerScript.SETTINGS.initNanos()))
-                .anyMatch(line -> line.startsWith("send ahead n2"))
+                .anyMatch(line -> line.startsWith("send ahead n4"));
+
+        ElectionVote other = new ElectionVote(2, 0, 7, 0);
+        voter.receive(1, new Message.Notification(ServerState.FOLLOWING, other));
+        voter.receive(2, new Message.Notification(ServerState.LEADING, other));
+        assertThat(voter.core().state()).isEqualTo(ServerState.FOLLOWING);
+        assertThat(voter.pass(2 * ServerScript.SETTINGS.initNanos()))
+                .anyMatch(line -> line.startsWith("send ahead n1"))
                 .noneMatch(line -> line.startsWith("send ahead n4"));
     }
 
@@ -98,6 +105,75 @@ class ZabRulesTest {
         follower.receive(3, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 1, 1)));
         assertThat(follower.core().isServing()).isFalse();
         assertThat(follower.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
+    private static Message voteAfterARestart(int voter, long epoch) {
+        return new Message.Notification(ServerState.LOOKING, new ElectionVote(voter, 0, 1, epoch));
+    }
+
+    /** Lets server 1 follow the leader of epoch 1, over the connection 8. */
+    private static void addFollower(ServerScript leader) {
+        leader.receive(1, new Message.LearnerInfo(8, 0, false));
+        leader.receive(1, new Message.EpochAck(8, 0, 0));
+        leader.receive(1, new Message.Ack(8, START));
+    }
+
+    @Test
+    void leaderStepsDownWhenItsLastFollowerVotesAgain() {
+        ServerScript leader = ServerScript.establishedLeader();
+        leader.receive(2, voteAfterARestart(2, 0));
+        assertThat(leader.core().isServing()).as("after a delayed vote").isTrue();
+        leader.receive(1, voteAfterARestart(1, 1));
+        assertThat(leader.core().isServing())
+                .as("after a vote of another server")
+                .isTrue();
+
+        leader.receive(2, voteAfterARestart(2, 1));
+        assertThat(leader.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
+    @Test
+    void leaderStepsDownWhenItsLastFollowerDisconnects() {
+        ServerScript leader = ServerScript.establishedLeader();
+        addFollower(leader);
+        leader.receive(1, new Message.Closed(8));
+        assertThat(leader.core().isServing()).isTrue();
+
+        leader.receive(2, new Message.Closed(9));
+        assertThat(leader.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
+    @Test
+    void followerThatHasVotedIsNotPartOfTheQuorum() {
+        ServerScript leader = ServerScript.establishedLeader();
+        addFollower(leader);
+        leader.receive(1, voteAfterARestart(1, 1));
+        assertThat(leader.core().isServing()).isTrue();
+
+        leader.receive(2, new Message.Closed(9));
+        assertThat(leader.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
+    @Test
+    void followerCountsAgainIfItAnswersAfterItsVote() {
+        ServerScript leader = ServerScript.establishedLeader();
+        addFollower(leader);
+        leader.receive(1, voteAfterARestart(1, 1));
+        leader.receive(1, new Message.Ping(8, 0));
+
+        leader.receive(2, new Message.Closed(9));
+        assertThat(leader.core().isServing()).isTrue();
+    }
+
+    @Test
+    void leaderIgnoresTheRepeatedVoteOfAFollowerThatHasRejoined() {
+        ServerScript leader = ServerScript.establishedLeader();
+        leader.receive(1, voteAfterARestart(1, 1));
+        addFollower(leader);
+        leader.receive(2, new Message.Closed(9));
+
+        leader.receive(1, voteAfterARestart(1, 1));
+        assertThat(leader.core().isServing()).isTrue();
     }
 
     /** Apache's leader opens its port only some time after its election. */
@@ -183,6 +259,7 @@ class ZabRulesTest {
         assertThat(leader.core().leader()).isEqualTo(NodeId.of(2));
 
         ServerScript established = ServerScript.establishedLeader();
+        addFollower(established);
         established.receive(2, new Message.Notification(ServerState.LOOKING, longer));
         assertThat(established.core().isEstablished()).isTrue();
     }

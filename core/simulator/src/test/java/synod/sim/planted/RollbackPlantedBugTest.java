@@ -58,6 +58,13 @@ final class RollbackPlantedBugTest {
                                 "")
                         .inScript("zabRollback"),
                 PlantedBug.of(
+                                "a leader of ZAB counts a follower that votes again",
+                                "fork:",
+                                "zab.Leader",
+                                "link.hasVoted = true;",
+                                "")
+                        .inScript("zabRollback"),
+                PlantedBug.of(
                         "a learner of ZAB takes any history",
                         "without a quarantine",
                         "HistoryMatching",

@@ -220,7 +220,7 @@ public final class Rollbacks {
 
     /**
      * Restored servers reuse an epoch in which a leader that keeps running has no transaction, so no lineage shows the rollback. Their own
-     * leader then restarts, and can elect the old one while its followers still wait for it.
+     * leader or its followers then restart, and can elect the old one while the others still wait for them.
      */
     private void reuseAnEmptyEpoch() {
         List<Copy> copies = world.nodes().stream()
@@ -239,12 +239,23 @@ public final class Rollbacks {
         others.forEach(copy -> ensemble.start(copy.server()));
         ensemble.writers.order(5, 3);
         ensemble.pass(random.nextLong((isTiny ? 1 : 10) * SECOND));
-        for (Copy copy : others) {
-            if (copy.server().isLeading()) {
-                mark("a restart of a leader that has reused an epoch");
-                ensemble.restart(copy.server());
-            }
-        }
+        others.stream()
+                .map(Copy::server)
+                .filter(SimServer::isLeading)
+                .findFirst()
+                .ifPresent(leader -> {
+                    if (random.nextBoolean()) {
+                        mark("a restart of a leader that has reused an epoch");
+                        ensemble.restart(leader);
+                    } else {
+                        mark("a restart of the followers of a leader that has reused an epoch");
+                        others.stream()
+                                .map(Copy::server)
+                                .filter(server ->
+                                        server != leader && world.membership().indexOf(server.id) >= 0)
+                                .forEach(ensemble::restart);
+                    }
+                });
         ensemble.pass(15 * SECOND);
     }
 

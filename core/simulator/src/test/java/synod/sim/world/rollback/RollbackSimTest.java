@@ -51,6 +51,7 @@ final class RollbackSimTest {
                                 "a pause of the only server with the whole log",
                                 "a follower that restarts as a paused leader wakes up",
                                 "a restart of a leader that has reused an epoch",
+                                "a restart of the followers of a leader that has reused an epoch",
                                 "abandoned writes that a late server knows as chosen",
                                 "values that a late server has only accepted, under a higher ballot")
                         .map(what -> "rollback with " + what)
