@@ -125,11 +125,6 @@ public final class Hunt {
         return Rollbacks.run(seed, 0, null).failure();
     }
 
-    /** Simulates a rollback of disks with ZAB, which every fourth seed has. Returns the first error, or null. */
-    public static @Nullable String zabRollback(long seed) {
-        return rollback(4 * seed);
-    }
-
     /** Simulates a rolling upgrade. Returns the first error, or null. */
     public static @Nullable String upgrade(long seed) {
         return MixedLevelWorld.run(seed, null).failure();
@@ -418,6 +413,10 @@ public final class Hunt {
 
     public static @Nullable String sameElectionAfterARestore(long seed) {
         return RollbackScripts.sameElectionAfterARestore(seed);
+    }
+
+    public static @Nullable String restartInAReusedEpoch(long seed) {
+        return RollbackScripts.restartInAReusedEpoch(seed);
     }
 
     public static @Nullable String leaderWakesAfterARestore(long seed) {

@@ -56,14 +56,14 @@ final class RollbackPlantedBugTest {
                                 "Zab",
                                 "learner.onVote(from, message, out);",
                                 "")
-                        .inScript("zabRollback"),
+                        .inScript("restartInAReusedEpoch"),
                 PlantedBug.of(
                                 "a leader of ZAB counts a follower that votes again",
                                 "fork:",
                                 "zab.Leader",
                                 "link.hasVoted = true;",
                                 "")
-                        .inScript("zabRollback"),
+                        .inScript("restartInAReusedEpoch"),
                 PlantedBug.of(
                         "a learner of ZAB takes any history",
                         "without a quarantine",

@@ -8,6 +8,7 @@ import synod.sim.host.SimServer;
 import synod.sim.world.FaultPlan;
 import synod.sim.world.Workload;
 import synod.sim.world.WorldSettings;
+import synod.sim.world.migration.ZabEnsemble;
 import synod.sim.world.rollback.RollbackWorld.Copy;
 
 /** Scripts for planted bugs that need a rarer order of events than seeds draw. */
@@ -37,6 +38,41 @@ public final class RollbackScripts {
                         }
                     }
                     ensemble.write(10, 1);
+                })
+                .failure();
+    }
+
+    /**
+     * Restored servers reuse an empty epoch of ZAB while their old leader keeps running. One of them restarts before that leader gives up,
+     * and then elects it. The seed decides which one, and if its old connection closes.
+     */
+    public static @Nullable String restartInAReusedEpoch(long seed) {
+        List<Workload> workloads =
+                List.of(new Rollbacks.FewerFaults(Set.of(FaultPlan.Group.values())), ZabEnsemble.withDefaults());
+        RollbackWorld ensemble =
+                new RollbackWorld(new WorldSettings(3, 0, 0, 0, 0, true, false), seed, null, workloads);
+        return ensemble.run(() -> {
+                    List<Copy> copies = ensemble.world.nodes().stream()
+                            .map(server -> ensemble.copy(server, CrashStyle.KEPT))
+                            .toList();
+                    for (int i = 0; i < 2; i++) {
+                        ensemble.leader().ifPresent(ensemble::restart);
+                        ensemble.passUntil(
+                                15 * SECOND,
+                                () -> ensemble.leader()
+                                        .filter(SimServer::isServing)
+                                        .isPresent());
+                    }
+                    ensemble.write(1, 1);
+                    List<Copy> others = copies.stream()
+                            .filter(copy -> !copy.server().isLeading())
+                            .toList();
+                    others.forEach(ensemble::restore);
+                    others.forEach(copy -> ensemble.start(copy.server()));
+                    ensemble.writers.order(5, 3);
+                    ensemble.pass(5 * SECOND);
+                    ensemble.restart(others.get((int) (seed % 2)).server());
+                    ensemble.pass(15 * SECOND);
                 })
                 .failure();
     }
