@@ -166,10 +166,11 @@ final class Leader {
         }
         // A new connection to the election port repeats the last vote, even if its sender has followed since.
         boolean isRepeated = message.vote().equals(lastVotes.put(from, message.vote()));
+        if (!isRepeated && message.vote().peerEpoch() >= epoch) {
+            onFollowerInElection(from);
+        }
         if (!isEstablished) {
             yieldToLongerHistory(from, message.vote());
-        } else if (!isRepeated && message.vote().peerEpoch() >= epoch) {
-            onFollowerInElection(from);
         }
     }
 
@@ -260,8 +261,7 @@ final class Leader {
             return;
         }
         if (!acceptsMembersOf(link)) {
-            links.remove(from);
-            close(from, link, out);
+            disconnect(from, link, out);
             return;
         }
         link.phase = LearnerLink.Phase.PROMISED;
@@ -415,6 +415,7 @@ final class Leader {
                 toLearner(learner, new Message.UpToDate(link.connection), out);
             }
         });
+        checkQuorum();
     }
 
     // Broadcast.
@@ -524,8 +525,13 @@ final class Leader {
 
     private void reject(NodeId from, LearnerLink link, String details, Effects<Message, Record, Transaction> out) {
         out.note(new ZabNote.PeerError(from, ZabRule.IN_SEQUENCE, details));
-        links.remove(from);
-        close(from, link, out);
+        disconnect(from, link, out);
+    }
+
+    private void disconnect(NodeId learner, LearnerLink link, Effects<Message, Record, Transaction> out) {
+        links.remove(learner);
+        close(learner, link, out);
+        checkQuorum();
     }
 
     private static void close(NodeId learner, LearnerLink link, Effects<Message, Record, Transaction> out) {

@@ -65,6 +65,11 @@ final class LeaderElection {
         return NodeId.of((int) settledVote.leader());
     }
 
+    /** Returns the present round, or the one that has elected the leader. */
+    long round() {
+        return round;
+    }
+
     long deadline() {
         return Math.min(finalizeAt, resendAt);
     }

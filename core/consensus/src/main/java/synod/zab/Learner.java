@@ -152,14 +152,16 @@ final class Learner {
 
     /**
      * Leaves a leader that is in an election again. After a restart of its machine, the old connection may never close. A delayed vote from
-     * before this leadership names an earlier epoch.
+     * before this leadership names an earlier epoch. While this server connects, it knows no epoch yet, and compares the rounds.
+     *
+     * @param round the round that has elected the leader
      */
-    void onVote(NodeId from, Message.Notification message, Effects<Message, Record, Transaction> out) {
-        if (isServing()
-                && failure == null
-                && from.equals(leader)
-                && message.state() == ServerState.LOOKING
-                && message.vote().peerEpoch() >= epoch) {
+    void onVote(NodeId from, Message.Notification message, long round, Effects<Message, Record, Transaction> out) {
+        boolean isConnecting = phase == Phase.WAITING_TO_CONNECT || phase == Phase.CONNECTING;
+        boolean isLater = isConnecting
+                ? message.vote().round() > round
+                : isServing() && message.vote().peerEpoch() >= epoch;
+        if (isLater && failure == null && from.equals(leader) && message.state() == ServerState.LOOKING) {
             fail("the leader is in a new election", out);
         }
     }

@@ -332,7 +332,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
             return;
         }
         if (learner != null) {
-            learner.onVote(from, message, out);
+            learner.onVote(from, message, election.round(), out);
             changeRole(now, out);
         } else if (leader != null) {
             leader.onVote(from, message);

@@ -107,6 +107,18 @@ class ZabRulesTest {
         assertThat(follower.core().state()).isEqualTo(ServerState.LOOKING);
     }
 
+    @Test
+    void connectingFollowerLeavesALeaderThatIsInALaterRound() {
+        ServerScript follower = ServerScript.follower();
+        follower.receive(3, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 7, 0)));
+        assertThat(follower.core().state())
+                .as("while the leader ends the round")
+                .isEqualTo(ServerState.FOLLOWING);
+
+        follower.receive(3, new Message.Notification(ServerState.LOOKING, new ElectionVote(3, 0, 8, 1)));
+        assertThat(follower.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
     private static Message voteAfterARestart(int voter, long epoch) {
         return new Message.Notification(ServerState.LOOKING, new ElectionVote(voter, 0, 1, epoch));
     }
@@ -141,6 +153,26 @@ class ZabRulesTest {
 
         leader.receive(2, new Message.Closed(9));
         assertThat(leader.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
+    @Test
+    void leaderStepsDownWhenItRejectsItsLastFollower() {
+        ServerScript leader = ServerScript.establishedLeader();
+        leader.receive(2, new Message.Ack(9, Zxid.of(1, 5)));
+        assertThat(leader.core().state()).isEqualTo(ServerState.LOOKING);
+    }
+
+    @Test
+    void leaderDoesNotServeIfItsFollowerHasLeftBeforeItsOwnDiskIsReady() {
+        for (Message farewell : List.of(voteAfterARestart(2, 1), new Message.Closed(9))) {
+            ServerScript leader = ServerScript.leader();
+            leader.receive(2, new Message.LearnerInfo(9, 0, false));
+            leader.receive(2, new Message.EpochAck(9, 0, 0));
+            leader.receive(2, new Message.Ack(9, START));
+            leader.receive(2, farewell);
+            leader.receive(3, new Message.Ack(Message.NO_CONNECTION, START));
+            assertThat(leader.core().state()).as("after %s", farewell).isEqualTo(ServerState.LOOKING);
+        }
     }
 
     @Test

@@ -48,6 +48,12 @@ import synod.zab.Zxid;
 
 /** One server of a ZooKeeper ensemble without its threads, sockets and files. */
 public final class ZabReplica implements Node {
+    /**
+     * The time for which an election holds the connection of a learner, as a multiple of the wait at its end. The election may need the
+     * vote of that learner, which has none to give while it waits.
+     */
+    private static final int EARLY_WAITS = 5;
+
     private final ZabReplicaSettings settings;
     private final ZabPorts ports;
     private final ZabService service;
@@ -82,7 +88,7 @@ public final class ZabReplica implements Node {
     private long now;
     private long wallMillis;
 
-    private record Early(NodeId from, Message message) {}
+    private record Early(NodeId from, Message message, long closeAt) {}
 
     /**
      * The content of the disk.
@@ -270,7 +276,8 @@ public final class ZabReplica implements Node {
                 if (isElecting()) {
                     // The others may know the result of the election before this server.
                     early.removeIf(waiting -> waiting.from.equals(from));
-                    early.addLast(new Early(from, message));
+                    early.addLast(new Early(
+                            from, message, now + EARLY_WAITS * settings.zab().finalizeNanos()));
                     return;
                 }
             } else if (message instanceof Message.Ack ack && leadership != null) {
@@ -638,6 +645,9 @@ public final class ZabReplica implements Node {
         switcher.onTick(now);
         checkFounding();
         step(new Event.Tick());
+        while (now >= earlyDeadline()) {
+            drop(early.removeFirst().message.connection());
+        }
         front.clients().onTick(core.isEstablished());
     }
 
@@ -679,7 +689,12 @@ public final class ZabReplica implements Node {
             return now;
         }
         long ofHost = Math.min(service.deadline(), Math.min(switcher.deadline(), limits.deadline(now)));
-        return Math.min(core.deadline(), Math.min(front.clients().deadline(), ofHost));
+        long ofElection = Math.min(core.deadline(), earlyDeadline());
+        return Math.min(ofElection, Math.min(front.clients().deadline(), ofHost));
+    }
+
+    private long earlyDeadline() {
+        return early.isEmpty() ? Long.MAX_VALUE : early.getFirst().closeAt;
     }
 
     /** Checks the limits of the memory, for the simulator. See {@link ZabLimits#check}. */

@@ -54,7 +54,7 @@ final class RollbackPlantedBugTest {
                                 "a follower of ZAB waits for a leader that votes again",
                                 "fork:",
                                 "Zab",
-                                "learner.onVote(from, message, out);",
+                                "learner.onVote(from, message, election.round(), out);",
                                 "")
                         .inScript("restartInAReusedEpoch"),
                 PlantedBug.of(
