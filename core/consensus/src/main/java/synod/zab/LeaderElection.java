@@ -70,6 +70,13 @@ final class LeaderElection {
         return round;
     }
 
+    boolean isBackedBy(NodeId voter) {
+        Message.Notification known = votes.get(voter);
+        return known != null
+                && proposal.leader() == self.value()
+                && known.vote().equals(proposal);
+    }
+
     long deadline() {
         return Math.min(finalizeAt, resendAt);
     }

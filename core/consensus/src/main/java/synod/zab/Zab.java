@@ -64,6 +64,11 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         return election.state() == ServerState.LOOKING ? null : election.leader();
     }
 
+    /** Returns true if this server is a candidate in an election, and has the vote of another one in the present round. */
+    public boolean isBackedBy(NodeId voter) {
+        return election.isBackedBy(voter);
+    }
+
     /** Returns the highest epoch that this server has promised. */
     public long acceptedEpoch() {
         return epochs.accepted();

@@ -40,6 +40,20 @@ class LeaderElectionTest {
     }
 
     @Test
+    void candidateIsBackedOnlyByVotesForItInThePresentRound() {
+        ServerScript server = new ServerScript(3, Membership.ofVoters(1, 2, 3, 4, 5));
+        server.receive(1, vote(LOOKING, 1, 0, 1, 0));
+        assertThat(server.core().isBackedBy(NodeId.of(1))).isFalse();
+        server.receive(1, vote(LOOKING, 3, 0, 1, 0));
+        assertThat(server.core().isBackedBy(NodeId.of(1))).isTrue();
+
+        server.receive(2, vote(LOOKING, 2, 0, 2, 0));
+        assertThat(server.core().isBackedBy(NodeId.of(1))).isFalse();
+        server.receive(1, vote(LOOKING, 5, 0, 2, 0));
+        assertThat(server.core().isBackedBy(NodeId.of(1))).isFalse();
+    }
+
+    @Test
     void betterVoteArrivesBeforeTheElectionEnds() {
         ServerScript server = new ServerScript(1);
         server.receive(2, vote(LOOKING, 2, 0, 1, 0));

@@ -276,8 +276,7 @@ public final class ZabReplica implements Node {
                 if (isElecting()) {
                     // The others may know the result of the election before this server.
                     early.removeIf(waiting -> waiting.from.equals(from));
-                    early.addLast(new Early(
-                            from, message, now + EARLY_WAITS * settings.zab().finalizeNanos()));
+                    holdEarly(from, message);
                     return;
                 }
             } else if (message instanceof Message.Ack ack && leadership != null) {
@@ -645,9 +644,7 @@ public final class ZabReplica implements Node {
         switcher.onTick(now);
         checkFounding();
         step(new Event.Tick());
-        while (now >= earlyDeadline()) {
-            drop(early.removeFirst().message.connection());
-        }
+        closeEarlyLearners();
         front.clients().onTick(core.isEstablished());
     }
 
@@ -691,6 +688,23 @@ public final class ZabReplica implements Node {
         long ofHost = Math.min(service.deadline(), Math.min(switcher.deadline(), limits.deadline(now)));
         long ofElection = Math.min(core.deadline(), earlyDeadline());
         return Math.min(ofElection, Math.min(front.clients().deadline(), ofHost));
+    }
+
+    private void holdEarly(NodeId from, Message message) {
+        early.addLast(
+                new Early(from, message, now + EARLY_WAITS * settings.zab().finalizeNanos()));
+    }
+
+    /** A learner whose vote counts may stay. A server of Apache ZooKeeper would begin a new round, which voids the slower votes. */
+    private void closeEarlyLearners() {
+        while (now >= earlyDeadline()) {
+            Early first = early.removeFirst();
+            if (core.isBackedBy(first.from)) {
+                holdEarly(first.from, first.message);
+            } else {
+                drop(first.message.connection());
+            }
+        }
     }
 
     private long earlyDeadline() {
