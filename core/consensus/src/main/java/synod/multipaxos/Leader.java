@@ -320,7 +320,6 @@ final class Leader {
             return;
         }
         int index = members.indexOf(from);
-        sender.onAccepted(index);
         boolean isOwn = from.equals(members.self());
         if (isOwn) {
             disk.onDurable(now, accepted.lastSlot(), window.weight());
@@ -330,6 +329,7 @@ final class Leader {
         peers.of(from).onAccepted(now, accepted.lastSlot(), generation);
         window.vote(accepted.firstSlot(), accepted.lastSlot(), 1L << index);
         choose(now, out);
+        sender.onAccepted(now, from, accepted, out);
     }
 
     void onWritten(long now, NodeId from, Message.Accepted vote, Effects<Message, Record, Value> out) {

@@ -22,6 +22,12 @@ final class ProposalSender {
     /** Time of the last repetition to each voter, by index. */
     private final long[] repeatedAt;
 
+    /** The last slot of the last repetition to each voter, by index; 0 once it is answered. */
+    private final long[] repeatedSlot;
+
+    /** The time up to which the proposals to each voter count as lost, by index. */
+    private final long[] lostUntil;
+
     /** The last slot with a large value that each voter was seen to have received, and the time of that, by index. */
     private final long[] arrivedSlot;
 
@@ -44,6 +50,8 @@ final class ProposalSender {
         this.ballot = ballot;
         this.unanswered = new int[members.voters().size()];
         this.repeatedAt = new long[members.voters().size()];
+        this.repeatedSlot = new long[members.voters().size()];
+        this.lostUntil = new long[members.voters().size()];
         this.arrivedSlot = new long[members.voters().size()];
         this.arrivedAt = new long[members.voters().size()];
         Arrays.fill(repeatedAt, Long.MIN_VALUE);
@@ -103,14 +111,23 @@ final class ProposalSender {
         return value;
     }
 
-    void onAccepted(int voterIndex) {
-        unanswered[voterIndex] = 0;
+    /**
+     * Repeats the next lost proposals as soon as a voter has accepted the last repetition. With a timer for each message, a lost window
+     * could hold up all writes for many seconds.
+     */
+    void onAccepted(long now, NodeId voter, Message.Accepted accepted, Effects<Message, Record, Value> out) {
+        int index = members.indexOf(voter);
+        unanswered[index] = 0;
+        if (accepted.firstSlot() <= repeatedSlot[index] && repeatedSlot[index] <= accepted.lastSlot()) {
+            repeatedSlot[index] = 0;
+            sendMissing(now, lostUntil[index], voter, out);
+        }
     }
 
     /** Repeats proposals to a voter at once, because they may have been lost with the old connection. */
     void onLinkUp(long now, NodeId voter, Effects<Message, Record, Value> out) {
         unanswered[members.indexOf(voter)] = 0;
-        sendMissing(now, Long.MAX_VALUE, voter, out);
+        sendMissing(now, now, voter, out);
     }
 
     /**
@@ -150,6 +167,8 @@ final class ProposalSender {
 
     /** Proposes the open slots again that the voter has not accepted, up to about the size of one message. */
     private void sendMissing(long now, long sentBefore, NodeId voter, Effects<Message, Record, Value> out) {
+        int index = members.indexOf(voter);
+        lostUntil[index] = sentBefore;
         long bit = members.bit(voter);
         long budget = settings.messageBytes();
         long slot = window.low();
@@ -163,7 +182,8 @@ final class ProposalSender {
                 slot++;
             }
             if (slot > first) {
-                repeatedAt[members.indexOf(voter)] = now;
+                repeatedAt[index] = now;
+                repeatedSlot[index] = slot - 1;
                 sendRun(voter, first, slot - 1, out);
             } else {
                 slot++;
