@@ -3,12 +3,16 @@ package synod.multipaxos;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 
 /** Sends the open proposals of a leader to its peers, and repeats those that a voter has not accepted. */
 final class ProposalSender {
+    /** One message with proposals that were lost, as were all that the voter has not accepted up to a time. */
+    private record Repetition(long firstSlot, long lastSlot, long lostUntil) {}
+
     private final MembershipIndex members;
     private final PaxosSettings settings;
     private final Acceptor acceptor;
@@ -22,11 +26,8 @@ final class ProposalSender {
     /** Time of the last repetition to each voter, by index. */
     private final long[] repeatedAt;
 
-    /** The last slot of the last repetition to each voter, by index; 0 once it is answered. */
-    private final long[] repeatedSlot;
-
-    /** The time up to which the proposals to each voter count as lost, by index. */
-    private final long[] lostUntil;
+    /** The last repetition to each voter, by index; null once it is answered. */
+    private final @Nullable Repetition[] awaited;
 
     /** The last slot with a large value that each voter was seen to have received, and the time of that, by index. */
     private final long[] arrivedSlot;
@@ -50,8 +51,7 @@ final class ProposalSender {
         this.ballot = ballot;
         this.unanswered = new int[members.voters().size()];
         this.repeatedAt = new long[members.voters().size()];
-        this.repeatedSlot = new long[members.voters().size()];
-        this.lostUntil = new long[members.voters().size()];
+        this.awaited = new Repetition[members.voters().size()];
         this.arrivedSlot = new long[members.voters().size()];
         this.arrivedAt = new long[members.voters().size()];
         Arrays.fill(repeatedAt, Long.MIN_VALUE);
@@ -113,14 +113,15 @@ final class ProposalSender {
 
     /**
      * Repeats the next lost proposals as soon as a voter has accepted the last repetition. With a timer for each message, a lost window
-     * could hold up all writes for many seconds.
+     * could hold up all writes for many seconds. A vote for other slots answers a first copy, which a slow disk has only delayed.
      */
     void onAccepted(long now, NodeId voter, Message.Accepted accepted, Effects<Message, Record, Value> out) {
         int index = members.indexOf(voter);
         unanswered[index] = 0;
-        if (accepted.firstSlot() <= repeatedSlot[index] && repeatedSlot[index] <= accepted.lastSlot()) {
-            repeatedSlot[index] = 0;
-            sendMissing(now, lostUntil[index], voter, out);
+        Repetition last = awaited[index];
+        if (last != null && last.firstSlot == accepted.firstSlot() && last.lastSlot == accepted.lastSlot()) {
+            awaited[index] = null;
+            sendMissing(now, last.lostUntil, voter, out);
         }
     }
 
@@ -165,28 +166,26 @@ final class ProposalSender {
         }
     }
 
-    /** Proposes the open slots again that the voter has not accepted, up to about the size of one message. */
+    /** Proposes the open slots again that the voter has not accepted, up to the size of one message. One value always fits. */
     private void sendMissing(long now, long sentBefore, NodeId voter, Effects<Message, Record, Value> out) {
         int index = members.indexOf(voter);
-        lostUntil[index] = sentBefore;
         long bit = members.bit(voter);
-        long budget = settings.messageBytes();
-        long slot = window.low();
-        while (slot < window.next() && budget > 0) {
+        long weight = 0;
+        boolean isFull = false;
+        for (long slot = window.low(); slot < window.next() && !isFull; slot++) {
             long first = slot;
-            while (slot < window.next()
-                    && (window.votes(slot) & bit) == 0
-                    && window.sentAt(slot) <= sentBefore
-                    && budget > 0) {
-                budget -= valueAt(slot).weight();
+            while (slot < window.next() && (window.votes(slot) & bit) == 0 && window.sentAt(slot) <= sentBefore) {
+                isFull = weight > 0 && weight + valueAt(slot).weight() > settings.messageBytes();
+                if (isFull) {
+                    break;
+                }
+                weight += valueAt(slot).weight();
                 slot++;
             }
             if (slot > first) {
                 repeatedAt[index] = now;
-                repeatedSlot[index] = slot - 1;
+                awaited[index] = new Repetition(first, slot - 1, sentBefore);
                 sendRun(voter, first, slot - 1, out);
-            } else {
-                slot++;
             }
         }
     }

@@ -94,6 +94,23 @@ final class LostProposalsTest {
     }
 
     @Test
+    void lateVotesForSmallFirstCopiesCauseNoFurtherRepetition() {
+        leader.acceptedBy(2, ballot, 2, LAST);
+        long last = LAST + 10;
+        for (long slot = LAST; slot < last; slot++) {
+            leader.step(new Event.Propose(Bytes.wrap(new byte[leader.settings.messageBytes() / 4])));
+        }
+        leader.acceptedBy(1, ballot, LAST + 1, last);
+        assertThat(awaitRepetition()).containsExactly(LAST + 1, LAST + 2, LAST + 3);
+
+        for (long slot = LAST + 1; slot <= last; slot++) {
+            assertThat(accept(slot)).isEmpty();
+        }
+        assertThat(proposedSlots(leader.acceptedBy(2, ballot, LAST + 1, LAST + 3)))
+                .isEmpty();
+    }
+
+    @Test
     void repeatedVoteCausesNoFurtherCopy() {
         leader.step(new Event.LinkUp(VOTER));
         assertThat(accept(2)).containsExactly(3L);
