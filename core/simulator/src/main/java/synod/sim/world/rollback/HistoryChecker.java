@@ -134,7 +134,7 @@ final class HistoryChecker {
     void onEstablished(SimServer leader) {
         boolean isLate = of(leader).servedAt <= restoredAt;
         for (WatchedServer other : servers) {
-            if ((isLate || missesEndOfItsLeader(other.server))
+            if ((isLate || missesRestartOfItsLeader(other.server))
                     && other.server != leader
                     && other.server.isServing()
                     && other.disk.acceptedRound <= restoredEpoch) {
@@ -149,15 +149,13 @@ final class HistoryChecker {
         }
     }
 
-    /** A leader that has restarted or stepped down tells its learners with a vote. Without that message, only their timeouts can. */
-    private boolean missesEndOfItsLeader(SimServer learner) {
+    /** A restarted leader tells its learners with a vote. Without that message, only their timeouts can. */
+    private boolean missesRestartOfItsLeader(SimServer learner) {
         Status status = learner.status();
         NodeId leader = status == null ? null : status.leader();
-        if (leader == null) {
-            return false;
-        }
-        WatchedServer former = servers.get(leader.value() - 1);
-        return !former.server.isLeading() && world.network().withholdsVotes(leader, learner.id, former.ledAt);
+        return leader != null
+                && !servers.get(leader.value() - 1).server.isLeading()
+                && world.network().withholdsVotes(leader, learner.id);
     }
 
     private boolean isAppliedByQuorum(Write write) {
