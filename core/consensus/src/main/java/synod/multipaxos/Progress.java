@@ -31,6 +31,8 @@ final class Progress {
     private long learnt;
     private boolean votes;
     private Health.@Nullable Report report;
+
+    /** The last sign that the link works in both directions: a report, or before the first one an answer to a heartbeat. */
     private long reportedAt;
 
     /** The peer has asked for this slot, and was offered a snapshot instead. */
@@ -140,9 +142,9 @@ final class Progress {
         return now - heardAt < nanos;
     }
 
-    /** Returns true if the messages of the peer arrive. Its reports end if it takes the link for broken. */
+    /** Returns true if the reports of the peer arrive. They end if it takes the link for broken, but its pre-votes do not. */
     boolean isHeard(long now) {
-        return hasAnswered && now - (report == null ? heardAt : reportedAt) < settings.longestSilenceNanos();
+        return hasAnswered && now - reportedAt < settings.longestSilenceNanos();
     }
 
     /** Returns false if the peer has reported that it does not hear a node. */
@@ -258,6 +260,9 @@ final class Progress {
     void onAnswer(long now, Message.HeartbeatAck ack) {
         hasAnswered = true;
         answeredAt = now;
+        if (report == null) {
+            reportedAt = now;
+        }
         votes = ack.round() > 0;
         diskId = ack.diskId();
         if (!isHeld) {

@@ -177,6 +177,25 @@ final class ProgressTest {
     }
 
     @Test
+    void otherMessagesDoNotReplaceTheFirstReport() {
+        assertThat(three().state()).as("it has only answered a heartbeat").isEqualTo(REPLICATING);
+        enter(SILENT);
+        leader.receive(3, new Message.PreVote(TestReplica.ballot(9, 3), 1));
+        assertThat(three().state()).isEqualTo(SILENT);
+        assertThat(health().failuresTolerated()).isZero();
+    }
+
+    @Test
+    void aPeerOfAnEarlierReleaseIsHeardOnlyWhileItReports() {
+        enter(SILENT);
+        leader.step(new Event.Reported(THREE, chosen(), 0, true, null));
+        assertThat(three().state()).isEqualTo(REPLICATING);
+        enter(SILENT);
+        leader.receive(3, new Message.PreVote(TestReplica.ballot(9, 3), 1));
+        assertThat(three().state()).isEqualTo(SILENT);
+    }
+
+    @Test
     void aPauseOfThisNodeMakesNoPeerSilent() {
         leader.at(leader.now + 10 * SETTINGS.longestSilenceNanos()).step(new Event.Receiving(TWO));
         assertThat(three().state()).isEqualTo(REPLICATING);

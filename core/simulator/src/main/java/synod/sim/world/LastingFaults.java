@@ -28,7 +28,9 @@ public final class LastingFaults implements Workload {
         KEEPS_PAUSING,
         HAS_A_FULL_DISK,
         /** It only has no link to one other server. The others may then be right to report that a voter may fail. */
-        LACKS_ONE_LINK
+        LACKS_ONE_LINK,
+        /** It stops hearing the leader on a link that is so new that it may have carried no report of the health. */
+        LOSES_A_NEW_LINK
     }
 
     private final SplittableRandom random;
@@ -53,6 +55,8 @@ public final class LastingFaults implements Workload {
         if (random.nextInt(5) == 0) {
             // With any other fault, five voters cannot claim to tolerate two failures.
             requireProgress(world, core, List.of(Fault.LACKS_ONE_LINK));
+        } else if (random.nextInt(4) == 0) {
+            requireProgress(world, core, List.of(Fault.LOSES_A_NEW_LINK));
         }
     }
 
@@ -106,6 +110,10 @@ public final class LastingFaults implements Workload {
                     world.network().cut(node.id, other, false);
                 }
             }
+            case LOSES_A_NEW_LINK ->
+                world.nodes().stream()
+                        .filter(other -> other != node && other.isLeading())
+                        .forEach(leader -> cutAfterRenewal(world, leader, node));
             case KEEPS_CRASHING -> repeat(world, () -> node.crashAfter(1 + random.nextInt(40)));
             case KEEPS_PAUSING -> repeat(world, () -> node.pause(random.nextLong(SECOND)));
             case HAS_A_FULL_DISK -> node.disk().capacity(0);
@@ -122,6 +130,12 @@ public final class LastingFaults implements Workload {
                 world.network().cut(node.id, other.id, isSilent);
             }
         }
+    }
+
+    private void cutAfterRenewal(World world, SimServer from, SimServer to) {
+        world.network().relink(from, to.id);
+        world.timeline()
+                .after(random.nextLong(300 * MILLISECOND), () -> world.network().cut(from.id, to.id, false));
     }
 
     private void repeat(World world, Runnable fault) {
