@@ -10,9 +10,9 @@ import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
 /**
- * Stops the leader of a healthy ensemble several times, and checks that clients soon get replies again.
+ * Stops the leader of a healthy ensemble several times, then lets one of its links lose data, and checks that clients soon get replies again.
  *
- * <p>Some clients wait for a reply when a new leader is established. Each of them must get a reply within {@link #ANSWER_NANOS}.
+ * <p>Some clients wait for a reply when a new leader or a new link is established. Each of them must get a reply within {@link #ANSWER_NANOS}.
  * This limit is shorter than all retransmission timers, so a server that needs such a timer to recover breaks the rule. The
  * exception is a proposal for which a voter has no room. Without memory the voter drops it, and only a timer repeats it. On a small disk,
  * the journal waits for a snapshot, and only a timer lets it continue.
@@ -26,6 +26,7 @@ final class LeaderLosses {
     private static final long REPEATED_ANSWER_NANOS = 1_000 * MILLISECOND;
     private static final long HAND_OVER_NANOS = 2_000 * MILLISECOND;
     private static final long SNAPSHOT_RETRY_NANOS = 3_100 * MILLISECOND;
+    private static final long LONGEST_LOSS_NANOS = 150 * MILLISECOND;
     private static final int ROUNDS = 2;
 
     /** Waiting client, with its connection and its number of replies at that time. */
@@ -59,19 +60,44 @@ final class LeaderLosses {
             take(leader.get());
             int delays = delaysForRoom();
             await("a new leader after the loss of " + leader.get(), () -> leader().isPresent());
-            List<Waiting> waiting = waiting();
-            long electedAt = world.now();
-            world.runUntil(electedAt + ANSWER_NANOS);
-            long limit = delaysForRoom() > delays ? REPEATED_ANSWER_NANOS : ANSWER_NANOS;
-            world.runUntil(electedAt + limit);
-            for (Waiting one : waiting) {
-                if (!one.isAnswered()) {
-                    throw new ViolationException(one.client + " got no reply from " + one.client.waitsFor() + " within "
-                            + limit / MILLISECOND + " ms after the election of a new leader");
-                }
-            }
-            await("the same applied slot on " + core, () -> HealthyPhase.isInStep(world, core));
+            requireAnswers("the election of a new leader", delays);
         }
+        leader().ifPresent(this::loseProposals);
+    }
+
+    /** With a bare quorum, the proposals of several messages pile up, and all writes wait for their repetition. */
+    private void loseProposals(SimServer leader) {
+        List<SimServer> followers = core.stream()
+                .filter(server -> server != leader && world.nodes().indexOf(server) < world.voters())
+                .toList();
+        if (followers.isEmpty()) {
+            return;
+        }
+        SimServer follower = followers.get(random.nextInt(followers.size()));
+        world.count("proposals lost with a link");
+        world.trace(leader.id, "loses its link to " + follower);
+        int delays = delaysForRoom();
+        long nanos = random.nextLong(LONGEST_LOSS_NANOS);
+        world.network().interrupt(leader.id, follower.id, nanos, true);
+        world.runUntil(world.now() + nanos);
+        world.network().relink(leader, follower.id);
+        requireAnswers("a new link between " + leader + " and " + follower, delays);
+    }
+
+    /** @param delays the value of {@link #delaysForRoom} before the fault */
+    private void requireAnswers(String event, int delays) {
+        List<Waiting> waiting = waiting();
+        long since = world.now();
+        world.runUntil(since + ANSWER_NANOS);
+        long limit = delaysForRoom() > delays ? REPEATED_ANSWER_NANOS : ANSWER_NANOS;
+        world.runUntil(since + limit);
+        for (Waiting one : waiting) {
+            if (!one.isAnswered()) {
+                throw new ViolationException(one.client + " got no reply from " + one.client.waitsFor() + " within "
+                        + limit / MILLISECOND + " ms after " + event);
+            }
+        }
+        await("the same applied slot on " + core, () -> HealthyPhase.isInStep(world, core));
     }
 
     private int delaysForRoom() {
