@@ -87,7 +87,7 @@ public final class Rollbacks {
             restoreThreeLogs();
             return;
         }
-        if (usesZab && majority > 1 && random.nextInt(4) == 0) {
+        if (usesZab && majority > 1 && random.nextBoolean()) {
             reuseAnEmptyEpoch();
         }
         if (!usesZab && majority > 1 && random.nextInt(6) == 0) {
@@ -223,7 +223,25 @@ public final class Rollbacks {
      * leader or its followers then restart, and can elect the old one while the others still wait for them.
      */
     private void reuseAnEmptyEpoch() {
-        List<Copy> copies = world.nodes().stream()
+        List<SimServer> others = restoreBeforeAnEmptyEpoch(ensemble);
+        ensemble.pass(random.nextLong((isTiny ? 1 : 10) * SECOND));
+        others.stream().filter(SimServer::isLeading).findFirst().ifPresent(leader -> {
+            if (random.nextBoolean()) {
+                mark("a restart of a leader that has reused an epoch");
+                ensemble.restart(leader);
+            } else {
+                mark("a restart of the followers of a leader that has reused an epoch");
+                others.stream()
+                        .filter(server -> server != leader && world.membership().indexOf(server.id) >= 0)
+                        .forEach(ensemble::restart);
+            }
+        });
+        ensemble.pass(15 * SECOND);
+    }
+
+    /** Lets two epochs pass, the first without a transaction. Then restores all servers but the leader, orders writes, and returns them. */
+    static List<SimServer> restoreBeforeAnEmptyEpoch(RollbackWorld ensemble) {
+        List<Copy> copies = ensemble.world.nodes().stream()
                 .map(server -> ensemble.copy(server, CrashStyle.KEPT))
                 .toList();
         for (int i = 0; i < 2; i++) {
@@ -238,25 +256,7 @@ public final class Rollbacks {
         others.forEach(ensemble::restore);
         others.forEach(copy -> ensemble.start(copy.server()));
         ensemble.writers.order(5, 3);
-        ensemble.pass(random.nextLong((isTiny ? 1 : 10) * SECOND));
-        others.stream()
-                .map(Copy::server)
-                .filter(SimServer::isLeading)
-                .findFirst()
-                .ifPresent(leader -> {
-                    if (random.nextBoolean()) {
-                        mark("a restart of a leader that has reused an epoch");
-                        ensemble.restart(leader);
-                    } else {
-                        mark("a restart of the followers of a leader that has reused an epoch");
-                        others.stream()
-                                .map(Copy::server)
-                                .filter(server ->
-                                        server != leader && world.membership().indexOf(server.id) >= 0)
-                                .forEach(ensemble::restart);
-                    }
-                });
-        ensemble.pass(15 * SECOND);
+        return others.stream().map(Copy::server).toList();
     }
 
     /** A leader pauses before its restored followers have learnt its log. They go on without it, and it wakes up with another history. */

@@ -52,26 +52,9 @@ public final class RollbackScripts {
         RollbackWorld ensemble =
                 new RollbackWorld(new WorldSettings(3, 0, 0, 0, 0, true, false), seed, null, workloads);
         return ensemble.run(() -> {
-                    List<Copy> copies = ensemble.world.nodes().stream()
-                            .map(server -> ensemble.copy(server, CrashStyle.KEPT))
-                            .toList();
-                    for (int i = 0; i < 2; i++) {
-                        ensemble.leader().ifPresent(ensemble::restart);
-                        ensemble.passUntil(
-                                15 * SECOND,
-                                () -> ensemble.leader()
-                                        .filter(SimServer::isServing)
-                                        .isPresent());
-                    }
-                    ensemble.write(1, 1);
-                    List<Copy> others = copies.stream()
-                            .filter(copy -> !copy.server().isLeading())
-                            .toList();
-                    others.forEach(ensemble::restore);
-                    others.forEach(copy -> ensemble.start(copy.server()));
-                    ensemble.writers.order(5, 3);
+                    List<SimServer> others = Rollbacks.restoreBeforeAnEmptyEpoch(ensemble);
                     ensemble.pass(5 * SECOND);
-                    ensemble.restart(others.get((int) (seed % 2)).server());
+                    ensemble.restart(others.get((int) (seed % 2)));
                     ensemble.pass(15 * SECOND);
                 })
                 .failure();
