@@ -46,10 +46,10 @@ public final class SimNetwork implements Peers {
         /** True if the two servers refuse a link for Multi-Paxos. */
         boolean isRefused;
 
-        /** True if the present process has sent an election message, and if one has arrived since its start. */
-        boolean isVoteSent;
+        /** The last times at which an election message was sent, and at which one has arrived. */
+        long voteSentAt = Long.MIN_VALUE;
 
-        boolean isVoteDelivered;
+        long voteDeliveredAt = Long.MIN_VALUE;
 
         int inFlight;
         long cloggedUntil;
@@ -191,10 +191,7 @@ public final class SimNetwork implements Peers {
         electionPorts.onEnded(server.id);
         boolean isSilent = faults.get().silentCuts();
         for (SimServer other : servers) {
-            Path path = path(server.id, other.id);
-            path.isVoteSent = false;
-            path.isVoteDelivered = false;
-            List<SimSocket> sockets = path.sockets;
+            List<SimSocket> sockets = path(server.id, other.id).sockets;
             for (SimSocket socket : sockets) {
                 if (isSilent && !isUnnoticed) {
                     socket.vanish();
@@ -320,24 +317,24 @@ public final class SimNetwork implements Peers {
             return;
         }
         Path path = path(from.id, to);
-        path.isVoteSent = true;
+        path.voteSentAt = timeline.now();
         if (!path.isCut && server(to).isUp() && !electionPorts.connect(from, server(to))) {
             log.count("election message without a connection");
         } else if (!path.isCut && !isLost(path, now, now.electionLossPerMille())) {
             carry(path, now, () -> {
                 if (!path.isCut) {
                     log.mix(from.id.value(), -to.value());
-                    path.isVoteDelivered = true;
+                    path.voteDeliveredAt = timeline.now();
                     server(to).toNode(node -> node.onElectionMessage(from.id, message));
                 }
             });
         }
     }
 
-    /** Returns true if a server has sent election messages to another since its start, and none of them has arrived. */
-    public boolean withholdsVotes(NodeId from, NodeId to) {
+    /** Returns true if a server has sent election messages to another since a time, and none has arrived. */
+    public boolean withholdsVotes(NodeId from, NodeId to, long since) {
         Path path = path(from, to);
-        return path.isVoteSent && !path.isVoteDelivered;
+        return path.voteSentAt >= since && path.voteDeliveredAt <= since;
     }
 
     private boolean isLost(Path path, NetworkFaults now, int lossPerMille) {

@@ -134,7 +134,7 @@ final class HistoryChecker {
     void onEstablished(SimServer leader) {
         boolean isLate = of(leader).servedAt <= restoredAt;
         for (WatchedServer other : servers) {
-            if ((isLate || missesRestartOfItsLeader(other.server))
+            if ((isLate || missesEndOfItsLeader(other.server))
                     && other.server != leader
                     && other.server.isServing()
                     && other.disk.acceptedRound <= restoredEpoch) {
@@ -149,13 +149,23 @@ final class HistoryChecker {
         }
     }
 
-    /** A restarted leader tells its learners with a vote. Without that message, only their timeouts can. */
-    private boolean missesRestartOfItsLeader(SimServer learner) {
-        Status status = learner.status();
-        NodeId leader = status == null ? null : status.leader();
-        return leader != null
-                && !servers.get(leader.value() - 1).server.isLeading()
-                && world.network().withholdsVotes(leader, learner.id);
+    /**
+     * Votes tell a leader that its followers have left, and its learners that it has gone. If the network withholds them, a server that
+     * keeps running can only notice by its timeout.
+     */
+    private boolean missesEndOfItsLeader(SimServer server) {
+        Status status = server.status();
+        NodeId id = status == null ? null : status.leader();
+        if (id == null) {
+            return false;
+        }
+        WatchedServer leader = servers.get(id.value() - 1);
+        if (!leader.server.isLeading()) {
+            return world.network().withholdsVotes(id, server.id, leader.ledAt);
+        }
+        return voters().stream()
+                .filter(voter -> voter.joinedAt > restoredAt && !voter.server.isServing())
+                .anyMatch(voter -> world.network().withholdsVotes(voter.server.id, id, voter.joinedAt));
     }
 
     private boolean isAppliedByQuorum(Write write) {
