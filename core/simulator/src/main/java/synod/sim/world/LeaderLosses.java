@@ -13,7 +13,7 @@ import synod.sim.host.ViolationException;
  * Stops the leader of a healthy ensemble several times, then lets one of its links lose data, and checks that clients soon get replies again.
  *
  * <p>Some clients wait for a reply when a new leader or a new link is established. Each of them must get a reply within {@link #ANSWER_NANOS}.
- * This limit is shorter than all retransmission timers, so a server that needs such a timer to recover breaks the rule. The
+ * This limit is shorter than two retransmission timers, so a server that needs a timer for each message breaks the rule. The
  * exception is a proposal for which a voter has no room. Without memory the voter drops it, and only a timer repeats it. On a small disk,
  * the journal waits for a snapshot, and only a timer lets it continue.
  */

@@ -100,6 +100,7 @@ final class HistoryChecker {
         watched.onState(node, world.now());
         if (node.status().serving() && hasNewLeader(server)) {
             watched.joinedAt = world.now();
+            watched.joinedLeader = node.status().leader();
         }
         if (world.now() > restoredAt) {
             servers.stream().filter(other -> other != watched).forEach(other -> compare(watched, other));
@@ -163,9 +164,14 @@ final class HistoryChecker {
         if (!leader.server.isLeading()) {
             return world.network().withholdsVotes(id, server.id, leader.ledAt);
         }
-        return voters().stream()
-                .filter(voter -> voter.joinedAt > restoredAt && !voter.server.isServing())
-                .anyMatch(voter -> world.network().withholdsVotes(voter.server.id, id, voter.joinedAt));
+        return 2 * voters().stream().filter(voter -> seemsToFollow(voter, id)).count() > voters().size();
+    }
+
+    private boolean seemsToFollow(WatchedServer voter, NodeId leader) {
+        return leader.equals(voter.joinedLeader)
+                && (voter.server.isServing()
+                        || !voter.server.isUp()
+                        || world.network().withholdsVotes(voter.server.id, leader, voter.joinedAt));
     }
 
     private boolean isAppliedByQuorum(Write write) {

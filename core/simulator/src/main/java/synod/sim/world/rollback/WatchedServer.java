@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
+import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.service.zookeeper.tree.Tree;
@@ -42,6 +43,10 @@ final class WatchedServer {
 
     /** The last time at which it served under a leader that was elected after a restore. */
     long joinedAt = NEVER;
+
+    /** The leader at {@link #joinedAt}. */
+    @Nullable
+    NodeId joinedLeader;
 
     /** The last election of ZAB that an abandoned epoch could win against the one of this server, before this server could know. */
     long outrankedAt = NEVER;
