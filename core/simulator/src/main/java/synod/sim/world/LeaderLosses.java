@@ -65,12 +65,15 @@ final class LeaderLosses {
         leader().ifPresent(this::loseProposals);
     }
 
-    /** With a bare quorum, the proposals of several messages pile up, and all writes wait for their repetition. */
+    /**
+     * With a bare quorum of Multi-Paxos, the proposals of several messages pile up, and all writes wait for their repetition. A follower
+     * outside the quorum would instead catch up, which can take a timer for each silent peer that it asks.
+     */
     private void loseProposals(SimServer leader) {
         List<SimServer> followers = core.stream()
                 .filter(server -> server != leader && world.nodes().indexOf(server) < world.voters())
                 .toList();
-        if (followers.isEmpty()) {
+        if (leader.usesZab() || followers.isEmpty() || followers.size() > world.voters() / 2) {
             return;
         }
         SimServer follower = followers.get(random.nextInt(followers.size()));
