@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,26 +87,27 @@ final class CombinedSimTest {
         return result;
     }
 
-    /** Takes the seeds with the most workloads first, and skips those that add no pair. */
+    /** Always takes the seed that can add the most pairs, so that few runs cover them all. */
     @Test
     @Tag("full")
     void eachPairOfWorkloadsWorksInOneWorld() {
-        List<Long> seeds = LongStream.rangeClosed(1, MAX_SEED)
-                .boxed()
-                .sorted(Comparator.comparing(seed -> -WorkloadKind.of(seed).size()))
-                .toList();
+        Map<Long, Set<List<WorkloadKind>>> untried = new TreeMap<>();
+        LongStream.rangeClosed(1, MAX_SEED).forEach(seed -> untried.put(seed, pairs(WorkloadKind.of(seed))));
         Set<List<WorkloadKind>> missing = new HashSet<>();
-        seeds.forEach(seed -> missing.addAll(pairs(WorkloadKind.of(seed))));
+        untried.values().forEach(missing::addAll);
         assertThat(missing).containsAll(pairs(EnumSet.allOf(WorkloadKind.class)));
 
-        for (long seed : seeds) {
-            Set<WorkloadKind> kinds = WorkloadKind.of(seed);
-            if (!Collections.disjoint(missing, pairs(kinds))) {
-                Set<String> effects = run(seed).effects().keySet();
-                missing.removeAll(pairs(kinds.stream()
-                        .filter(kind -> effects.contains(evidence(kind)))
-                        .toList()));
-            }
+        while (!untried.isEmpty()) {
+            long seed = Collections.max(
+                    untried.keySet(),
+                    Comparator.comparing(each -> untried.get(each).size()));
+            untried.remove(seed);
+            Set<String> effects = run(seed).effects().keySet();
+            missing.removeAll(pairs(WorkloadKind.of(seed).stream()
+                    .filter(kind -> effects.contains(evidence(kind)))
+                    .toList()));
+            untried.values().forEach(possible -> possible.retainAll(missing));
+            untried.values().removeIf(Set::isEmpty);
         }
 
         assertThat(missing).isEmpty();
