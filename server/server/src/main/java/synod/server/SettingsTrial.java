@@ -2,6 +2,7 @@ package synod.server;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,11 @@ public final class SettingsTrial {
     /** A start ends at its first refusal, so the independent steps also run alone. */
     private void rehearse(ServerConfiguration configuration) {
         attempt(() -> Server.checkSettings(configuration));
+        refusals.addAll(PortClashes.of(configuration));
+        checkDirectory("dataDir", configuration.dataDirectory());
+        if (!configuration.journalDirectory().equals(configuration.dataDirectory())) {
+            checkDirectory("dataLogDir", configuration.journalDirectory());
+        }
         ClientPortTls clients = configuration.clientTls();
         openStores(clients == null ? null : clients.settings());
         PeerPortTls peers = configuration.quorumTls();
@@ -79,6 +85,17 @@ public final class SettingsTrial {
         attempt(() -> new PeerProtection(configuration, Runnable::run).close());
         if (refusals.isEmpty()) {
             attempt(() -> Server.rehearse(configuration));
+        }
+    }
+
+    /** A start creates a missing directory, unless a file or a broken link is in its place or in that of a parent. */
+    private void checkDirectory(String key, Path directory) {
+        Path existing = directory.toAbsolutePath();
+        while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+            existing = existing.getParent();
+        }
+        if (existing != null && !Files.isDirectory(existing)) {
+            refusals.add(key + " cannot be used, because " + existing + " is not a directory");
         }
     }
 

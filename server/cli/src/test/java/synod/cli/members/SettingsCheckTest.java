@@ -355,6 +355,33 @@ class SettingsCheckTest {
         assertPasses("SYNOD_OPTS of " + home.resolve("default"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "admin.serverPort=2181, the client port and admin.serverPort both use port 2181",
+        "clientPortAddress=localhost admin.serverAddress=127.0.0.1 admin.serverPort=2181, both use port 2181",
+        "synod.locks.port=2181, synod.locks.port and the client port both use port 2181",
+        "server.1=127.0.0.1:2181:3888 server.2=127.0.0.1:2889:3889, the peer port and the client port both use",
+        "dataLogDir=jaas.conf, jaas.conf is not a directory",
+        "dataLogDir=jaas.conf/log, jaas.conf is not a directory",
+        "dataLogDir=broken, broken is not a directory"
+    })
+    void portThatIsUsedTwiceOrAFileInPlaceOfADirectoryIsAProblem(String lines, String problem) throws Exception {
+        running();
+        Files.createSymbolicLink(home.resolve("broken"), home.resolve("missing"));
+        set(lines.split(" "));
+
+        assertFails("Problem: ", problem);
+    }
+
+    @Test
+    void onePortAtTwoAddressesAndAMissingDirectoryAreAccepted() throws Exception {
+        running();
+        set("clientPortAddress=127.0.0.1", "admin.serverAddress=127.0.0.2", "admin.serverPort=2181");
+        set("dataLogDir=new/log");
+
+        assertPasses("process 42");
+    }
+
     @Test
     void javaIsUnknownWithoutTheLauncher() throws Exception {
         running();
