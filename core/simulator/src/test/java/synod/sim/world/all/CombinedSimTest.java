@@ -98,9 +98,8 @@ final class CombinedSimTest {
         assertThat(missing).containsAll(pairs(EnumSet.allOf(WorkloadKind.class)));
 
         while (!untried.isEmpty()) {
-            long seed = Collections.max(
-                    untried.keySet(),
-                    Comparator.comparing(each -> untried.get(each).size()));
+            long seed = Collections.max(untried.entrySet(), Map.Entry.comparingByValue(Comparator.comparing(Set::size)))
+                    .getKey();
             untried.remove(seed);
             Set<String> effects = run(seed).effects().keySet();
             missing.removeAll(pairs(WorkloadKind.of(seed).stream()
