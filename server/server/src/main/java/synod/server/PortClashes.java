@@ -68,8 +68,9 @@ final class PortClashes {
         }
         InetAddress first = Sockets.resolve(one).getAddress();
         InetAddress second = Sockets.resolve(other).getAddress();
-        return first == null || second == null
-                ? one.host().equals(other.host())
-                : first.equals(second) || first.isAnyLocalAddress() || second.isAnyLocalAddress();
+        if (first == null || second == null) {
+            return one.host().equals(other.host());
+        }
+        return first.equals(second) || first.isAnyLocalAddress() || second.isAnyLocalAddress();
     }
 }
