@@ -2,17 +2,11 @@ package synod.server;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
-import synod.server.config.AdminSettings;
-import synod.server.config.Ensemble;
-import synod.server.config.MetricsSettings;
+import synod.server.config.OwnPort;
 import synod.server.config.ServerConfiguration;
 import synod.server.net.Sockets;
-import synod.server.security.ClientPortTls;
 
 /** Finds the ports that a configuration uses twice. It binds none, because the running server has them. */
 final class PortClashes {
@@ -21,45 +15,18 @@ final class PortClashes {
     /** Returns a sentence for each clash that stops a start. One between the admin port and that of the metrics does not. */
     static List<String> of(ServerConfiguration configuration) {
         List<String> clashes = new ArrayList<>();
-        Map<String, HostPort> earlier = optionalPorts(configuration);
-        requiredPorts(configuration).forEach((name, address) -> {
-            earlier.forEach((otherName, other) -> {
-                if (overlap(address, other)) {
-                    clashes.add(name + " and " + otherName + " both use port " + address.port()
-                            + ": give one of them another port");
+        List<OwnPort> ports = OwnPort.allOf(configuration);
+        for (int i = 0; i < ports.size(); i++) {
+            OwnPort one = ports.get(i);
+            for (OwnPort other : ports.subList(i + 1, ports.size())) {
+                if ((one.isNeeded() || other.isNeeded()) && overlap(one.address(), other.address())) {
+                    String keys = one.key().equals(other.key()) ? one.key() : one.key() + " and " + other.key();
+                    clashes.add(
+                            "port " + one.address().port() + " is used twice, in " + keys + ": change one of the two");
                 }
-            });
-            earlier.put(name, address);
-        });
+            }
+        }
         return clashes;
-    }
-
-    private static Map<String, HostPort> requiredPorts(ServerConfiguration configuration) {
-        Map<String, HostPort> ports = new LinkedHashMap<>();
-        ClientPortTls tls = configuration.clientTls();
-        Ensemble ensemble = configuration.ensemble();
-        add(ports, "the client port", configuration.gateway().address());
-        add(ports, "the secure client port", tls == null ? null : tls.address());
-        add(ports, "the peer port", ensemble == null ? null : ensemble.listenForPeers());
-        ports.putAll(configuration.featurePorts());
-        return ports;
-    }
-
-    private static Map<String, HostPort> optionalPorts(ServerConfiguration configuration) {
-        Map<String, HostPort> ports = new LinkedHashMap<>();
-        AdminSettings admin = configuration.admin();
-        add(ports, "admin.serverPort", admin == null ? null : admin.address());
-        MetricsSettings metrics = configuration.metrics();
-        if (metrics != null) {
-            ports.put(metrics.portKey(), metrics.address());
-        }
-        return ports;
-    }
-
-    private static void add(Map<String, HostPort> ports, String name, @Nullable HostPort address) {
-        if (address != null) {
-            ports.put(name, address);
-        }
     }
 
     private static boolean overlap(HostPort one, HostPort other) {

@@ -357,10 +357,11 @@ class SettingsCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "admin.serverPort=2181, the client port and admin.serverPort both use port 2181",
-        "clientPortAddress=localhost admin.serverAddress=127.0.0.1 admin.serverPort=2181, both use port 2181",
-        "synod.locks.port=2181, synod.locks.port and the client port both use port 2181",
-        "server.1=127.0.0.1:2181:3888 server.2=127.0.0.1:2889:3889, the peer port and the client port both use",
+        "admin.serverPort=2181, in clientPort and admin.serverPort",
+        "clientPortAddress=localhost admin.serverAddress=127.0.0.1 admin.serverPort=2181, port 2181 is used twice",
+        "synod.locks.port=2181, in clientPort and synod.locks.port",
+        "server.1=127.0.0.1:2181:3888 server.2=127.0.0.1:2889:3889, in server.1 and clientPort",
+        "synod.protocol=zab server.1=127.0.0.1:2888:2181 server.2=127.0.0.1:2889:3889, in server.1 and clientPort",
         "dataLogDir=jaas.conf, jaas.conf is not a directory",
         "dataLogDir=jaas.conf/log, jaas.conf is not a directory",
         "dataLogDir=broken, broken is not a directory"

@@ -5,7 +5,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -15,7 +14,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.feature.DataChecks;
 import synod.feature.Feature;
-import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.journal.DiskFailureException;
 import synod.kernel.HostPort;
 import synod.replica.Capability;
@@ -24,6 +22,7 @@ import synod.replica.members.list.ServerList;
 import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.KnownKeys;
+import synod.server.config.OwnPort;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.Timing;
@@ -229,7 +228,7 @@ public final class DoctorCommand {
                         size -> (size == volumes.snapshots().size() ? volumes.snapshots() : volumes.journal())
                                 .lowBytes(snapshot)),
                 hasZooKeeperPeers(configuration),
-                ports(configuration),
+                OwnPort.allOf(configuration),
                 configuration.clientTls() == null
                         ? null
                         : configuration.clientTls().settings(),
@@ -253,45 +252,5 @@ public final class DoctorCommand {
             // The server also refuses files that it cannot read.
             return Files.isDirectory(data.resolve("version-2"));
         }
-    }
-
-    private static List<OwnPort> ports(ServerConfiguration configuration) {
-        List<OwnPort> ports = new ArrayList<>();
-        Ensemble ensemble = configuration.ensemble();
-        HostPort plain = configuration.gateway().address();
-        String clientKey = "clientPort";
-        String secureKey = "secureClientPort";
-        if (ensemble != null) {
-            String key = "server." + ensemble.self().value();
-            HostPort peers = ensemble.listenForPeers();
-            ports.add(new OwnPort(key, peers, true));
-            if (hasZooKeeperPeers(configuration)) {
-                ports.add(new OwnPort(
-                        key,
-                        new HostPort(
-                                peers.host(), ensemble.own().electionAddress().port()),
-                        true));
-            }
-            clientKey = ensemble.own().clientAddress() == null ? clientKey : key;
-            secureKey = ensemble.own().secureAddress() == null ? secureKey : key;
-        }
-        if (plain != null) {
-            ports.add(new OwnPort(clientKey, plain, true));
-        }
-        HostPort secure = configuration.clientTls() == null
-                ? null
-                : configuration.clientTls().address();
-        if (secure != null) {
-            ports.add(new OwnPort(secureKey, secure, true));
-        }
-        configuration.featurePorts().forEach((key, address) -> ports.add(new OwnPort(key, address, true)));
-        if (configuration.admin() != null) {
-            ports.add(new OwnPort("admin.serverPort", configuration.admin().address(), false));
-        }
-        if (configuration.metrics() != null) {
-            ports.add(new OwnPort(
-                    configuration.metrics().portKey(), configuration.metrics().address(), false));
-        }
-        return ports;
     }
 }

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import synod.feature.doctor.CheckedMachine.PortOwner;
 import synod.feature.doctor.CheckedMachine.PortProbe;
 import synod.feature.doctor.CheckedMachine.Reach;
-import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.kernel.HostPort;
 import synod.replica.members.list.ServerLine;
+import synod.server.config.OwnPort;
 import synod.server.files.ShellWord;
 
 /** Checks of names, of this server's ports, and of the paths to the other servers. */

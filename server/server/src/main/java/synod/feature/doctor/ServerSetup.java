@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.HostPort;
 import synod.replica.identity.data.DataProblem;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
+import synod.server.config.OwnPort;
 import synod.server.security.TlsSettings;
 
 /**
@@ -52,14 +52,6 @@ public record ServerSetup(
             long dataBytes,
             long reserveBytes,
             LongUnaryOperator lowBytes) {}
-
-    /**
-     * Address on which a server listens.
-     *
-     * @param key the key that sets the port
-     * @param isNeeded true if the server does not start without it
-     */
-    public record OwnPort(String key, HostPort address, boolean isNeeded) {}
 
     String text(String key) {
         return settings.getOrDefault(key, "");
