@@ -29,6 +29,9 @@ public final class SettingsTrial {
     /** The start of a line that has no refusal, but says what the trial cannot judge. */
     public static final String UNKNOWN = "unknown: ";
 
+    /** The trial loads fewer classes than a server, so it also passes in a heap in which no server starts. */
+    private static final long SMALLEST_HEAP_MIB = 24;
+
     private final List<String> refusals = new ArrayList<>();
 
     private SettingsTrial() {}
@@ -46,6 +49,7 @@ public final class SettingsTrial {
         trial.attempt(() -> {
             ServerConfiguration configuration = Main.read(List.of(args[0]));
             trial.rehearse(configuration);
+            trial.checkHeap();
             if (!Boolean.parseBoolean(args[2])) {
                 trial.checkUser(configuration.dataDirectory());
                 trial.checkUser(configuration.journalDirectory());
@@ -85,6 +89,14 @@ public final class SettingsTrial {
         attempt(() -> new PeerProtection(configuration, Runnable::run).close());
         if (refusals.isEmpty()) {
             attempt(() -> Server.rehearse(configuration));
+        }
+    }
+
+    private void checkHeap() {
+        long mib = Runtime.getRuntime().maxMemory() >> 20;
+        if (mib < SMALLEST_HEAP_MIB) {
+            refusals.add(UNKNOWN + "whether the server starts with a heap of " + mib + " MiB. Raise -Xmx to at least "
+                    + SMALLEST_HEAP_MIB + "m");
         }
     }
 

@@ -374,6 +374,14 @@ class SettingsCheckTest {
         assertFails("Problem: ", problem);
     }
 
+    @ParameterizedTest
+    @CsvSource({"-Xmx8m, 8", "-XX:MaxHeapSize=16m, 16"})
+    void heapThatMayBeTooSmallForAnyServerIsNotAccepted(String option, int mib) throws Exception {
+        runningHidden(NEW_JAVA, option);
+
+        assertFails("Not checked: whether the server starts with a heap of " + mib + " MiB");
+    }
+
     @Test
     void onePortAtTwoAddressesAndAMissingDirectoryAreAccepted() throws Exception {
         running();
