@@ -107,7 +107,8 @@ public final class SettingsTrial {
             existing = existing.getParent();
         }
         if (existing != null && !Files.isDirectory(existing)) {
-            refusals.add(key + " cannot be used, because " + existing + " is not a directory");
+            String reason = Files.exists(existing) ? " is not a directory" : " is a link whose target is missing";
+            refusals.add(key + " cannot be used, because " + existing + reason);
         }
     }
 

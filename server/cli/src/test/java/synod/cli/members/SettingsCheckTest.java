@@ -362,9 +362,10 @@ class SettingsCheckTest {
         "synod.locks.port=2181, in clientPort and synod.locks.port",
         "server.1=127.0.0.1:2181:3888 server.2=127.0.0.1:2889:3889, in server.1 and clientPort",
         "synod.protocol=zab server.1=127.0.0.1:2888:2181 server.2=127.0.0.1:2889:3889, in server.1 and clientPort",
+        "synod.locks.port=2182 synod.locks.cell=a.test synod.locks.dnsPort=2181, in clientPort and synod.locks.dnsPort",
         "dataLogDir=jaas.conf, jaas.conf is not a directory",
         "dataLogDir=jaas.conf/log, jaas.conf is not a directory",
-        "dataLogDir=broken, broken is not a directory"
+        "dataLogDir=broken, broken is a link whose target is missing"
     })
     void portThatIsUsedTwiceOrAFileInPlaceOfADirectoryIsAProblem(String lines, String problem) throws Exception {
         running();

@@ -164,7 +164,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
         return switch (port.key()) {
             case "admin.serverPort" -> "admin.serverAddress";
             case "metricsProvider.httpPort" -> "metricsProvider.httpHost";
-            case "synod.locks.port" -> "synod.locks.address";
+            case "synod.locks.port", "synod.locks.dnsPort" -> "synod.locks.address";
             default -> port.key() + "Address";
         };
     }

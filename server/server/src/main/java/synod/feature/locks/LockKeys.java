@@ -52,6 +52,9 @@ public final class LockKeys {
         HostPort address = new HostPort("0.0.0.0".equals(host) ? "" : host, values.get(PORT));
         values.listensOn(PORT, address);
         HostPort dns = hasDns ? new HostPort(address.host(), values.get(DNS_PORT)) : null;
+        if (dns != null) {
+            values.listensOn(DNS_PORT, dns);
+        }
         return new LockSettings(address, cell, dns, values.get(SERVER_PORTS));
     }
 }
