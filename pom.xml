@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>synod</groupId>
   <artifactId>synod</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Synod</name>
   <description>A coordination service: ZooKeeper's client protocol on a Multi-Paxos log.</description>

@@ -4,7 +4,7 @@
   <!-- An application's pom: it has no parent, so it also builds in a copy of this folder. See docs/develop/java.md. -->
   <groupId>synod</groupId>
   <artifactId>examples</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <name>Synod: examples</name>
 
   <properties>
@@ -17,7 +17,7 @@
       <dependency>
         <groupId>synod</groupId>
         <artifactId>bom</artifactId>
-        <version>0.4.0</version>
+        <version>0.5.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -294,7 +294,7 @@ spec:
       containers:
         - name: synod
           command: [bash, /etc/synod-chart/start.sh]
-          image: "synod:0.4.0"
+          image: "synod:0.5.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

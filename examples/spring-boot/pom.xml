@@ -4,7 +4,7 @@
   <!-- An application's pom. It has no parent, so that a property can choose the version of Spring Boot. See docs/develop/transactions.md. -->
   <groupId>synod</groupId>
   <artifactId>shop</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <name>Synod: example for Spring Boot</name>
 
   <properties>
@@ -31,7 +31,7 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>jta</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.messaginghub</groupId>

@@ -4,7 +4,7 @@
   <!-- No parent: an import would also bring the parent's versions of Netty, Guava and JUnit into the application. -->
   <groupId>synod</groupId>
   <artifactId>bom</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Synod: bill of materials</name>
   <description>One version for all libraries of Synod.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>synod</groupId>
     <artifactId>synod</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lock-gateway</artifactId>
