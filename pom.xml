@@ -42,8 +42,6 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- A library, and each module that it needs, runs in the JVM of an application, and released applications must keep working. -->
-    <library.java>17</library.java>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Builds that can run at the same time use different folders below target. -->

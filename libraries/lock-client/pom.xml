@@ -13,7 +13,6 @@
   <properties>
     <module.name>synod.lock.client</module.name>
     <library.skip>false</library.skip>
-    <maven.compiler.release>${library.java}</maven.compiler.release>
     <protobuf.version>${library.protobuf.version}</protobuf.version>
   </properties>
 

@@ -14,7 +14,6 @@
   <properties>
     <module.name>synod.lock.protocol</module.name>
     <library.skip>false</library.skip>
-    <maven.compiler.release>${library.java}</maven.compiler.release>
     <protobuf.version>${library.protobuf.version}</protobuf.version>
     <!-- There is no code except what protoc generates. -->
     <maven.test.skip>true</maven.test.skip>

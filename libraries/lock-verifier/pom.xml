@@ -13,7 +13,6 @@
   <properties>
     <module.name>synod.lock.verifier</module.name>
     <library.skip>false</library.skip>
-    <maven.compiler.release>${library.java}</maven.compiler.release>
   </properties>
 
   <dependencies>

@@ -12,7 +12,6 @@
 
   <properties>
     <library.skip>false</library.skip>
-    <maven.compiler.release>${library.java}</maven.compiler.release>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
   <properties>
     <module.name>synod.embedded</module.name>
     <library.skip>false</library.skip>
-    <maven.compiler.release>${library.java}</maven.compiler.release>
     <!-- The libraries of an application that the example runs with. -->
     <application.junit.version>1.10.2</application.junit.version>
     <application.netty.version>4.1.130.Final</application.netty.version>
@@ -177,7 +176,7 @@
             </goals>
             <configuration>
               <overwriteExistingFiles>true</overwriteExistingFiles>
-              <jvmVersion>17</jvmVersion>
+              <jvmVersion>25</jvmVersion>
               <module>
                 <moduleInfoSource>
                   open module synod.embedded {

@@ -12,7 +12,6 @@
 
   <properties>
     <library.skip>false</library.skip>
-    <maven.compiler.release>${library.java}</maven.compiler.release>
     <!-- Tests with servers wait for elections and timers much of the time. -->
     <forkCount>${synod.it.processes}</forkCount>
   </properties>

@@ -13,8 +13,6 @@
   <!-- Other modules run ArchitectureTest on their own classes, so it is main code here, and so are its libraries. -->
   <properties>
     <module.name>synod.rules</module.name>
-    <!-- The tests of the libraries need it. -->
-    <maven.compiler.release>${library.java}</maven.compiler.release>
   </properties>
 
   <dependencies>

@@ -11,11 +11,6 @@
   <name>Synod: test kit</name>
 
   <!-- The tests of other modules use these classes, so they are main code here, and so are their libraries. -->
-  <properties>
-    <!-- The tests of the libraries need it. -->
-    <maven.compiler.release>${library.java}</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

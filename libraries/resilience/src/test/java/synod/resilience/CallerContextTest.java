@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.security.PrivilegedAction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,15 +53,9 @@ class CallerContextTest {
     }
 
     @Test
-    @SuppressWarnings("removal") // Java 17 has no other way to read the subject.
     void workersInheritNoSubject() {
-        Command<String, Object> command = onOwnThread()
-                .calls(unused -> String.valueOf(
-                        Runtime.version().feature() == 17
-                                ? Subject.getSubject(java.security.AccessController.getContext())
-                                : Subject.class.getMethod("current").invoke(null)));
-        PrivilegedAction<Object> call = () -> command.get("");
-        assertThat(Subject.doAs(new Subject(), call)).isEqualTo("null");
+        Command<String, Object> command = onOwnThread().calls(unused -> String.valueOf(Subject.current()));
+        assertThat(Subject.callAs(new Subject(), () -> command.get(""))).isEqualTo("null");
     }
 
     @Test

@@ -83,9 +83,7 @@ public final class JavaCommand {
         List<String> command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         // As in bin/synod, these keep Java's warnings out of the output. The archive must be created with them too.
         command.add("--enable-native-access=ALL-UNNAMED");
-        if (Runtime.version().feature() >= 25) {
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(List.of("-cp", classpath));
         command.addAll(List.of(arguments));
         return command;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README on the oldest JDK of the build, and the libraries on their oldest. Both come from conda-forge, so the tests need micromamba. */
+/** The README on the oldest JDK of the build. It comes from conda-forge, so the test needs micromamba. */
 @Tag("full")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class SupportedJavasIT {
@@ -34,16 +34,6 @@ final class SupportedJavasIT {
         assertThat(clone.run("git", "status", "--porcelain")).isEmpty();
         // The playground has a compiler of its own, which reads the classes of the JDK.
         assertThat(clone.run("bin/synod", "lab", "--site", "target/learn")).contains("synod: wrote");
-    }
-
-    /** The compiler checks only the libraries' own classes, and a dependency can need a newer Java. */
-    @Test
-    void librariesOnJava17() throws Exception {
-        Path prefix = folder.resolve("jdk");
-        FreshClone clone = new FreshClone(folder, "synod", Path.of(System.getProperty("java.home")));
-        install(clone, 17, prefix);
-        String modules = "server/embedded,libraries/client,libraries/jta,libraries/lock-client,libraries/lock-verifier";
-        clone.run("mvn", "-B", "-ntp", "-Djvm=" + prefix.resolve("lib/jvm/bin/java"), "-pl", modules, "-am", "verify");
     }
 
     private static void install(FreshClone clone, int java, Path prefix) throws IOException, InterruptedException {
