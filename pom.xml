@@ -69,7 +69,6 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.21</helm-java.version>
     <jackson.version>3.3.1</jackson.version>
-    <japicmp.version>1.1.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jctools.version>4.0.7</jctools.version>
     <jline.version>4.7.1</jline.version>

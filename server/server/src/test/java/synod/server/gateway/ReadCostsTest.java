@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,9 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.server.gateway.ServerWork.Cost;
+import synod.server.http.RouteDescriptions;
 import synod.testkit.Await;
+import synod.testkit.Http;
 import synod.testkit.Wire;
 
 /** Runs each reading endpoint and four-letter word at two sizes, and compares its growth with that in {@code read-costs.txt}. */
@@ -39,7 +42,7 @@ import synod.testkit.Wire;
 @Timeout(600)
 final class ReadCostsTest {
     private static final Path TABLE = Path.of("src/test/resources/read-costs.txt");
-    private static final Path ROUTES = Path.of("../../testing/integration/promises/routes.txt");
+    private static final Pattern GET_ENDPOINT = Pattern.compile("\"(/[^\"]*)\"\\s*:\\s*\\{\\s*\"get\"");
     private static final String PERIODIC = "periodic-tasks";
     private static final String LINK = "/mirror";
 
@@ -164,16 +167,17 @@ final class ReadCostsTest {
 
     @Test
     void eachEndpointAndWordIsDeclared() throws Exception {
-        List<String> promised = new ArrayList<>(FourLetterWords.KNOWN);
-        promised.addAll(FourLetterWords.OF_KEEPER);
-        promised.add(PERIODIC);
-        Files.readAllLines(ROUTES).stream()
-                .filter(line -> line.endsWith(" GET"))
-                .forEach(line -> promised.add(line.substring(0, line.indexOf(' '))));
+        List<String> offered = new ArrayList<>(FourLetterWords.KNOWN);
+        offered.addAll(FourLetterWords.OF_KEEPER);
+        offered.add(PERIODIC);
+        GET_ENDPOINT
+                .matcher(Http.at(server.adminPort()).get(RouteDescriptions.PATH).body())
+                .results()
+                .forEach(endpoint -> offered.add(endpoint.group(1)));
         List<String> requests = table().stream().map(Entry::request).toList();
         assertThat(requests.stream().map(ReadCostsTest::endpoint).distinct())
                 .as("the entries of " + TABLE)
-                .containsExactlyInAnyOrderElementsOf(promised);
+                .containsExactlyInAnyOrderElementsOf(offered);
 
         String refusal = server.get("/api/v1/tree/?op=unknown", null);
         assertThat(refusal).contains("op must be one of [");
