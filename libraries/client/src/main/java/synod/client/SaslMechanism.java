@@ -1,10 +1,10 @@
 package synod.client;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -151,10 +151,10 @@ public final class SaslMechanism {
         }
     }
 
-    private <T> T run(PrivilegedExceptionAction<T> action) throws SaslException {
+    private <T> T run(Callable<T> action) throws SaslException {
         try {
-            return Subject.doAs(user == null ? null : user.subject(), action);
-        } catch (PrivilegedActionException e) {
+            return Subject.callAs(user == null ? null : user.subject(), action);
+        } catch (CompletionException e) {
             if (e.getCause() instanceof SaslException failure) {
                 throw failure;
             }

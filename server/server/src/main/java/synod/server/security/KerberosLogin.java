@@ -5,13 +5,13 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.Principal;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -184,11 +184,13 @@ final class KerberosLogin {
     }
 
     /** Runs a step of a mechanism with the keys and tickets of this login. */
-    <T> T run(PrivilegedExceptionAction<T> step) throws SaslException {
+    <T> T run(Callable<T> step) throws SaslException {
         try {
-            return Subject.doAs(subject, step);
-        } catch (PrivilegedActionException e) {
-            throw e.getCause() instanceof SaslException cause ? cause : new SaslException("Kerberos failed", e);
+            return Subject.callAs(subject, step);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof SaslException cause
+                    ? cause
+                    : new SaslException("Kerberos failed", e.getCause());
         }
     }
 

@@ -311,7 +311,7 @@ class PeerCodecTest {
     @Test
     void anyBytesGiveAValueOrAClearErrorInBoundedMemory() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long thread = Thread.currentThread().getId();
+        long thread = Thread.currentThread().threadId();
         int values = 0;
         for (int run = 0; run < 400; run++) {
             for (PeerMessage message : oneOfEach()) {
