@@ -310,6 +310,13 @@
       <version>${jboss.logging.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Tests read the class files of Apache ZooKeeper and of the libraries. -->
+    <dependency>
+      <groupId>org.javassist</groupId>
+      <artifactId>javassist</artifactId>
+      <version>${javassist.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
