@@ -36,10 +36,6 @@
       <artifactId>jline</artifactId>
     </dependency>
     <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>synod</groupId>
       <artifactId>code-rules</artifactId>
       <scope>test</scope>
@@ -96,7 +92,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>jline,jackson-core</excludeArtifactIds>
+              <excludeArtifactIds>jline</excludeArtifactIds>
             </configuration>
           </execution>
           <execution>
@@ -108,7 +104,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib/shell</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>jline,jackson-core</includeArtifactIds>
+              <includeArtifactIds>jline</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- The jar contains the server with its Netty, LZ4 and ClickHouse's hash. As an optional dependency, it passes neither these nor Logback on. -->
+    <!-- The jar contains the server with its Netty, Jackson, LZ4 and ClickHouse's hash. As an optional dependency, it passes neither these nor Logback on. -->
     <dependency>
       <groupId>synod</groupId>
       <artifactId>server</artifactId>
@@ -115,6 +115,7 @@
                   <include>io.netty:*</include>
                   <include>at.yawk.lz4:lz4-java</include>
                   <include>com.clickhouse:clickhouse-data</include>
+                  <include>tools.jackson.core:jackson-core</include>
                 </includes>
               </artifactSet>
               <relocations>
@@ -129,6 +130,10 @@
                 <relocation>
                   <pattern>com.clickhouse</pattern>
                   <shadedPattern>synod.shaded.com.clickhouse</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>tools.jackson</pattern>
+                  <shadedPattern>synod.shaded.tools.jackson</shadedPattern>
                 </relocation>
               </relocations>
               <filters>
@@ -150,6 +155,14 @@
                   <artifact>com.clickhouse:clickhouse-data</artifact>
                   <includes>
                     <include>com/clickhouse/data/ClickHouseCityHash.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>tools.jackson.core:jackson-core</artifact>
+                  <includes>
+                    <include>tools/**</include>
+                    <include>META-INF/NOTICE</include>
+                    <include>META-INF/*-LICENSE</include>
                   </includes>
                 </filter>
                 <filter>

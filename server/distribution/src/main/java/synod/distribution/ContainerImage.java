@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import synod.server.json.Json;
 
 /**
  * The container image as a tar. It has the OCI layout and the {@code manifest.json} of {@code docker save}, so all engines can
@@ -73,9 +74,9 @@ final class ContainerImage {
                         + addBlob("config.v1+json", config) + "},\"layers\":[" + String.join(",", layerDescriptors)
                         + "]}")
                 .getBytes(StandardCharsets.UTF_8);
-        String name = Encodings.json("synod:" + contents.version());
+        String name = Json.compact("synod:" + contents.version());
         // containerd takes this name as it is, and Kubernetes asks it for the complete one.
-        String fullName = Encodings.json("docker.io/library/synod:" + contents.version());
+        String fullName = Json.compact("docker.io/library/synod:" + contents.version());
         archive.file("oci-layout", "{\"imageLayoutVersion\":\"1.0.0\"}")
                 .file(
                         "index.json",
@@ -85,7 +86,7 @@ final class ContainerImage {
                 .file(
                         "manifest.json",
                         "[{\"Config\":\"" + blob(config) + "\",\"RepoTags\":[" + name + "],\"Layers\":"
-                                + Encodings.json(layerFiles) + "}]");
+                                + Json.compact(layerFiles) + "}]");
         this.digest = "sha256:" + Encodings.sha256(manifest);
     }
 
@@ -168,12 +169,12 @@ final class ContainerImage {
     private String config() {
         return "{\"created\":\"" + contents.time() + "\",\"architecture\":\"" + base.architecture()
                 + "\",\"os\":\"linux\","
-                + "\"config\":{\"Env\":" + Encodings.json(VARIABLES) + ",\"Entrypoint\":[\"/docker-entrypoint.sh\"],"
+                + "\"config\":{\"Env\":" + Json.compact(VARIABLES) + ",\"Entrypoint\":[\"/docker-entrypoint.sh\"],"
                 + "\"Cmd\":[\"zkServer.sh\",\"start-foreground\"],\"WorkingDir\":\"/opt/zookeeper\","
                 + "\"ExposedPorts\":{\"2181/tcp\":{},\"2888/tcp\":{},\"3888/tcp\":{},\"8080/tcp\":{}},"
                 + "\"Labels\":{\"org.opencontainers.image.title\":\"Synod\",\"org.opencontainers.image.version\":"
-                + Encodings.json(contents.version()) + "}},\"rootfs\":{\"type\":\"layers\",\"diff_ids\":"
-                + Encodings.json(layerIds) + "}}";
+                + Json.compact(contents.version()) + "}},\"rootfs\":{\"type\":\"layers\",\"diff_ids\":"
+                + Json.compact(layerIds) + "}}";
     }
 
     private void addLayer(byte[] tar) throws IOException {

@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 
-/** Compression, hashes and JSON strings for the files of a release. */
+/** Compression and hashes for the files of a release. */
 final class Encodings {
     private Encodings() {}
 
@@ -32,14 +30,5 @@ final class Encodings {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has " + algorithm, e);
         }
-    }
-
-    /** Returns a JSON string. Line breaks and other control characters become blanks. */
-    static String json(String text) {
-        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replaceAll("\\p{Cntrl}", " ") + '"';
-    }
-
-    static String json(List<String> texts) {
-        return texts.stream().map(Encodings::json).collect(Collectors.joining(",", "[", "]"));
     }
 }

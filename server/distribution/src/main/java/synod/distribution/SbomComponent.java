@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import synod.server.json.Json;
 
 /**
  * Software of others that a release contains.
@@ -59,17 +60,17 @@ record SbomComponent(String name, String version, String url, List<String> licen
     static String document(String version, Instant time, List<SbomComponent> components) {
         return "{\"bomFormat\":\"CycloneDX\",\"specVersion\":\"1.5\",\"version\":1,\n\"metadata\":{\"timestamp\":\""
                 + time
-                + "\",\"component\":{\"type\":\"application\",\"name\":\"synod\",\"version\":" + Encodings.json(version)
+                + "\",\"component\":{\"type\":\"application\",\"name\":\"synod\",\"version\":" + Json.compact(version)
                 + ",\"licenses\":[{\"license\":{\"id\":\"Apache-2.0\"}}]}},\n\"components\":[\n"
                 + components.stream().map(SbomComponent::json).collect(Collectors.joining(",\n")) + "\n]}\n";
     }
 
     private String json() {
         String named = licences.stream()
-                .map(licence -> "{\"license\":{\"name\":" + Encodings.json(licence) + "}}")
+                .map(licence -> "{\"license\":{\"name\":" + Json.compact(licence) + "}}")
                 .collect(Collectors.joining(","));
-        return "{\"type\":\"library\",\"name\":" + Encodings.json(name) + ",\"version\":" + Encodings.json(version)
-                + ",\"purl\":" + Encodings.json(url)
+        return "{\"type\":\"library\",\"name\":" + Json.compact(name) + ",\"version\":" + Json.compact(version)
+                + ",\"purl\":" + Json.compact(url)
                 + (named.isEmpty() ? "" : ",\"licenses\":[" + named + "]")
                 + (sha256.isEmpty() ? "" : ",\"hashes\":[{\"alg\":\"SHA-256\",\"content\":\"" + sha256 + "\"}]")
                 + "}";

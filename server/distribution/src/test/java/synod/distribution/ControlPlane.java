@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import synod.cli.output.JsonText;
 import synod.kernel.JsonPart;
+import synod.server.json.JsonReader;
 
 /** The real API server, controllers and scheduler of Kubernetes, in the network of one pod. */
 final class ControlPlane implements AutoCloseable {
@@ -77,7 +77,7 @@ final class ControlPlane implements AutoCloseable {
                                     + "\r\nContent-Length: " + bytes.length + "\r\n\r\n" + body)
                             .getBytes(StandardCharsets.UTF_8));
             String answer = new String(Channels.newInputStream(socket).readAllBytes(), StandardCharsets.UTF_8);
-            return new JsonPart(JsonText.parse(answer.substring(answer.indexOf("\r\n\r\n"))));
+            return new JsonPart(JsonReader.parse(answer.substring(answer.indexOf("\r\n\r\n"))));
         }
     }
 

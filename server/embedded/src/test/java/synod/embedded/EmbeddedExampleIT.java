@@ -51,6 +51,20 @@ class EmbeddedExampleIT {
     }
 
     @Test
+    void jarWritesAndReadsJsonWithoutAnotherLibrary() throws Exception {
+        URL[] alone = {jar().toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(alone, ClassLoader.getPlatformClassLoader())) {
+            Object read = loader.loadClass("synod.server.json.JsonReader")
+                    .getMethod("parse", String.class)
+                    .invoke(null, "{\"a\": [1]}");
+            assertThat(loader.loadClass("synod.server.json.Json")
+                            .getMethod("compact", Object.class)
+                            .invoke(null, read))
+                    .isEqualTo("{\"a\":[1]}");
+        }
+    }
+
+    @Test
     @Tag("full")
     void examplePasses(@TempDir Path folder) throws Exception {
         String classPath = classPath(folder);

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import synod.replica.identity.StartStep;
 import synod.replica.identity.Startup;
 import synod.server.config.ServerConfiguration;
+import synod.server.json.Json;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
 import synod.server.process.JdkPreload;
@@ -55,6 +56,8 @@ public final class TrainingRun {
                 }
             }
             runEnsemble(folder);
+            // The first health check or HTTP command needs these classes.
+            Json.text(Map.of("numbers", List.of(1)));
         } finally {
             delete(folder);
             Logs.flush();

@@ -51,7 +51,7 @@ final class OverviewApiTest extends ApiTestCase {
         assertThat(ok(server, viewer, "GET settings").body())
                 .contains("{\"key\":\"tickTime\",\"value\":\"1500\",\"changed\":true}")
                 .doesNotContain("hunter2", "InIHSb7y");
-        assertThat(ok(server, viewer, "GET locks").body()).contains("\"locks\":[ ]");
+        assertThat(ok(server, viewer, "GET locks").body()).contains("\"locks\":[]");
         for (String route :
                 List.of("now", "events", "settings", "top", "sessions", "locks", "guards", "backups", "history/")) {
             assertThat(ask(server, "Accept: */*", "GET " + route).status()).isEqualTo(401);

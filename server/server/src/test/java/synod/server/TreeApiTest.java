@@ -380,7 +380,7 @@ final class TreeApiTest extends ApiTestCase {
             List.of("top", "sessions", "locks", "settings").forEach(route -> ok(server, viewer, "GET " + route));
             await(() -> ok(server, viewer, "GET now")
                     .body()
-                    .contains("\"problem\":null,\"attention\":[ ],\"members\":null"));
+                    .contains("\"problem\":null,\"attention\":[],\"members\":null"));
             assertRefused(ask(server, viewer, "GET history/a"), 501, "unsupported");
         }
     }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bench.BenchCommand;
-import synod.cli.output.JsonText;
 import synod.kernel.JsonPart;
+import synod.server.json.JsonReader;
 
 /** Runs two rows of {@code bench conditions} with real servers. It checks only minimum times, which no load can break. */
 @Tag("full")
@@ -45,7 +45,7 @@ final class BenchConditionsTest {
 
         String text = out.toString(StandardCharsets.UTF_8);
         assertThat(code).as(text).isZero();
-        List<JsonPart> rows = new JsonPart(JsonText.parse(text)).at("rows").list();
+        List<JsonPart> rows = new JsonPart(JsonReader.parse(text)).at("rows").list();
         assertThat(rows).hasSize(2).allSatisfy(row -> {
             JsonPart round = row.at("systems").list().get(0).at("rounds").list().get(0);
             assertThat(round.decimal("slowestWriteSeconds")).as(text).isGreaterThan(0.22);

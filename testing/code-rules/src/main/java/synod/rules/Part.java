@@ -152,7 +152,7 @@ public enum Part {
                     "BENCHMARKS",
                     "CLI")),
     /** The program that builds a release. */
-    DISTRIBUTION(List.of("synod.distribution"), Set.of("CLI")),
+    DISTRIBUTION(List.of("synod.distribution"), Set.of("SERVER", "CLI")),
     /** Servers, clients and relays for tests and benchmarks. */
     TESTKIT(List.of("synod.testkit"), Set.of()),
     /** Rules of this module, for tests only. */

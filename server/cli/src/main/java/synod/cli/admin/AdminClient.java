@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.cli.output.HumanText;
-import synod.cli.output.JsonText;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.kernel.Bytes;
 import synod.kernel.JsonPart;
 import synod.server.files.TransferException;
+import synod.server.json.JsonReader;
 import synod.server.security.Tls;
 import synod.server.state.HealthPages;
 
@@ -116,7 +116,7 @@ public final class AdminClient {
     private JsonPart fieldsOrRefusal(HttpResponse<String> response, String route) {
         boolean isJson =
                 response.headers().firstValue("content-type").orElse("").startsWith("application/json");
-        JsonPart answer = new JsonPart(isJson ? JsonText.parse(response.body()) : null);
+        JsonPart answer = new JsonPart(isJson ? JsonReader.parse(response.body()) : null);
         return answer.has("code") ? answer : new JsonPart(fields(response, route));
     }
 
@@ -220,7 +220,7 @@ public final class AdminClient {
             fields(response, "/health/ready");
             return null;
         }
-        JsonPart failure = new JsonPart(JsonText.parse(response.body()));
+        JsonPart failure = new JsonPart(JsonReader.parse(response.body()));
         return new HealthPages.Problem(
                 failure.shown("reason"),
                 failure.shown("text"),
@@ -359,7 +359,7 @@ public final class AdminClient {
                     AdminException.FAILED, "the server at " + address + " does not know the command " + command);
         }
         try {
-            Map<String, @Nullable Object> fields = JsonText.parse(response.body());
+            Map<String, @Nullable Object> fields = JsonReader.parse(response.body());
             Object error = fields.get("error");
             if (response.statusCode() != 200 || error != null) {
                 String advice = response.statusCode() == 401 ? "; " + reason(401) : "";

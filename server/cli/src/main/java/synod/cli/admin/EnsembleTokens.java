@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.cli.output.HumanText;
 import synod.cli.output.Table;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.http.AdminRole;
+import synod.server.json.Json;
 
 /** The commands for replicated tokens. One server is enough, and it relays the questions about token files to the other members. */
 final class EnsembleTokens {

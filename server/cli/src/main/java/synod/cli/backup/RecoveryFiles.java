@@ -16,13 +16,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import synod.cli.output.JsonText;
 import synod.client.text.TypedText;
 import synod.client.text.UnreadableTextException;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.Json;
 import synod.kernel.MalformedBytesException;
 import synod.multipaxos.Entry;
 import synod.paxos.Ballot;
@@ -30,6 +28,8 @@ import synod.replica.paxos.RecoveryPlan;
 import synod.replica.wire.peer.ValueCodec;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 
 /** The files of {@code synod recover}: one JSON object for each disk, and one for the plan. */
 final class RecoveryFiles {
@@ -137,7 +137,7 @@ final class RecoveryFiles {
     private static Map<String, @Nullable Object> read(Path file, String kind, String command) throws TransferException {
         try {
             Map<String, @Nullable Object> object =
-                    JsonText.parse(TypedText.decode(file.toString(), Files.readAllBytes(file)));
+                    JsonReader.parse(TypedText.decode(file.toString(), Files.readAllBytes(file)));
             if (kind.equals(object.get("kind"))) {
                 return object;
             }

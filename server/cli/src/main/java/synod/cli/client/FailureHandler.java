@@ -14,7 +14,7 @@ import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
 import synod.client.text.UnreadableTextException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Reports the failure of a command, and determines the exit code. */
 public final class FailureHandler implements IExecutionExceptionHandler {

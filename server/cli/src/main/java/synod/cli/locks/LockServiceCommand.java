@@ -11,7 +11,7 @@ import synod.cli.client.UsageException;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockServiceException;
 import synod.client.tls.TlsConfigurationException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** The connection, the output and the exit codes of the commands for the nodes and access lists of the lock service. */
 abstract class LockServiceCommand implements Callable<Integer> {

@@ -11,7 +11,7 @@ import synod.cli.output.Table;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
 import synod.client.lock.LockServiceException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Texts about the locks in use. */
 final class LockText {

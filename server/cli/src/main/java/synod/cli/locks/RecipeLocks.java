@@ -13,8 +13,8 @@ import synod.cli.admin.AdminException;
 import synod.cli.client.ChrootPaths;
 import synod.cli.output.HumanText;
 import synod.cli.output.Table;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
 
 /**
  * The locks and elections that client libraries keep in znodes, as the admin port lists them for the console.

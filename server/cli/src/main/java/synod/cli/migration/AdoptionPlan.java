@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import synod.cli.output.JsonText;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 
 /**
  * All that an {@link Adoption} must know when the former service no longer runs.
@@ -37,7 +37,7 @@ record AdoptionPlan(
     record Start(List<String> options, Map<String, String> environment, long maxFiles) {}
 
     static AdoptionPlan parse(String text) {
-        JsonPart fields = new JsonPart(JsonText.parse(text));
+        JsonPart fields = new JsonPart(JsonReader.parse(text));
         return new AdoptionPlan(
                 Path.of(fields.at("config").text()),
                 fields.at("unit").text(),

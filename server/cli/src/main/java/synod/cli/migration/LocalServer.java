@@ -8,12 +8,12 @@ import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.ServerOption;
-import synod.cli.output.JsonText;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.feature.migration.FolderRequests;
 import synod.kernel.JsonPart;
 import synod.server.data.DataFolder;
+import synod.server.json.JsonReader;
 
 /**
  * The way to an ensemble without admin ports and tokens. All servers report at their client ports, and the one on this machine
@@ -76,6 +76,6 @@ record LocalServer(Path dataDirectory, Servers servers, Transport transport, Ser
             throw new AdminException(
                     AdminException.NOT_CONNECTED, "the server of " + dataDirectory + " does not answer");
         }
-        return new JsonPart(JsonText.parse(answer));
+        return new JsonPart(JsonReader.parse(answer));
     }
 }

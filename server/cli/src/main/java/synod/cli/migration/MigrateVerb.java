@@ -32,10 +32,10 @@ import synod.feature.migration.RollingReplacement;
 import synod.feature.migration.ServerReplacement;
 import synod.feature.migration.StoppedException;
 import synod.feature.migration.SwitchPause;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.Features;
 import synod.server.files.TransferException;
+import synod.server.json.Json;
 
 /** Implements {@code synod migrate}, which moves a running ensemble from Apache ZooKeeper to Synod, and back. */
 @Command(
@@ -213,8 +213,8 @@ public final class MigrateVerb {
                     boolean isStandalone,
             @Parameters(paramLabel = "FILE", description = "The zoo.cfg of the server.") Path file)
             throws InterruptedException {
-        return run(() -> out().println(
-                        Json.line(isStandalone ? Preparation.runStandalone(file) : Preparation.run(file, isDryRun))));
+        return run(() -> out().println(Json.compact(
+                isStandalone ? Preparation.runStandalone(file) : Preparation.run(file, isDryRun))));
     }
 
     @Command(

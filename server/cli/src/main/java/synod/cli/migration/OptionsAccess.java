@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import synod.cli.client.ConnectionOptions;
-import synod.cli.output.JsonText;
 import synod.cli.status.ServerStatus;
 import synod.client.Auth;
 import synod.client.Client;
@@ -17,6 +16,7 @@ import synod.client.Transport;
 import synod.feature.migration.LiveEnsemble;
 import synod.feature.migration.LiveServer;
 import synod.kernel.JsonPart;
+import synod.server.json.JsonReader;
 
 /** Reaches servers with the TLS settings and the logins of a command. */
 record OptionsAccess(ConnectionOptions options, Servers servers) implements LiveEnsemble.Access {
@@ -50,7 +50,7 @@ record OptionsAccess(ConnectionOptions options, Servers servers) implements Live
     /** Returns the reply of a Synod server to {@code migr}. */
     static JsonPart report(Servers.Address address, Transport transport, int timeoutMillis) throws IOException {
         try {
-            return new JsonPart(JsonText.parse(FourLetterCommand.send(address, transport, "migr", timeoutMillis)));
+            return new JsonPart(JsonReader.parse(FourLetterCommand.send(address, transport, "migr", timeoutMillis)));
         } catch (IllegalArgumentException e) {
             throw new IOException("its reply is not that of Synod", e);
         }

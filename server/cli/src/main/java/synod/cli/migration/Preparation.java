@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.cli.output.JsonText;
 import synod.client.Servers;
 import synod.client.tls.TlsConfigurationException;
 import synod.feature.migration.ServerReplacement;
@@ -36,6 +35,7 @@ import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.files.MigrationMark;
 import synod.server.files.TransferException;
+import synod.server.json.JsonReader;
 import synod.server.security.ClientPortTls;
 import synod.server.security.SaslConfigurationException;
 import synod.service.zookeeper.ClientLimits;
@@ -85,7 +85,7 @@ final class Preparation {
         return ProgramRun.output("the trial start of Synod", new ProcessBuilder(command), seconds)
                 .lines()
                 .filter(line -> line.startsWith("{"))
-                .map(line -> new JsonPart(JsonText.parse(line)))
+                .map(line -> new JsonPart(JsonReader.parse(line)))
                 .findFirst()
                 .orElseThrow(() -> new StoppedException("the trial start of Synod has printed no result"));
     }

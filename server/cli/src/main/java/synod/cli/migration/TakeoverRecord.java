@@ -3,10 +3,10 @@ package synod.cli.migration;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import synod.cli.output.JsonText;
 import synod.client.Servers;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 
 /**
  * The facts about a server that later commands need when Apache ZooKeeper no longer runs.
@@ -34,7 +34,7 @@ record TakeoverRecord(
     record Needs(boolean tls, boolean sasl) {}
 
     static TakeoverRecord parse(String text) {
-        JsonPart fields = new JsonPart(JsonText.parse(text));
+        JsonPart fields = new JsonPart(JsonReader.parse(text));
         return new TakeoverRecord(
                 Path.of(fields.at("config").text()),
                 Path.of(fields.at("data_dir").text()),

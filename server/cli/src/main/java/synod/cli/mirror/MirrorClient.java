@@ -17,10 +17,10 @@ import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.cli.output.HumanText;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
+import synod.server.json.Json;
 import synod.service.mirror.state.Position;
 
 /** The steps of {@code synod mirror} that need several requests to a server. */

@@ -15,8 +15,8 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.cli.admin.LossConsent;
 import synod.cli.output.HumanText;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
 import synod.service.mirror.state.Position;
 
 /** Implements {@code synod mirror}, which lets an ensemble follow another one, and promotes it. */

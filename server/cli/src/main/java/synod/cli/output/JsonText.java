@@ -1,6 +1,5 @@
 package synod.cli.output;
 
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,13 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.client.AccessRule;
 import synod.client.Event;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * Formats JSON for scripts, one object per line. Future versions may add members, but do not remove or rename them. Zxids
@@ -88,65 +82,5 @@ public final class JsonText {
         object.put("path", event.path());
         object.put("zxid", event.zxid() < 0 ? null : hex(event.zxid()));
         return Json.compact(object);
-    }
-
-    /**
-     * Reads an object. Numbers become {@link Long}, and everything else except objects, arrays and null becomes a string.
-     *
-     * @throws IllegalArgumentException if the text is not a JSON object
-     */
-    public static Map<String, @Nullable Object> parse(String text) {
-        return parse(text, false);
-    }
-
-    /** Reads an object as {@link #parse} does, and refuses any text after it. */
-    public static Map<String, @Nullable Object> parseAlone(String text) {
-        return parse(text, true);
-    }
-
-    private static Map<String, @Nullable Object> parse(String text, boolean isAlone) {
-        try (JsonParser in = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
-            if (in.nextToken() == JsonToken.START_ARRAY) {
-                throw new IllegalArgumentException("not a JSON object, but an array");
-            }
-            if (value(in) instanceof Map<?, ?> map) {
-                if (isAlone && in.nextToken() != null) {
-                    throw new IllegalArgumentException("more JSON follows the first object");
-                }
-                Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-                map.forEach((name, value) -> fields.put(String.valueOf(name), value));
-                return fields;
-            }
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("not JSON: " + e.getOriginalMessage(), e);
-        }
-        throw new IllegalArgumentException("not a JSON object");
-    }
-
-    private static @Nullable Object value(JsonParser in) {
-        JsonToken token = in.currentToken();
-        if (token == JsonToken.START_OBJECT) {
-            Map<String, @Nullable Object> map = new LinkedHashMap<>();
-            while (in.nextToken() != JsonToken.END_OBJECT) {
-                String name = in.currentName();
-                in.nextToken();
-                map.put(name, value(in));
-            }
-            return map;
-        }
-        if (token == JsonToken.START_ARRAY) {
-            List<@Nullable Object> list = new ArrayList<>();
-            while (in.nextToken() != JsonToken.END_ARRAY) {
-                list.add(value(in));
-            }
-            return list;
-        }
-        if (token == JsonToken.VALUE_NUMBER_INT) {
-            return in.getLongValue();
-        }
-        if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
-            return in.getBooleanValue();
-        }
-        return token == JsonToken.VALUE_NULL ? null : in.getString();
     }
 }

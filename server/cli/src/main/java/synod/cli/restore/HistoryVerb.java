@@ -19,8 +19,8 @@ import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.Table;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
 
 /** Implements {@code history}, which shows who has changed a subtree. */
 @Command(

@@ -21,9 +21,9 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.feature.migration.SavedZnodes;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.files.TransferException;
+import synod.server.json.Json;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.tree.Paths;
 

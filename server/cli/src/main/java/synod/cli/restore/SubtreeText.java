@@ -15,7 +15,8 @@ import synod.cli.output.JsonText;
 import synod.client.AccessRule;
 import synod.client.text.TypedText;
 import synod.kernel.Bytes;
-import synod.kernel.Json;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 import synod.service.zookeeper.restore.RestorePlan;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.tree.Acl;
@@ -97,7 +98,7 @@ final class SubtreeText {
         if (line.equals("{")) {
             throw new UsageException("this JSON object has several lines" + needed + "jq -c .");
         }
-        return JsonText.parseAlone(line);
+        return JsonReader.parseAlone(line);
     }
 
     private static void add(Map<String, @Nullable Object> object, Map<String, SavedZnode> znodes) {

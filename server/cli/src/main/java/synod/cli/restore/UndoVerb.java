@@ -19,8 +19,8 @@ import synod.cli.admin.Consent;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
 
 /** Implements {@code undo}, which takes back one action, or the changes of one session. */
 @Command(

@@ -13,7 +13,7 @@ import synod.cli.client.ShellPaths;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.client.Call;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code ephemerals}, which lists the ephemeral znodes of the session. */
 @Command(

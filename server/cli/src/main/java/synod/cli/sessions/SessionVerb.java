@@ -14,7 +14,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.client.Client;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code session}, which describes this session, or asks each server about another one. */
 @Command(

@@ -23,8 +23,8 @@ import synod.cli.admin.AdminOptions;
 import synod.cli.output.HumanText;
 import synod.cli.output.Table;
 import synod.kernel.HostPort;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
 
 /** Implements {@code synod sessions}, which lists the sessions of all servers. */
 @Command(

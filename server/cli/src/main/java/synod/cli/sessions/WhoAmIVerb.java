@@ -12,7 +12,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.client.Call;
 import synod.client.ClientIdentity;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code whoami}, which prints the identities of the connection. */
 @Command(

@@ -23,7 +23,6 @@ import synod.cli.client.ConnectionOptions;
 import synod.cli.client.LocalEnsemble;
 import synod.cli.client.ServerOption;
 import synod.cli.client.UsageException;
-import synod.cli.output.JsonText;
 import synod.cli.service.PackageLayout;
 import synod.client.Servers;
 import synod.client.text.TypedText;
@@ -36,10 +35,11 @@ import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
 import synod.kernel.HostPort;
-import synod.kernel.Json;
 import synod.replica.members.list.ServerLine;
 import synod.server.Features;
 import synod.server.config.AdminSettings;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 
 /** Implements {@code synod doctor}, which finds mistakes in the set-up of servers. */
 @Command(
@@ -238,7 +238,7 @@ public final class DoctorVerb implements Callable<Integer> {
         try {
             byte[] json = name.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(name));
             return KubernetesChecks.of(
-                    JsonText.parse(TypedText.decode(name.equals("-") ? "the standard input" : name, json)),
+                    JsonReader.parse(TypedText.decode(name.equals("-") ? "the standard input" : name, json)),
                     DoctorCommand.stopPatienceMillis(file));
         } catch (NoSuchFileException e) {
             throw new AdminException(AdminException.USAGE, "there is no file " + name);

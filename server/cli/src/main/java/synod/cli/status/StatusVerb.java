@@ -23,7 +23,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.Table;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code status}, which prints the state of each server. */
 @Command(

@@ -16,9 +16,9 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.api.JsonObject;
+import synod.server.json.Json;
 
 /**
  * The state of all servers at one moment, and the sum of their tables.

@@ -14,7 +14,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.client.AccessRule;
 import synod.client.Call;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Acl;
 import synod.tree.Stat;
 

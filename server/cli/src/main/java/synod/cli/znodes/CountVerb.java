@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.client.VerbContext;
 import synod.cli.output.JsonText;
 import synod.client.Call;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code count}, which counts the znodes below a znode. */
 @Command(

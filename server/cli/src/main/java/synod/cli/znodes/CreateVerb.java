@@ -18,7 +18,7 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.ServerError;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code create}, which creates a znode. */
 @Command(

@@ -15,7 +15,7 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.service.zookeeper.tree.SubtreeDeletion;
 
 /** Implements {@code delete}, which deletes a znode, optionally with all znodes below it. */

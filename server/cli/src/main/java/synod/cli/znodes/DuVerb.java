@@ -15,7 +15,7 @@ import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.server.state.LargestSubtrees;
 import synod.tree.Paths;
 import synod.tree.Stat;

@@ -16,7 +16,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.client.Call;
 import synod.client.ServerError;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
 
 /** Implements {@code find}, which lists the znodes of a subtree by their names or their data. */

@@ -12,7 +12,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.cli.output.Printer;
 import synod.client.Call;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code get}, which prints the data of a znode. */
 @Command(

@@ -19,7 +19,7 @@ import synod.client.Call;
 import synod.client.CreateOptions;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.service.zookeeper.tree.Guards;
 import synod.service.zookeeper.tree.LimitPaths;
 import synod.tree.Paths;

@@ -19,7 +19,7 @@ import synod.cli.output.JsonText;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
 
 /** Implements {@code ls}, which lists the children of a znode. */

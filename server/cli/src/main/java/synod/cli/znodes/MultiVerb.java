@@ -18,7 +18,7 @@ import synod.cli.output.JsonText;
 import synod.client.Call;
 import synod.client.ServerErrorException;
 import synod.client.text.TypedText;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
 import synod.wire.zookeeper.ReplyDecoder;
 

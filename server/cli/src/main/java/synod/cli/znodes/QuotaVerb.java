@@ -14,7 +14,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.cli.output.Table;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.service.zookeeper.tree.Quota;
 
 /** Implements {@code quota}, which lists, sets and removes the quotas of subtrees. */

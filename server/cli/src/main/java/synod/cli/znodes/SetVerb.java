@@ -12,7 +12,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.client.Call;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
 
 /** Implements {@code set}, which replaces the data of a znode. */

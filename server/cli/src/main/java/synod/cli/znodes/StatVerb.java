@@ -14,7 +14,7 @@ import synod.cli.output.Printer;
 import synod.client.Call;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
 
 /** Implements {@code stat}, which prints versions, times and sizes of a znode. */

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.client.VerbContext;
 import synod.cli.output.JsonText;
 import synod.client.Call;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Implements {@code sync}, which waits until the server is up to date. */
 @Command(

@@ -16,7 +16,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
 import synod.client.ServerError;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
 
 /** Implements {@code tree}, which draws the znodes below a znode. */

@@ -2,21 +2,15 @@ package synod.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import synod.client.AccessRule;
 import synod.client.Event;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.tree.Stat;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** JSON objects that scripts depend on. Changes break existing scripts. */
 final class JsonTextTest {
@@ -68,25 +62,6 @@ final class JsonTextTest {
         assertThat(Json.compact(object))
                 .isEqualTo("{\"path\":\"/a\",\"acl\":[{\"scheme\":\"digest\",\"id\":\"b:c\",\"permissions\":\"cdrwa\"},"
                         + "{\"scheme\":\"world\",\"id\":\"anyone\",\"permissions\":\"r\"}]}");
-    }
-
-    /** Scripts may compare lines as text, so the writer must agree with the library that reads them. It only escapes more. */
-    @Test
-    void writesWhatJacksonWrites() {
-        StringBuilder all = new StringBuilder();
-        IntStream.rangeClosed(0, Character.MAX_VALUE).forEach(c -> all.append((char) c));
-        StringWriter expected = new StringWriter();
-        try (JsonGenerator out = new JsonFactory().createGenerator(ObjectWriteContext.empty(), expected)) {
-            out.writeStartArray().writeString(all.toString());
-            out.writeStartArray().writeEndArray().writeStartObject().writeEndObject();
-            out.writeNumber(1e7).writeNumber(0.1).writeNumber(Double.NaN).writeEndArray();
-        }
-        assertThat(Json.compact(List.of(all, List.of(), Map.of(), 1e7, 0.1, Double.NaN)))
-                .isEqualTo(Pattern.compile(
-                                "[\\x7f-\\x9f\\x{61c}\\x{200e}\\x{200f}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]")
-                        .matcher(expected.toString())
-                        .replaceAll(found ->
-                                "\\\\u%04X".formatted((int) found.group().charAt(0))));
     }
 
     @Test

@@ -10,7 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.kernel.Json;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 
 final class TerminalStreamTest {
     private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
@@ -49,7 +50,7 @@ final class TerminalStreamTest {
         terminal.write(Json.compact(object).getBytes(UTF_8));
 
         assertThat(screen.toString(UTF_8)).isASCII();
-        assertThat(JsonText.parse(screen.toString(UTF_8))).isEqualTo(object);
+        assertThat(JsonReader.parse(screen.toString(UTF_8))).isEqualTo(object);
     }
 
     @Test

@@ -36,6 +36,7 @@ import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
+import synod.server.json.JsonReader;
 import synod.service.zookeeper.history.ZnodeChange;
 import synod.testkit.GeneratedTable;
 import synod.testkit.Ports;
@@ -89,7 +90,7 @@ final class HttpApiPageTest {
         HttpResponse<String> answer =
                 to.admin().send(words[0], words[1].startsWith("/") ? words[1] : "/api/v1/" + words[1]);
         assertThat(answer.statusCode()).as(request + ": " + answer.body()).isEqualTo(status);
-        return JsonText.parse(answer.body());
+        return JsonReader.parse(answer.body());
     }
 
     /** Returns a successful answer, without the fields that all answers have. */
@@ -110,7 +111,7 @@ final class HttpApiPageTest {
     }
 
     private static Map<String, @Nullable Object> example(PageText section) {
-        return JsonText.parse(section.between("```json", "```").text());
+        return JsonReader.parse(section.between("```json", "```").text());
     }
 
     private static void createEphemeral(Client client, String path) throws InterruptedException {
@@ -216,7 +217,7 @@ final class HttpApiPageTest {
                                 + ":2\n")) {
             return PageServer.patiently()
                     .until(
-                            () -> JsonText.parse(
+                            () -> JsonReader.parse(
                                     voter.admin().get("/api/v1/now").body()),
                             now -> now.get("problem") != null);
         }
@@ -290,7 +291,7 @@ final class HttpApiPageTest {
         }
         assertThat(Fields.paths(events))
                 .isEqualTo(Fields.paths(
-                        JsonText.parse(STREAM.between("\ndata: ", "\n").text())));
+                        JsonReader.parse(STREAM.between("\ndata: ", "\n").text())));
         // This stream has no reason to fail.
         Set<Object> ops = new HashSet<>(
                 PageText.read(SOURCES + "feature/mirror/ChangeWriter.java").all("begin\\(\"([\\w-]+)\""));
@@ -300,7 +301,7 @@ final class HttpApiPageTest {
 
     private static void readUpTo(String op, Iterator<String> lines, List<Map<String, @Nullable Object>> events) {
         while (!Fields.at(events, "op").contains(op)) {
-            events.add(JsonText.parse(lines.next()));
+            events.add(JsonReader.parse(lines.next()));
         }
     }
 

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.cli.Main;
 import synod.cli.Verbs;
-import synod.cli.output.JsonText;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.Event;
+import synod.server.json.JsonReader;
 import synod.testkit.Ports;
 
 /** Generates the fields of {@code --json} in {@code docs/reference/commands.md} from the output of the commands. */
@@ -131,8 +131,8 @@ final class JsonOutputPageTest {
             fields.add("`sessions`", server.json("sessions"));
         }
         Object history = server.json("history /app --each");
-        Object example =
-                JsonText.parse(API.section("History").between("```json", "```").text());
+        Object example = JsonReader.parse(
+                API.section("History").between("```json", "```").text());
         assertThat(Fields.paths(history)).isEqualTo(Fields.paths(Fields.at(example, "changes")));
         fields.add("`history`", history);
         Object zxid = Fields.at(Fields.at(server.json("set /app last"), "stat"), "mzxid")
@@ -154,7 +154,7 @@ final class JsonOutputPageTest {
                         lines -> !Fields.top(Fields.at(lines, "rows")).isEmpty());
         fields.add("`top`", report);
         fields.check(FILE, "top");
-        Object example = JsonText.parse(
+        Object example = JsonReader.parse(
                 API.section("The busiest clients").between("```json", "```").text());
         assertThat(Fields.names(Fields.at(report, "rows"))).isEqualTo(Fields.names(Fields.at(example, "rows")));
     }

@@ -14,9 +14,9 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import synod.cli.CommandRun;
 import synod.cli.LocalServers;
-import synod.cli.output.JsonText;
 import synod.client.Client;
 import synod.server.Server;
+import synod.server.json.JsonReader;
 import synod.testkit.Http;
 import synod.testkit.Ports;
 import synod.testkit.ZooCfg;
@@ -82,7 +82,7 @@ final class PageServer implements AutoCloseable {
         return run.text()
                 .lines()
                 .filter(each -> each.startsWith("{"))
-                .map(JsonText::parse)
+                .map(JsonReader::parse)
                 .toList();
     }
 

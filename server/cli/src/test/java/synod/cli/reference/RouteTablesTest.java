@@ -15,10 +15,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import synod.cli.output.JsonText;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.RouteDescriptions;
+import synod.server.json.JsonReader;
 import synod.testkit.GeneratedTable;
 
 /**
@@ -87,7 +87,7 @@ final class RouteTablesTest {
                     .as("Bearer " + token.secret())
                     .get(RouteDescriptions.PATH)
                     .body();
-            Object paths = JsonText.parse(json).get("paths");
+            Object paths = JsonReader.parse(json).get("paths");
             for (String path : Fields.top(paths)) {
                 for (String method : Fields.top(Fields.at(paths, path))) {
                     DECLARED.add(operation(method, path, Fields.at(Fields.at(paths, path), method)));

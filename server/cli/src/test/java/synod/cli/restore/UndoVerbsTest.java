@@ -44,12 +44,13 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.ServerErrorException;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
 import synod.server.Server;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 import synod.testkit.Await;
 import synod.testkit.Http;
 import synod.testkit.ZooCfg;
@@ -592,7 +593,7 @@ final class UndoVerbsTest {
         create(client, "/synod/guards/a", "/lock");
         String ofCommand = run(source, SUPER, ExportVerb::new, "/");
         // The console writes one line for each object of this answer.
-        String ofConsole = new JsonPart(JsonText.parse(
+        String ofConsole = new JsonPart(JsonReader.parse(
                         admin(source).get("/api/v1/tree/?op=export").body()))
                 .at("znodes").list().stream()
                         .map(znode -> Json.compact(znode.value()) + "\n")

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import synod.cli.output.JsonText;
-import synod.kernel.Json;
 import synod.kernel.JsonPart;
+import synod.server.json.Json;
+import synod.server.json.JsonReader;
 
 /** Tests of the output and the exit codes of {@code synod doctor}. */
 final class DoctorVerbTest {
@@ -59,7 +59,7 @@ final class DoctorVerbTest {
                     remove from zoo.cfg:  tickTme
                     set in zoo.cfg:       tickTime=2000
                 """).contains("1 error, 0 warnings. Run the command again");
-        assertThat(JsonText.parse(doctor(2, file, "--json"))).containsEntry("status", "error");
+        assertThat(JsonReader.parse(doctor(2, file, "--json"))).containsEntry("status", "error");
     }
 
     /** Item 130. */
@@ -99,11 +99,11 @@ final class DoctorVerbTest {
     void proposedPatchesEndTheFindings() throws IOException {
         String text = doctor(2, "--kubernetes", file(OBJECTS));
         assertThat(text).contains("ERROR unready-pods-hidden", "WARNING short-grace", "WARNING ruok-as-readiness");
-        Map<String, @Nullable Object> objects = JsonText.parse(OBJECTS);
+        Map<String, @Nullable Object> objects = JsonReader.parse(OBJECTS);
         Matcher patch = Pattern.compile("kubectl patch -n a (\\w+)/(\\S+) --type=json -p '\\[(.*)]'")
                 .matcher(text);
         while (patch.find()) {
-            JsonPart operation = new JsonPart(JsonText.parse(patch.group(3)));
+            JsonPart operation = new JsonPart(JsonReader.parse(patch.group(3)));
             for (Object item : (List<?>) at(objects, "items")) {
                 if (at(item, "kind").equals(patch.group(1))
                         && at(at(item, "metadata"), "name").equals(patch.group(2))) {

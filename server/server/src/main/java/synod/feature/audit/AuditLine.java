@@ -13,7 +13,7 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.tree.LimitPaths;
 import synod.tree.Acl;

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.feature.console.BrowserLogins.Credentials;
 import synod.kernel.Bytes;
-import synod.kernel.Json;
 import synod.server.http.CrossSite;
+import synod.server.json.Json;
 
 /**
  * Handler for the parts of a connection that concern browsers. It sends the files of the console, begins and ends logins, and
@@ -271,7 +271,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
 
     private static FullHttpResponse json(HttpResponseStatus status, @Nullable String error) {
         byte[] body =
-                Json.line(error == null ? Map.of() : Map.of("error", error)).getBytes(StandardCharsets.UTF_8);
+                Json.compact(error == null ? Map.of() : Map.of("error", error)).getBytes(StandardCharsets.UTF_8);
         FullHttpResponse answer =
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
         answer.headers()

@@ -17,8 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Json;
 import synod.server.api.JsonObject;
+import synod.server.json.Json;
 
 /**
  * The latest events and the present picture of this server, and the streams that follow them. The event loop adds events. The
@@ -135,7 +135,7 @@ final class EventFeed {
     }
 
     private byte[] pictureText() {
-        return utf8("event: now\ndata: " + Json.line(picture.get()) + "\n\n");
+        return utf8("event: now\ndata: " + Json.compact(picture.get()) + "\n\n");
     }
 
     /**
@@ -172,7 +172,7 @@ final class EventFeed {
             text.append("id: ")
                     .append(reader.lastId)
                     .append("\ndata: ")
-                    .append(Json.line(event.get()))
+                    .append(Json.compact(event.get()))
                     .append("\n\n");
         }
         if (!text.isEmpty() || last.length > 0) {

@@ -10,14 +10,14 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import synod.server.json.JsonReader;
 
 /** The StatefulSet of this pod, as the API server of Kubernetes shows it to the pod's service account. For one thread. */
 public final class StatefulSet {
@@ -34,10 +34,6 @@ public final class StatefulSet {
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int MAX_ANSWER_BYTES = 64 << 10;
     private static final Set<Integer> GONE = Set.of(401, 403, 404);
-
-    /** An object of the kind Scale has no text of users, and leaves out a number that is 0. */
-    private static final Pattern SPEC =
-            Pattern.compile("\"spec\"\\s*:\\s*\\{\\s*(?:\"replicas\"\\s*:\\s*([0-9]{1,9})\\s*)?}");
 
     private final String name;
 
@@ -90,11 +86,22 @@ public final class StatefulSet {
     }
 
     static int replicasIn(String scale) throws IOException {
-        Matcher spec = SPEC.matcher(scale);
-        if (!spec.find()) {
-            throw new IOException("the answer of Kubernetes has no number of replicas");
+        Object spec;
+        try {
+            spec = JsonReader.parse(scale).get("spec");
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the answer of Kubernetes is " + e.getMessage(), e);
         }
-        return spec.group(1) == null ? 0 : Integer.parseInt(spec.group(1));
+        if (spec instanceof Map<?, ?> fields) {
+            // Kubernetes leaves out a number that is 0.
+            if (fields.isEmpty()) {
+                return 0;
+            }
+            if (fields.get("replicas") instanceof Long replicas && replicas >= 0 && replicas <= Integer.MAX_VALUE) {
+                return replicas.intValue();
+            }
+        }
+        throw new IOException("the answer of Kubernetes has no number of replicas");
     }
 
     private static String read(String file) throws IOException {

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.feature.FeatureContext;
-import synod.kernel.Json;
 import synod.server.files.MigrationMark;
+import synod.server.json.Json;
 
 /** Answers the {@link FolderRequests} of a running server, and removes the {@link MigrationMark} after the finish. */
 final class MigrationFolder {
@@ -54,7 +54,7 @@ final class MigrationFolder {
     }
 
     private void answer(FolderRequests.Request request) {
-        String json = Json.line(commands.run(request));
+        String json = Json.compact(commands.run(request));
         inBackground(() -> requests.answer(request, json));
     }
 

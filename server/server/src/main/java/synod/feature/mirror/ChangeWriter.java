@@ -17,7 +17,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.service.mirror.state.Position;
 
 /** Writes the HTTP answer of a change stream, as server-sent events or JSON lines. For the thread of its channel only. */
@@ -36,7 +36,7 @@ final class ChangeWriter {
 
     /** Answers with an error, and closes the connection. */
     static void refuse(Channel channel, HttpResponseStatus status, Map<String, ?> fields) {
-        ByteBuf body = ByteBufUtil.writeUtf8(channel.alloc(), Json.line(fields) + "\n");
+        ByteBuf body = ByteBufUtil.writeUtf8(channel.alloc(), Json.compact(fields) + "\n");
         HttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
         describe(response, "application/json").set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
         channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
@@ -73,7 +73,7 @@ final class ChangeWriter {
         if (isSse && id != null) {
             text.append("id: ").append(id).append('\n');
         }
-        text.append(isSse ? "data: " : "").append(Json.line(event)).append(isSse ? "\n\n" : "\n");
+        text.append(isSse ? "data: " : "").append(Json.compact(event)).append(isSse ? "\n\n" : "\n");
     }
 
     /** Tells that the reader has all events up to a position. A browser stores the position and reports no event. */

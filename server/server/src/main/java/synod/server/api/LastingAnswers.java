@@ -12,9 +12,9 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Json;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminConnection;
+import synod.server.json.Json;
 
 /** Limit for event streams and relayed requests. It is below that of the HTTP server, so that viewers cannot keep out mirrors. */
 // Ignore these futures: a failed write also closes the channel.
@@ -46,7 +46,7 @@ final class LastingAnswers {
         AdminAnswer answer = refusal.answer();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>(answer.fields());
         fields.put("error", answer.error());
-        ByteBuf body = ByteBufUtil.writeUtf8(channel.alloc(), Json.line(fields) + "\n");
+        ByteBuf body = ByteBufUtil.writeUtf8(channel.alloc(), Json.compact(fields) + "\n");
         HttpResponse response =
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), body);
         response.headers()

@@ -1,10 +1,10 @@
 package synod.server.http;
 
+import java.io.OutputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /**
  * Answer to an HTTP command.
@@ -61,11 +61,11 @@ public record AdminAnswer(
     }
 
     /** Writes the answer as JSON: the fields, the name of the command and the error. */
-    void writeJson(String command, Consumer<CharSequence> pieces) {
+    void writeJson(String command, OutputStream out) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>(fields);
         all.putIfAbsent("command", command);
         all.put("error", error);
         // Pages ask for these answers often, and only programs read them.
-        Json.write(all, !command.startsWith("/api/"), pieces);
+        Json.write(all, !command.startsWith("/api/"), out);
     }
 }

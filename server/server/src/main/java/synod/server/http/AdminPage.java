@@ -2,7 +2,7 @@ package synod.server.http;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Page with a fixed path. The thread of the HTTP server writes it, so it must not wait for the event loop. */
 public interface AdminPage {

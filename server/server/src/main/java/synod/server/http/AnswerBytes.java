@@ -4,13 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the text of an answer piece by piece, so that the heap never holds all of it. */
-final class AnswerBytes implements Consumer<CharSequence> {
+/** Collects the text of an answer piece by piece, so that the heap never holds all of it. */
+final class AnswerBytes extends OutputStream {
     /** Ends the writing of a text that is too long. */
     private static final class TooLongException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -40,18 +40,29 @@ final class AnswerBytes implements Consumer<CharSequence> {
         }
     }
 
-    @Override
-    public void accept(CharSequence text) {
+    void write(String text) {
         // Without the exact length, Netty reserves three bytes for each character.
         int length = ByteBufUtil.utf8Bytes(text);
+        ByteBufUtil.reserveAndWriteUtf8(newPiece(length), text, length);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+        newPiece(length).writeBytes(bytes, offset, length);
+    }
+
+    @Override
+    public void write(int value) {
+        newPiece(1).writeByte(value);
+    }
+
+    private ByteBuf newPiece(int length) {
         free -= length;
         if (free < 0) {
             throw new TooLongException();
         }
-        if (length > 0) {
-            ByteBuf piece = allocator.buffer(length);
-            pieces.add(piece);
-            ByteBufUtil.reserveAndWriteUtf8(piece, text, length);
-        }
+        ByteBuf piece = allocator.buffer(length);
+        pieces.add(piece);
+        return piece;
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
-import synod.kernel.Json;
+import synod.server.json.Json;
 import synod.server.net.PortQuota.Limit;
 
 /**
@@ -224,7 +224,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     /** The connection stays open until the rest has arrived, so that the sender can read the answer. */
     private void refuseBody(ChannelHandlerContext context, HttpResponseStatus status, String code, String error) {
-        answer(context, Routes.Page.of(status, "application/json", Json.line(Map.of("code", code, "error", error))));
+        answer(context, Routes.Page.of(status, "application/json", Json.compact(Map.of("code", code, "error", error))));
     }
 
     private void releaseBody() {

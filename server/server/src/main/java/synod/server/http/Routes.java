@@ -28,8 +28,8 @@ final class Routes {
 
     /** The text of a page. */
     interface Text {
-        /** Passes the text on, in one or more pieces. */
-        void writeTo(Consumer<CharSequence> pieces);
+        /** Writes the text as UTF-8, in one or more pieces. */
+        void writeTo(AnswerBytes out);
     }
 
     /**
@@ -48,7 +48,7 @@ final class Routes {
             @Nullable AdminStream stream,
             @Nullable AdminConnection connection) {
         static Page of(HttpResponseStatus status, String type, String text) {
-            return new Page(status, type, pieces -> pieces.accept(text), Map.of(), null, null);
+            return new Page(status, type, out -> out.write(text), Map.of(), null, null);
         }
     }
 
@@ -205,7 +205,7 @@ final class Routes {
         return new Page(
                 HttpResponseStatus.valueOf(answer.status()),
                 stream == null ? "application/json" : "application/octet-stream",
-                pieces -> answer.writeJson(name, pieces),
+                out -> answer.writeJson(name, out),
                 answer.headers(),
                 stream == null ? null : new OwnedStream(stream, owner, http),
                 answer.connection());

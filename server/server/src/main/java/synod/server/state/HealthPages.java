@@ -8,13 +8,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Health;
-import synod.kernel.Json;
 import synod.replica.Capability;
 import synod.replica.Status;
 import synod.replica.identity.IdentityStatus;
 import synod.server.http.AdminPage;
 import synod.server.http.PageRoute;
 import synod.server.http.RouteRole;
+import synod.server.json.Json;
 import synod.server.loop.Divergence;
 
 /**

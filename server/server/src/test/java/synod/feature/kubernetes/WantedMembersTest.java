@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.replica.members.list.ServerList;
 
 final class WantedMembersTest {
@@ -36,5 +38,18 @@ final class WantedMembersTest {
         assertThat(StatefulSet.replicasIn("{\"spec\": {}, \"status\": {\"replicas\": 3}}"))
                 .isZero();
         assertThatIOException().isThrownBy(() -> StatefulSet.replicasIn("{\"status\":{\"replicas\":3}}"));
+    }
+
+    @Test
+    void readsOnlyTheSpecOfTheObjectItself() throws IOException {
+        assertThat(StatefulSet.replicasIn("""
+                {"metadata": {"managedFields": [{"spec": {}}]}, "spec": {"paused": false, "replicas": 5}}
+                """)).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"replicas\":-1}}", "{\"replicas\":4294967299}}", "{\"replicas\":\"3\"}}", "{}", "null}"})
+    void refusesAWrongOrIncompleteAnswer(String rest) {
+        assertThatIOException().isThrownBy(() -> StatefulSet.replicasIn("{\"spec\":" + rest));
     }
 }

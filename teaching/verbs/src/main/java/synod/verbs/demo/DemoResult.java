@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import synod.kernel.Json;
+import synod.server.json.Json;
 
 /** Result of a demo. */
 final class DemoResult {

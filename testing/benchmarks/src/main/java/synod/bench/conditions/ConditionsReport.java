@@ -1,5 +1,6 @@
 package synod.bench.conditions;
 
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -13,7 +14,9 @@ import java.util.stream.IntStream;
 import synod.bench.conditions.Condition.Trait;
 import synod.bench.load.Spread;
 import synod.bench.system.Contender;
-import synod.kernel.Json;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The figures of all rounds with their verdicts, as a table or as JSON. It judges the last system against the first. */
 public final class ConditionsReport {
@@ -77,42 +80,49 @@ public final class ConditionsReport {
 
     /** Returns the readings of all rounds, and the verdicts. A figure that did not finish is null. */
     public String json(String origin) {
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("origin", origin.strip());
-        all.put("good", isGood());
-        all.put("rows", readings.keySet().stream().map(this::json).toList());
-        return Json.compact(all);
-    }
-
-    private Map<String, Object> json(Condition row) {
-        Map<String, Object> object = new LinkedHashMap<>();
-        object.put("id", row.id());
-        object.put("description", row.description());
-        object.put("ownFigure", row.figure());
-        object.put("good", isGood(row));
-        object.put("verdict", verdict(row));
-        object.put("worse", worse(row).stream().map(gauge -> gauge.key).toList());
-        List<Object> results = new ArrayList<>();
-        for (int i = 0; i < systems.size(); i++) {
-            Map<String, Object> result = new LinkedHashMap<>();
-            result.put("system", systems.get(i).kind().id);
-            result.put(
-                    "rounds",
-                    rounds(row, i).stream().map(each -> json(row, each)).toList());
-            results.add(result);
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
+            out.writeStartObject()
+                    .writeStringProperty("origin", origin.strip())
+                    .writeBooleanProperty("good", isGood())
+                    .writeArrayPropertyStart("rows");
+            readings.keySet().forEach(row -> write(row, out));
+            out.writeEndArray().writeEndObject();
         }
-        object.put("systems", results);
-        return object;
+        return text.toString();
     }
 
-    private static Map<String, Object> json(Condition row, Reading reading) {
-        Map<String, Object> object = new LinkedHashMap<>();
+    private void write(Condition row, JsonGenerator out) {
+        out.writeStartObject()
+                .writeStringProperty("id", row.id())
+                .writeStringProperty("description", row.description())
+                .writeStringProperty("ownFigure", row.figure())
+                .writeBooleanProperty("good", isGood(row))
+                .writeStringProperty("verdict", verdict(row))
+                .writeArrayPropertyStart("worse");
+        worse(row).forEach(gauge -> out.writeString(gauge.key));
+        out.writeEndArray().writeArrayPropertyStart("systems");
+        for (int i = 0; i < systems.size(); i++) {
+            out.writeStartObject()
+                    .writeStringProperty("system", systems.get(i).kind().id)
+                    .writeArrayPropertyStart("rounds");
+            rounds(row, i).forEach(reading -> write(row, reading, out));
+            out.writeEndArray().writeEndObject();
+        }
+        out.writeEndArray().writeEndObject();
+    }
+
+    private static void write(Condition row, Reading reading, JsonGenerator out) {
+        out.writeStartObject();
         for (Gauge gauge : Judgement.gauges(row)) {
             double value = reading.value(gauge);
-            object.put(gauge.key, value == Reading.UNFINISHED ? null : (Object) (Math.round(value * 1e3) / 1e3));
+            if (value == Reading.UNFINISHED) {
+                out.writeNullProperty(gauge.key);
+            } else {
+                out.writeNumberProperty(gauge.key, Math.round(value * 1e3) / 1e3);
+            }
         }
-        object.put("problem", reading.problem());
-        return object;
+        out.writeStringProperty("problem", reading.problem()).writeEndObject();
     }
 
     private boolean isGood(Condition row) {

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.cli.output.JsonText;
 import synod.feature.doctor.KubernetesChecks;
+import synod.server.json.JsonReader;
 
 /** Items 103 and 104: the output of the chart. With {@code -Dsynod.rewrite=true} the test writes the kept files. */
 @Tag("full")
@@ -112,7 +112,7 @@ final class ChartTest {
         assertThat(budget.at("/maxUnavailable").asInt()).isOne();
         assertThat(budget.at("/selector/matchLabels")).isEqualTo(set.at("/template/metadata/labels"));
         assertThat(chart.text()).doesNotContain("pre-upgrade", "pre-rollback");
-        assertThat(KubernetesChecks.of(JsonText.parse(chart.json()), 20_000).findings())
+        assertThat(KubernetesChecks.of(JsonReader.parse(chart.json()), 20_000).findings())
                 .isEmpty();
         LintResult lint = new Helm(RenderedChart.CHART).lint().strict().call();
         assertThat(lint.isFailed()).as("%s", lint.getMessages()).isFalse();

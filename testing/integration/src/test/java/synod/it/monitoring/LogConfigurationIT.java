@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.cli.output.JsonText;
 import synod.it.cluster.Clients;
+import synod.server.json.JsonReader;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Product;
@@ -87,7 +87,7 @@ class LogConfigurationIT {
             await("the audit line").until(() -> server.countInLog("operation=create") == 1);
             server.stop();
 
-            assertThat(server.logTail(1_000).lines().map(JsonText::parse))
+            assertThat(server.logTail(1_000).lines().map(JsonReader::parse))
                     .allSatisfy(line -> assertThat(line).containsKeys("timestamp", "level", "loggerName"))
                     .map(line -> String.valueOf(line.get("formattedMessage")))
                     .anyMatch(text -> text.contains("znode=/a\"b"))
