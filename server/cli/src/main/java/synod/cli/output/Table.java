@@ -2,8 +2,9 @@ package synod.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jline.utils.AttributedString;
 
-/** Table for a terminal. Each column is as wide as its longest cell. */
+/** Table for a terminal. Each column is as wide as its widest cell. */
 public final class Table {
     private static final int GAP = 2;
 
@@ -24,18 +25,23 @@ public final class Table {
         int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
         for (List<String> row : rows) {
             for (int i = 0; i < row.size(); i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length() + GAP);
+                widths[i] = Math.max(widths[i], width(row.get(i)) + GAP);
             }
         }
         List<String> lines = new ArrayList<>();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < row.size(); i++) {
-                line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length()));
+                line.append(row.get(i)).append(" ".repeat(widths[i] - width(row.get(i))));
             }
             lines.add(line.toString().stripTrailing());
         }
         return lines;
+    }
+
+    /** Returns the columns of a terminal that a text takes: two for a Chinese character, and none for an accent. */
+    private static int width(String cell) {
+        return new AttributedString(cell).columnLength();
     }
 
     /** Returns the lines, each with a line break. */
