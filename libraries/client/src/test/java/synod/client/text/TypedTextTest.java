@@ -15,11 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the forms in which editors and shells save a text. */
 final class TypedTextTest {
+    private static final String ADVICE =
+            ", but perhaps UTF-16 or Windows-1252: save it as UTF-8, or convert it with iconv";
+
     @TempDir
     Path folder;
 
@@ -35,25 +37,34 @@ final class TypedTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-16LE, UTF-16", "UTF-16BE, UTF-16", "UTF-32LE, UTF-32", "UTF-32BE, UTF-32"})
-    void wideEncodingIsRefusedByNameWithoutTheText(String encoding, String name) throws IOException {
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void otherFormsOfUnicodeAreRefusedWithoutTheText(String encoding) throws IOException {
         for (String start : new String[] {"", "\ufeff", "\r\n"}) {
             Path file = file(start + "bearer:secret\r\n", Charset.forName(encoding));
-            String message = file + " has the encoding " + name + ": save it as UTF-8, or convert it with iconv";
-            assertThatThrownBy(() -> TypedText.read(file)).hasMessage(message);
-            assertThatThrownBy(() -> TypedText.readProperties(file)).hasMessage(message);
+            assertThatThrownBy(() -> TypedText.read(file))
+                    .hasMessageStartingWith(file + " is not UTF-8 in line ")
+                    .hasMessageEndingWith(ADVICE);
+            assertThatThrownBy(() -> TypedText.bytes(file, 100)).hasMessage(file + " is not UTF-8 in line 1" + ADVICE);
         }
     }
 
     @Test
-    void onlyPropertiesMayBeLatin1() throws IOException {
+    void badByteFailsItsOwnLine() throws IOException {
         Path file = file("a=1\r\nsecret=ä\r\n", StandardCharsets.ISO_8859_1);
-        assertThat(TypedText.readProperties(file)).isEqualTo("a=1\r\nsecret=ä\r\n");
-        assertThatThrownBy(() -> TypedText.read(file))
-                .hasMessageContainingAll("not UTF-8 in line 2", "ISO 8859-1")
-                .hasMessageNotContaining("secret");
-        assertThat(TypedText.readProperties(file("\ufeffa=ä", StandardCharsets.UTF_8)))
-                .isEqualTo("a=ä");
+        try (TypedText lines = new TypedText("the file", Files.newInputStream(file), 100)) {
+            assertThat(lines.nextLine()).isEqualTo("a=1");
+            assertThatThrownBy(lines::nextLine).hasMessage("the file is not UTF-8 in line 2" + ADVICE);
+        }
+        assertThat(TypedText.bytes(file, 100)).isEqualTo(Files.readAllBytes(file));
+    }
+
+    @Test
+    void lineMayReachItsLimitButNotExceedIt() throws IOException {
+        byte[] bytes = "abc\r\nabcd\n".getBytes(StandardCharsets.UTF_8);
+        try (TypedText lines = new TypedText("the file", new ByteArrayInputStream(bytes), 3)) {
+            assertThat(lines.nextLine()).isEqualTo("abc");
+            assertThatThrownBy(lines::nextLine).hasMessage("the file has more than 3 bytes in line 2");
+        }
     }
 
     @Test
@@ -72,7 +83,7 @@ final class TypedTextTest {
             assertThat(lines.nextLine()).isEqualTo("a");
             writer.write(new byte[] {'\n', 'b', '\n'});
             assertThat(lines.nextLine()).isEqualTo("b");
-            writer.write("x".repeat(11).getBytes(StandardCharsets.UTF_8));
+            writer.write("x".repeat(12).getBytes(StandardCharsets.UTF_8));
             assertThatThrownBy(lines::nextLine).hasMessage("the pipe has more than 10 bytes in line 3");
         }
     }

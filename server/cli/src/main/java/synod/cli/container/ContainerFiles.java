@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Consumer;
-import synod.client.text.TypedText;
+import synod.server.config.PropertiesText;
 import synod.server.files.DurableFile;
 
 /**
@@ -83,7 +83,7 @@ record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
         if (!Files.exists(file)) {
             write(file, wanted + "\n");
         }
-        String kept = TypedText.readProperties(file).strip();
+        String kept = PropertiesText.read(file).strip();
         if (!kept.equals(wanted)) {
             notes.accept("this is server " + kept + ", as " + file + " says, although " + source + " gives " + wanted);
         }
@@ -113,7 +113,7 @@ record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
     /** Returns the keys of a configuration file. */
     static Properties read(Path file) throws IOException {
         Properties keys = new Properties();
-        keys.load(new StringReader(TypedText.readProperties(file)));
+        keys.load(new StringReader(PropertiesText.read(file)));
         return keys;
     }
 

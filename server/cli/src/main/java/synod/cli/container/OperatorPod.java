@@ -15,7 +15,7 @@ import synod.client.Client;
 import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.client.text.TypedText;
+import synod.server.config.PropertiesText;
 
 /**
  * Pod of zookeeper-operator. The first pod begins an ensemble of one server. Each further pod adds itself as an observer before
@@ -75,7 +75,7 @@ final class OperatorPod {
         }
         // The file of the operator is read-only, and the server replaces the last line after each change of the
         // members.
-        String settings = TypedText.readProperties(files.path("/conf/zoo.cfg"))
+        String settings = PropertiesText.read(files.path("/conf/zoo.cfg"))
                 .lines()
                 .filter(line -> !line.startsWith(POINTER))
                 .collect(Collectors.joining("\n"));
@@ -87,7 +87,7 @@ final class OperatorPod {
     private @Nullable Path keptMembers() throws IOException {
         String name = Files.exists(file) ? ContainerFiles.read(file).getProperty(POINTER) : null;
         Path members = name == null ? null : Path.of(name.strip());
-        return members != null && Files.exists(members) && ownLine(TypedText.readProperties(members)) != null
+        return members != null && Files.exists(members) && ownLine(PropertiesText.read(members)) != null
                 ? members
                 : null;
     }

@@ -35,7 +35,7 @@ final class TokenVerbTest {
     void unreadableFileKeepsItsTokens() throws IOException {
         Path file = Files.writeString(folder.resolve(TokenFile.NAME), "old admin a b\n", StandardCharsets.UTF_16);
         assertThat(create("0123456789abcdef".repeat(2))).isOne();
-        assertThat(output.toString()).contains("has the encoding UTF-16");
+        assertThat(output.toString()).contains("is not UTF-8 in line 1");
         assertThat(file).usingCharset(StandardCharsets.UTF_16).hasContent("old admin a b");
     }
 

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.client.text.TypedText;
 import synod.journal.JournalSettings;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.identity.data.Ownership;
 import synod.replica.identity.data.Stamp;
+import synod.server.config.PropertiesText;
 import synod.server.disk.FileDisk;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
@@ -156,7 +156,7 @@ public final class DataFolder implements AutoCloseable {
         Path file = dataDirectory.resolve("myid");
         try {
             // As in ZooKeeper, only the first line counts, so a comment after it may have any encoding.
-            String text = TypedText.readProperties(file);
+            String text = PropertiesText.read(file);
             return text.substring(0, Math.min(text.length(), 64));
         } catch (NoSuchFileException e) {
             return null;

@@ -149,7 +149,7 @@ final class SaslLoginsTest {
                         .outcome())
                 .isEqualTo(Outcome.DONE);
         Files.writeString(Path.of(settings.file()), USERS, StandardCharsets.UTF_16);
-        assertThatThrownBy(() -> SaslLogins.open(settings)).hasMessageContaining("has the encoding UTF-16");
+        assertThatThrownBy(() -> SaslLogins.open(settings)).hasMessageContaining("is not UTF-8 in line 1");
     }
 
     @Test

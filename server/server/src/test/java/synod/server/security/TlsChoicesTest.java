@@ -185,7 +185,7 @@ final class TlsChoicesTest {
         Path file = Files.writeString(folder.resolve("keys.pem"), text);
         assertThat(shown(open(file))).isEqualTo("CN=first");
         Files.writeString(file, text, StandardCharsets.UTF_16LE);
-        assertThatThrownBy(() -> open(file)).hasMessageContaining("has the encoding UTF-16");
+        assertThatThrownBy(() -> open(file)).hasMessageContaining("is not UTF-8 in line 1");
     }
 
     private Path store(String password, SelfMade... entries) throws Exception {
