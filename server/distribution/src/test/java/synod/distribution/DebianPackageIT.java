@@ -133,10 +133,8 @@ final class DebianPackageIT extends PodTestCase {
                 "cp \"$0\"/synod_*.deb \"$1\"",
                 former.toString(),
                 machine.volume("/shared") + "/former.deb");
-        // That package depends on Java 17, which this Debian lacks. Its server runs on Java 25, as the upgrade notes
-        // say.
         machine.succeed("""
-                dpkg -i --force-depends /shared/former.deb
+                dpkg -i /shared/former.deb
                 mkdir /shared/data; mount --bind /shared/data /var/lib/synod
                 echo maxClientCnxns=7 >>/etc/synod/zoo.cfg
                 echo SYNOD_OPTS=-Xmx200m >>/etc/default/synod
@@ -162,7 +160,7 @@ final class DebianPackageIT extends PodTestCase {
 
         assertThat(
                         machine.succeed(
-                                "dpkg -i --force-depends /shared/former.deb; systemctl restart synod; synod create /back; synod ls /"))
+                                "dpkg -i /shared/former.deb; systemctl restart synod; synod create /back; synod ls /"))
                 .contains("former", "meanwhile", "new");
         assertThat(machine.succeed(srvr)).isEqualTo(formerVersion);
 

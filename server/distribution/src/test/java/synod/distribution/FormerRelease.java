@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The package, the image and the chart of a released commit, as its own build makes them. They stay in {@code target} for later
+ * The package, the image and the chart of the last release, as its own build makes them. They stay in {@code target} for later
  * runs. The build needs the whole history of git.
  *
  * @param files the files of the release, and its folder {@code deploy}
  */
 record FormerRelease(Path files, String version) {
+    private static final String COMMIT = "3f5bd2becb392c94acb7ea472e20b45c4ff8ae3c";
+    private static final String VERSION = "0.4.0";
+
     private static final String BUILD = """
             draft=$1.draft
             rm -rf "$draft"
@@ -27,16 +30,7 @@ record FormerRelease(Path files, String version) {
             """;
 
     static FormerRelease last() throws IOException {
-        return of("1ed9c057070baada84b8626acf905ff774f30fbf", "0.3.0");
-    }
-
-    /** Returns the last release whose servers do not follow the replicas of the chart. */
-    static FormerRelease withFixedReplicas() throws IOException {
-        return of("3cfc6202164e6e2ed827c0c618cd5be7c6ab9017", "0.1.0-SNAPSHOT");
-    }
-
-    private static FormerRelease of(String commit, String version) throws IOException {
-        Path files = BuiltRelease.FOLDER.resolveSibling(commit);
+        Path files = BuiltRelease.FOLDER.resolveSibling(COMMIT);
         if (!Files.exists(files)) {
             ExternalProgram.run(
                     List.of(
@@ -45,11 +39,11 @@ record FormerRelease(Path files, String version) {
                             BUILD,
                             BuiltRelease.PROJECT.toString(),
                             files.toString(),
-                            commit,
+                            COMMIT,
                             BuiltRelease.CACHE.toString()),
                     Map.of("SYNOD_IMAGE", "yes", "MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"));
         }
-        return new FormerRelease(files, version);
+        return new FormerRelease(files, VERSION);
     }
 
     /** Returns a pod with the image of this release. */

@@ -96,7 +96,7 @@ final class Kubelet {
             return;
         }
         Pod pod = containerOf(object).is("image", FORMER_IMAGE)
-                ? FormerRelease.withFixedReplicas().pod(test, nameOf(object))
+                ? FormerRelease.last().pod(test, nameOf(object))
                 : test.pod(nameOf(object));
         pod.user("1001:1001").readOnly();
         pod.env("KUBERNETES_SERVICE_HOST=" + plane.host.address).env("KUBERNETES_SERVICE_PORT=6443");

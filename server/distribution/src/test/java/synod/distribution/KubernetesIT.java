@@ -249,14 +249,11 @@ final class KubernetesIT extends PodTestCase {
     }
 
     @Test
-    void anEarlierChartIsUpgradedAndComesBack() throws Exception {
-        run("helm install synod " + FormerRelease.withFixedReplicas().files()
+    void theLastReleaseIsUpgradedAndComesBack() throws Exception {
+        run("helm install synod " + FormerRelease.last().files()
                 + "/deploy/helm/synod -n synod --create-namespace --set image.tag=former" + SMALL);
         check(3);
         List<String> former = versions();
-        assertThat(plane.exec("helm upgrade" + CHART + "--reuse-values --set replicas=1")
-                        .output())
-                .contains("upgrade first, and lower replicas afterwards");
         follow("Upgrade");
         check(3);
         assertThat(versions()).doesNotContainAnyElementsOf(former);

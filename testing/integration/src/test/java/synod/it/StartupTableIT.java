@@ -25,18 +25,10 @@ import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
-/**
- * Runs the rows of {@code startup-table.txt} on real processes. {@code -Dsynod.it.before=true} checks the outcomes of release 0.2.0 instead,
- * and {@code -Dsynod.it.row=REGEX} selects rows by their names.
- */
+/** Runs the rows of {@code startup-table.txt} on real processes. {@code -Dsynod.it.row=REGEX} selects rows by their names. */
 @Tag("full")
 @SuppressWarnings("try") // The library's close may be interrupted.
 class StartupTableIT {
-    private static final boolean IS_BEFORE = Boolean.getBoolean("synod.it.before");
-
-    /** The old release does not say whether a wait will last, so only time can tell. */
-    private static final Duration LASTING = Duration.ofSeconds(15);
-
     record Row(String text) {
         String field(String name) {
             return valueIn(text, name + ":");
@@ -67,21 +59,13 @@ class StartupTableIT {
     @ParameterizedTest
     @MethodSource("rows")
     void serversReachTheOutcome(Row row) throws Exception {
-        String withoutStates = row.field("now").replaceAll("(?<!\\S)(?!data|empty|exit|down)[a-z-]+", "waits");
-        assertThat(row.field("changed").isEmpty())
-                .as("only a changed row has a reason")
-                .isEqualTo(withoutStates.equals(row.field("0.2.0")));
-        String expected = row.field(IS_BEFORE ? "0.2.0" : "now");
+        String expected = row.field("outcome");
         try (Cluster cluster = Cluster.prepare(
                 new Shape(Product.SYNOD, expected.split(" ", -1).length), List.of(Clients.LONG_SESSIONS))) {
             cluster.servers()
                     .forEach(server ->
                             server.configure("admin.enableServer=true\nadmin.serverAddress=127.0.0.1\nadmin.serverPort="
                                     + Ports.free()));
-            if (IS_BEFORE) {
-                String classpath = Release.LEVEL_FOUR.classpath();
-                cluster.servers().forEach(server -> server.useClasspath(classpath));
-            }
             for (String step : row.field("steps").split(", ", -1)) {
                 String[] words = step.split(" ", -1);
                 take(
@@ -94,13 +78,12 @@ class StartupTableIT {
             }
             Await.await(row.toString())
                     .pollInterval(Duration.ofMillis(300))
-                    .during(IS_BEFORE && expected.contains("waits") ? LASTING : Duration.ZERO)
                     .untilAsserted(() -> assertThat(outcome(cluster)).isEqualTo(expected));
-            if (!IS_BEFORE && !row.field("logs").isEmpty()) {
+            if (!row.field("logs").isEmpty()) {
                 ServerProcess last = cluster.servers().get(cluster.servers().size() - 1);
                 assertThat(last.countInLog(row.field("logs"))).isPositive();
             }
-            if (!IS_BEFORE && expected.matches(".*(probing|stuck).*")) {
+            if (expected.matches(".*(probing|stuck).*")) {
                 assertCommandsNameTheStates(
                         cluster, expected.contains("stuck") ? "recover quorum" : "choose the ensemble");
             }
@@ -215,8 +198,6 @@ class StartupTableIT {
         if (report.contains("Mode: ")) {
             // ZooKeeper counts five znodes in an empty tree.
             return Integer.parseInt(valueIn(report, "Node count:")) > 5 ? "data" : "empty";
-        } else if (IS_BEFORE) {
-            return report.isEmpty() ? "silent" : "waits";
         }
         // Each start passes some of these states, but only one that lasts is logged.
         String state = valueIn(server.ask("port").orElse(""), "state=");

@@ -78,7 +78,7 @@ public final class JavaCommand {
     }
 
     /** Returns a command with other classes, which cannot use the archive. */
-    static List<String> withClasspath(String classpath, String... arguments) {
+    public static List<String> withClasspath(String classpath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         // As in bin/synod, these keep Java's warnings out of the output. The archive must be created with them too.

@@ -36,7 +36,6 @@ final class Crowd implements AutoCloseable {
 
     final ClientHistory history = new ClientHistory();
     final List<Integer> ports;
-    final BooleanSupplier ordersConnects;
     final Set<RecordedSession> sessions = ConcurrentHashMap.newKeySet();
 
     /** The owners of the ephemeral znodes that no rival has found free yet, by path. */
@@ -52,13 +51,9 @@ final class Crowd implements AutoCloseable {
     private final Queue<FutureTask<Boolean>> clients = new ConcurrentLinkedQueue<>();
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
 
-    /**
-     * @param ports the client ports of the servers 1, 2, ...
-     * @param ordersConnects true while the servers can tell a late connect request from a new one
-     */
-    Crowd(List<Integer> ports, BooleanSupplier ordersConnects) {
+    /** @param ports the client ports of the servers 1, 2, ... */
+    Crowd(List<Integer> ports) {
         this.ports = ports;
-        this.ordersConnects = ordersConnects;
     }
 
     long now() {

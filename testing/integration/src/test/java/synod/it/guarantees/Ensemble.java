@@ -36,9 +36,6 @@ final class Ensemble implements AutoCloseable {
 
     final Cluster cluster;
 
-    /** False until an upgrade from 0.1.0 is finished. Until then, a client can lose one more connection after a reconnect. */
-    volatile boolean ordersConnects = true;
-
     private final PeerNetwork network;
     private final List<String> lockAddresses = new ArrayList<>();
 

@@ -52,9 +52,6 @@ final class RecordedSession implements AutoCloseable {
         if (isConnected) {
             id = client.getSessionId();
             crowd.history.connected(id, hosts.server(), TimeUnit.MILLISECONDS.toNanos(client.getSessionTimeout()), now);
-            if (!crowd.ordersConnects.getAsBoolean()) {
-                crowd.history.connectedUnordered(id, now);
-            }
         } else {
             crowd.history.disconnected(id, now);
         }

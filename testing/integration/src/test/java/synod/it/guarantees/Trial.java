@@ -45,7 +45,7 @@ final class Trial {
 
     private Trial(Ensemble ensemble, String title, long seed) {
         this.ensemble = ensemble;
-        crowd = new Crowd(ensemble.clientPorts(), () -> ensemble.ordersConnects);
+        crowd = new Crowd(ensemble.clientPorts());
         random = new SplittableRandom(seed);
         log.add(title);
     }

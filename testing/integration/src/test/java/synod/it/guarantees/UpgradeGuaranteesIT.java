@@ -26,13 +26,13 @@ import synod.testkit.Shape;
 import synod.testkit.Waiting;
 
 /**
- * Rolling upgrades from 0.3.0 and their rollback under the faults and clients of {@link GuaranteesIT}, with the same options. A {@link
+ * Rolling upgrades from the last release and their rollback under the faults and clients of {@link GuaranteesIT}, with the same options. A {@link
  * Ledger} judges guarantees 6 and 7 across all stages. The servers have token files, and a mirror that changes its release before or after
  * them.
  */
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
-class UpgradeGuaranteesIT {
+final class UpgradeGuaranteesIT {
     private static final int SERVERS = 3;
 
     private final long seed = Long.getLong("synod.it.seed", 1);
@@ -42,16 +42,8 @@ class UpgradeGuaranteesIT {
     @TempDir
     Path folder;
 
-    Release release() {
-        return Release.LEVEL_FIVE;
-    }
-
-    int level() {
-        return FeatureLevel.FIFTH;
-    }
-
     /** Judges a stage in which servers of the old release run. */
-    void judgeMixed(Verdict verdict) {
+    private static void judgeMixed(Verdict verdict) {
         verdict.assertKept();
         verdict.assertJudged();
     }
@@ -71,10 +63,9 @@ class UpgradeGuaranteesIT {
                 ledger.join(trial.crowd);
                 mirror.admin.finishUpgrade();
                 trial.suffer(draw(seconds * 3 / 10));
-                assertLevel(ensemble.cluster, level());
+                assertLevel(ensemble.cluster, Release.LAST.level());
                 mirror.source.finishUpgrade();
                 assertLevel(ensemble.cluster, FeatureLevel.SUPPORTED.highest());
-                ensemble.ordersConnects = true;
                 trial.note("the upgrade is finished");
                 trial.suffer(draw(seconds * 3 / 10));
             });
@@ -101,8 +92,8 @@ class UpgradeGuaranteesIT {
                 mirror.restart(server -> server.useClasspath(old));
                 roll(ensemble, trial, "the old release", server -> server.useClasspath(old));
             }));
-            assertLevel(ensemble.cluster, level());
-            assertLevel(mirror.cluster, level());
+            assertLevel(ensemble.cluster, Release.LAST.level());
+            assertLevel(mirror.cluster, Release.LAST.level());
             assertKept(ledger, mirror);
         }
     }
@@ -121,7 +112,7 @@ class UpgradeGuaranteesIT {
     /** The classes of the tests add the disk that fails on command. */
     private String oldClasspath() throws Exception {
         return String.join(
-                File.pathSeparator, release().classpath(), homeOf(FaultyServer.class), homeOf(Waiting.class));
+                File.pathSeparator, Release.LAST.classpath(), homeOf(FaultyServer.class), homeOf(Waiting.class));
     }
 
     private static String homeOf(Class<?> type) throws URISyntaxException {
@@ -133,7 +124,6 @@ class UpgradeGuaranteesIT {
         String old = oldClasspath();
         Ensemble ensemble = new Ensemble(new Shape(Product.SYNOD, SERVERS), List.of());
         ensemble.cluster.servers().forEach(server -> server.useClasspath(old));
-        ensemble.ordersConnects = level() >= FeatureLevel.FOURTH;
         return ensemble;
     }
 

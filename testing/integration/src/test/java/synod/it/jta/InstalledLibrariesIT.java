@@ -103,9 +103,7 @@ final class InstalledLibrariesIT {
 
     private static void buildReleasedExamples() throws Exception {
         Path target = Files.createDirectories(folder.resolve(RELEASED).resolve("examples/target"));
-        try (Stream<Path> jars = Files.list(folder.resolve("examples/target/lib"))) {
-            Release.LEVEL_FIVE.compileExamples(target, jars.map(Path::toString).toList());
-        }
+        Release.LAST.compileExamples(target.resolve("classes"));
         assertThat(target.resolve("classes/synod"))
                 .as("classes of the released libraries")
                 .doesNotExist();

@@ -77,32 +77,6 @@ class FullEnsembleIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"LEVEL_ONE, 1", "LEVEL_TWO, 2", "LEVEL_THREE, 3"})
-    void theSameHoldsBeforeTheFinishOfAnUpgrade(Release release, int level) throws Exception {
-        String old = release.classpath();
-        try (Cluster cluster = prepare()) {
-            cluster.servers().forEach(server -> server.useClasspath(old));
-            awaitLevel(cluster.startAndWait(), level);
-            for (ServerProcess server : cluster.servers()) {
-                server.kill();
-                server.install(null);
-            }
-            checkFullData(cluster.startAndWait());
-            // The second level has no reserve for locks.
-            if (level != FeatureLevel.SECOND) {
-                assertLocks(cluster);
-            }
-            awaitLevel(cluster, level);
-        }
-    }
-
-    private static void awaitLevel(Cluster cluster, int level) {
-        for (ServerProcess server : cluster.servers()) {
-            await().until(() -> !server.isAlive() || Filling.figure(server, "synod_feature_level") == level);
-        }
-    }
-
     private void checkFullData(Cluster cluster) throws Exception {
         ZooKeeper zk = Clients.connect(cluster.connectString());
         int count = Filling.fill(zk, HEAP_BYTES);

@@ -31,46 +31,27 @@ import synod.testkit.Shape;
 class HalfHeapUpgradeIT {
     private static final long HALF_HEAP_BYTES = 128 << 20;
 
-    @TempDir
-    Path folder;
-
     @Test
-    void takesWritesBeforeAndAfterTheFinish() throws Exception {
-        int adminPort = Ports.free();
-        String old = Release.LEVEL_ONE.classpath();
+    void takesWritesAfterTheUpgrade() throws Exception {
         // That release keeps the log since its last snapshot in the heap.
-        try (Cluster cluster =
-                Cluster.prepare(new Shape(Product.SYNOD, 3), List.of("maxSessionTimeout=600000", "snapCount=60"))) {
-            for (ServerProcess server : cluster.servers()) {
-                server.addJavaOptions(Filling.JAVA_OPTIONS);
-                server.useClasspath(old);
-            }
-            Backup.settings(adminPort).forEach(cluster.servers().get(0)::configure);
+        try (Installation site = new Installation(Release.LEVEL_ONE, 3, "snapCount=60")) {
+            Cluster cluster = site.cluster;
+            cluster.servers().forEach(server -> server.addJavaOptions(Filling.JAVA_OPTIONS));
             cluster.startAndWait();
             ZooKeeper zk = Clients.connect(cluster.connectString());
             assertThat((long) Filling.fill(zk, HALF_HEAP_BYTES) * Filling.VALUE_BYTES)
                     .isGreaterThan(HALF_HEAP_BYTES);
             zk.close();
 
-            for (ServerProcess server : cluster.servers()) {
-                assertThat(server.stop()).isZero();
-                server.install(null);
-                server.start();
-                cluster.awaitServing();
-            }
-            assertWritesAt(cluster, FeatureLevel.FIRST);
-
-            Path auth = Files.writeString(folder.resolve("auth"), "digest:super:test");
-            Commands.Outcome finish = new Commands(folder, cluster.connectString())
-                    .run("", "upgrade", "finish", "--admin", "127.0.0.1:" + adminPort, "--auth-file", auth.toString());
-            assertThat(finish.code()).as(finish.err()).isZero();
-            assertWritesAt(cluster, FeatureLevel.SUPPORTED.highest());
+            cluster.servers().forEach(ServerProcess::stop);
+            site.startPresent(cluster.servers());
+            site.awaitLevel(FeatureLevel.SIXTH);
+            assertWrites(cluster);
         }
     }
 
-    private static void assertWritesAt(Cluster cluster, int level) throws Exception {
+    private static void assertWrites(Cluster cluster) throws Exception {
         for (ServerProcess server : cluster.servers()) {
-            await().until(() -> Filling.figure(server, "synod_feature_level") == level);
             ZooKeeper zk = Clients.connect(server.address());
             for (CreateMode mode : List.of(CreateMode.EPHEMERAL_SEQUENTIAL, CreateMode.PERSISTENT_SEQUENTIAL)) {
                 assertThat(zk.create("/new", new byte[100_000], Ids.OPEN_ACL_UNSAFE, mode))

@@ -25,7 +25,7 @@ import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
-/** An ensemble loses its quorum in the middle of a rolling upgrade from 0.3.0. The survivor runs another release than its peers. */
+/** An ensemble loses its quorum in the middle of a rolling upgrade from the last release. The survivor runs another release than its peers. */
 @Tag("full")
 @SuppressWarnings("try") // The library's close may be interrupted.
 final class RecoveryDuringUpgradeIT {
@@ -46,7 +46,7 @@ final class RecoveryDuringUpgradeIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void recoveredEnsembleCanRollBackAndFinish(boolean isSurvivorUpgraded) throws Exception {
-        String old = Release.LEVEL_FIVE.classpath();
+        String old = Release.LAST.classpath();
         cluster.servers().forEach(server -> server.useClasspath(old));
         survivor.openAdminPort(adminPort);
         Files.writeString(
@@ -79,13 +79,13 @@ final class RecoveryDuringUpgradeIT {
         assertThat(done.out()).as(done.toString()).contains("Done. Timeline 2");
         assertThat(create(replaced, "/recovered")).isGreaterThan(lostZxid);
         returning.start();
-        assertAllHave(FeatureLevel.FIFTH, "kept", "recovered");
+        assertAllHave(Release.LAST.level(), "kept", "recovered");
         assertThat(returning.folder().resolve("data/synod-aside/1")).isNotEmptyDirectory();
 
         cluster.servers().forEach(server -> server.useClasspath(old));
         cluster.servers().forEach(this::restart);
         create(survivor, "/rolled-back");
-        assertAllHave(FeatureLevel.FIFTH, "kept", "recovered", "rolled-back");
+        assertAllHave(Release.LAST.level(), "kept", "recovered", "rolled-back");
 
         cluster.servers().forEach(server -> server.install(null));
         cluster.servers().forEach(this::restart);

@@ -15,9 +15,6 @@ import synod.it.cluster.Clients;
 
 /** Writes znodes of every kind, and describes them for a comparison. */
 final class Znodes {
-    /** Sessions outlast a stop of all servers, and the servers take snapshots at different slots. */
-    static final List<String> SETTINGS = List.of("maxSessionTimeout=600000", "snapCount=60");
-
     static final String TIMES_TO_LIVE = "-Dzookeeper.extendedTypesEnabled=true";
 
     private static final int SESSION_MILLIS = 120_000;

@@ -1,4 +1,4 @@
-package synod.it.releases;
+package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,27 +29,6 @@ import synod.testkit.Shape;
 class LargeValuesIT {
     private static final List<String> SETTINGS = List.of("maxSessionTimeout=600000", "synod.exactErrorCodes=true");
 
-    @Test
-    void beforeTheFinishOfAnUpgradeFromTheSecondLevel() throws Exception {
-        String old = Release.LEVEL_TWO.classpath();
-        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), SETTINGS)) {
-            for (ServerProcess server : cluster.servers()) {
-                server.addJavaOptions(Filling.JAVA_OPTIONS);
-                server.useClasspath(old);
-            }
-            cluster.startAndWait();
-            awaitLevel(cluster, FeatureLevel.SECOND);
-            for (ServerProcess server : cluster.servers()) {
-                server.kill();
-                server.install(null);
-            }
-            cluster.startAndWait();
-            // The release gives the data 81 MiB.
-            assertThat(fill(cluster, 350_000)).isGreaterThan(81 << 20);
-            awaitLevel(cluster, FeatureLevel.SECOND);
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"Shenandoah, 256, 135000, 70", "Shenandoah, 256, 265000, 70", "Z, 128, 530000, 15"})
     void withOtherCollectors(String collector, int heapMiB, int valueBytes, int leastMiB) throws Exception {
@@ -61,12 +40,6 @@ class LargeValuesIT {
                     "-XX:+Use" + collector + "GC",
                     "-XX:+ExitOnOutOfMemoryError"));
             assertThat(fill(cluster.startAndWait(), valueBytes)).isGreaterThan((long) leastMiB << 20);
-        }
-    }
-
-    private static void awaitLevel(Cluster cluster, int level) {
-        for (ServerProcess server : cluster.servers()) {
-            await().until(() -> Filling.figure(server, "synod_feature_level") == level);
         }
     }
 
