@@ -49,14 +49,3 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
-
-{{/* Refuses an upgrade that would go wrong halfway. Tools that only render the chart see no installed objects. */}}
-{{- define "synod.checkInstalled" -}}
-{{- if .Release.IsUpgrade -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "synod.name" .) -}}
-{{- if and (not .spec.template.spec.automountServiceAccountToken) (lt (int $.Values.replicas) (int .spec.replicas)) -}}
-{{- fail "the running servers are from an earlier chart, and do not follow the replicas: upgrade first, and lower replicas afterwards" -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}

@@ -6,7 +6,6 @@
 {{- $account := .Values.serviceAccount | default dict }}
 {{- include "synod.checkHeap" . }}
 {{- include "synod.checkAdditions" . }}
-{{- include "synod.checkInstalled" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
