@@ -158,9 +158,8 @@ final class DebianPackageIT extends PodTestCase {
         assertThat(machine.succeed("cat /proc/" + property(machine, "MainPID") + "/cmdline /etc/synod/zoo.cfg"))
                 .contains("-Xmx200m", "maxClientCnxns=7");
 
-        assertThat(
-                        machine.succeed(
-                                "dpkg -i /shared/former.deb; systemctl restart synod; synod create /back; synod ls /"))
+        assertThat(machine.succeed(
+                        "dpkg -i /shared/former.deb; systemctl restart synod; synod create /back; synod ls /"))
                 .contains("former", "meanwhile", "new");
         assertThat(machine.succeed(srvr)).isEqualTo(formerVersion);
 

@@ -22,7 +22,6 @@ class DocumentationTest {
     private static final Path CONTENTS = ROOT.resolve("docs/README.md");
     private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
     private static final Path UPGRADE = ROOT.resolve("docs/operate/upgrade.md");
-    private static final Path EARLIER_BUILDS = ROOT.resolve("docs/operate/earlier-builds.md");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
@@ -116,7 +115,7 @@ class DocumentationTest {
     void contentsLinkToEveryPageOrItsIndex() throws IOException {
         assertThat(links(ROOT.resolve("README.md"))).contains(CONTENTS);
         List<Path> linked = new ArrayList<>(links(CONTENTS));
-        linked.addAll(List.of(CONTENTS, EARLIER_BUILDS));
+        linked.add(CONTENTS);
         for (Path page : markdown(ROOT.resolve("docs"), Integer.MAX_VALUE)) {
             Path index = page.resolveSibling("README.md");
             assertThat(linked.contains(page)
@@ -127,19 +126,17 @@ class DocumentationTest {
     }
 
     @Test
-    void otherTaskPagesLeaveEarlierBuildsAndFeatureLevelsToTheUpgrade() throws IOException {
+    void otherTaskPagesLeaveFeatureLevelsToTheUpgrade() throws IOException {
         List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
         for (String part : List.of("begin", "install", "move", "operate", "develop")) {
             pages.addAll(markdown(ROOT.resolve("docs").resolve(part), 1));
         }
-        pages.removeAll(List.of(UPGRADE, EARLIER_BUILDS));
+        pages.remove(UPGRADE);
         for (Path page : pages) {
-            assertThat(links(page)).as("links in %s", page).doesNotContain(EARLIER_BUILDS);
             // A block can show the output of a command.
             String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
             assertThat(prose).as(page.toString()).doesNotContainPattern("(?i)feature\\s+level");
         }
-        assertThat(links(UPGRADE)).contains(EARLIER_BUILDS);
     }
 
     @Test

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.Clients;
-import synod.it.releases.Release;
 import synod.server.files.Directories;
 import synod.testkit.Await;
 import synod.testkit.Cluster;

@@ -2,7 +2,6 @@ package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static synod.testkit.Await.await;
 
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
@@ -10,13 +9,10 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Filling;
-import synod.kernel.FeatureLevel;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Product;

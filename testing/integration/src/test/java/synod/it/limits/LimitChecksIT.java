@@ -1,23 +1,17 @@
 package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.ZooDefs.Ids;
-import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Backup;
-import synod.it.cluster.Clients;
-import synod.it.cluster.LongReply;
 import synod.it.cluster.RawClient;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;

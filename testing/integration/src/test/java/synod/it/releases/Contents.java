@@ -103,7 +103,9 @@ final class Contents {
     private void assertKeptBy(ServerProcess server) throws Exception {
         ZooKeeper zk = Znodes.connect(server.address());
         try {
-            assertThat(Znodes.describe(zk, roots.toArray(String[]::new))).as("server %d", server.id()).isEqualTo(znodes);
+            assertThat(Znodes.describe(zk, roots.toArray(String[]::new)))
+                    .as("server %d", server.id())
+                    .isEqualTo(znodes);
         } finally {
             zk.close();
         }
@@ -127,13 +129,14 @@ final class Contents {
     }
 
     private static Client registryClient(ServerProcess server) throws InterruptedException {
-        return Client.connect(Servers.parse(server.address()), Transport.PLAIN, 60_000, List.of(), new Client.Listener() {
-            @Override
-            public void onEvent(Event event) {}
+        return Client.connect(
+                Servers.parse(server.address()), Transport.PLAIN, 60_000, List.of(), new Client.Listener() {
+                    @Override
+                    public void onEvent(Event event) {}
 
-            @Override
-            public void onState(Client.State state, String detail) {}
-        });
+                    @Override
+                    public void onState(Client.State state, String detail) {}
+                });
     }
 
     private static RegistryReply call(Client client, RegistryCommand command) throws InterruptedException {

@@ -1,10 +1,7 @@
 package synod.it.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.testkit.Await.await;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -12,18 +9,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import synod.it.Commands;
-import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Filling;
 import synod.kernel.FeatureLevel;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
-import synod.testkit.Ports;
-import synod.testkit.Product;
 import synod.testkit.ServerProcess;
-import synod.testkit.Shape;
 
 /** The release of feature level 1 has no limit for its data. Servers that it has filled to half of their heap must keep working. */
 @Tag("full")

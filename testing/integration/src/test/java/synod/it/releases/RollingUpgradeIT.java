@@ -148,7 +148,8 @@ final class RollingUpgradeIT {
             assertThat(early.stop()).isZero();
             early.install(null);
             early.start();
-            await().untilAsserted(() -> assertThat(early.logTail(100)).contains("supports only feature level 1 to 5", "upgrade it to 0.4.0 first"));
+            await().untilAsserted(() -> assertThat(early.logTail(100))
+                    .contains("supports only feature level 1 to 5", "upgrade it to 0.4.0 first"));
             ZooKeeper zk = Clients.connect(cluster.connectString());
             zk.create("/meanwhile", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             zk.close();
