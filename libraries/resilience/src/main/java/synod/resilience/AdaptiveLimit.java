@@ -1,11 +1,10 @@
 package synod.resilience;
 
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the number of concurrent calls that a service can process without a queue. The limit falls when answers take longer
- * than usual, and rises slowly otherwise. {@link LimitRule#GRADIENT} is Gradient2 of Netflix' concurrency-limits.
+ * than usual, and rises slowly otherwise. The algorithm is Gradient2 of Netflix' concurrency-limits.
  */
 final class AdaptiveLimit {
     static final int MIN = 4;
@@ -21,7 +20,6 @@ final class AdaptiveLimit {
 
     static final long CALM_AFTER = TimeUnit.SECONDS.toNanos(10);
 
-    private final @Nullable Vegas vegas;
     private double limit = START;
     private long calmNanos;
     private double usualNanos;
@@ -33,14 +31,13 @@ final class AdaptiveLimit {
     private int mostRunning;
     private boolean wasRefused;
 
-    AdaptiveLimit(LimitRule rule, long now) {
-        vegas = rule == LimitRule.VEGAS ? new Vegas() : null;
+    AdaptiveLimit(long now) {
         calmNanos = now;
         windowStart = now;
     }
 
     synchronized double limit() {
-        return vegas != null && vegas.isProbing() ? Math.max(MIN, limit / 2) : limit;
+        return limit;
     }
 
     /** Returns true if the limit fell in the last 10 seconds. */
@@ -72,7 +69,7 @@ final class AdaptiveLimit {
     }
 
     private void adapt(long now, double nanos) {
-        double next = vegas == null ? nextByGradient(nanos) : vegas.next(limit, nanos);
+        double next = nextByGradient(nanos);
         // An idle client learns nothing about the capacity of the service.
         if (!wasRefused && mostRunning >= limit / 2) {
             change(now, next);

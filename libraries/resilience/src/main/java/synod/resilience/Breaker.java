@@ -105,23 +105,8 @@ public final class Breaker {
         return settings;
     }
 
-    /** Lets no call pass until {@link #reset}. */
-    public void forceOpen() {
-        change(() -> state = BreakerState.FORCED_OPEN);
-    }
-
-    /** Lets all calls pass and counts nothing until {@link #reset}. */
-    public void disable() {
-        change(() -> state = BreakerState.DISABLED);
-    }
-
-    /** Lets all calls pass and counts their results until {@link #reset}. */
-    public void countOnly() {
-        change(() -> state = BreakerState.METRICS_ONLY);
-    }
-
     /** Closes the breaker with an empty window and full concurrency. */
-    public void reset() {
+    void reset() {
         change(() -> {
             close();
             isWarm = true;
@@ -158,7 +143,9 @@ public final class Breaker {
         if (state == BreakerState.OPEN && now - openUntilNanos > 0) {
             state = BreakerState.HALF_OPEN;
         }
-        return state == BreakerState.HALF_OPEN ? probes.size() + probeResults < settings.probes() : !state.isOpen();
+        return state == BreakerState.HALF_OPEN
+                ? probes.size() + probeResults < settings.probes()
+                : state == BreakerState.CLOSED;
     }
 
     /** Counts the result of an attempt. */

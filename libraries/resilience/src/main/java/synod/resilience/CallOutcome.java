@@ -31,7 +31,7 @@ public enum CallOutcome {
     REJECTED,
     /** The circuit breaker was open. */
     SHORT_CIRCUITED,
-    /** The deadline left too little time for an attempt. */
+    /** The timeout of a command around this one left too little time for an attempt. */
     EXPIRED,
     /** The caller gave up, or another attempt was faster. */
     CANCELLED;

@@ -6,7 +6,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
-import synod.resilience.CommandStats.Counter;
 
 /**
  * One kind of call to a service, protected by a timeout, a circuit breaker and a limit for calls in progress. Create it once
@@ -67,29 +66,8 @@ public sealed class Command<A, R> permits AsyncCommand {
         }
     }
 
-    /** Looks for the answer in the request context and in the calls in progress, and otherwise starts a call. */
     final CompletableFuture<CallResult<R>> begin(A argument, Executor runner) {
-        RequestContext context = parts.isCached() ? RequestContext.current() : null;
-        if (context == null) {
-            return joinOrStart(argument, runner);
-        }
-        CallResult<R> cached = context.find(this, argument, parts.environment().nanoTime());
-        if (cached != null) {
-            parts.stats().count(Counter.RESPONSES_FROM_CACHE);
-            return CompletableFuture.completedFuture(cached);
-        }
-        CompletableFuture<CallResult<R>> result = joinOrStart(argument, runner);
-        var unused = result.thenAccept(answer ->
-                context.keep(this, argument, answer, parts.environment().nanoTime()));
-        return result;
-    }
-
-    private CompletableFuture<CallResult<R>> joinOrStart(A argument, Executor runner) {
-        SharedCalls<A, R> shared = parts.shared();
-        return shared == null
-                ? new Execution<>(parts, argument, runner).start()
-                // Other callers also wait for this call, so it must not depend on the thread of this one.
-                : shared.join(argument, () -> new Execution<>(parts, argument, parts.environment()::execute).start());
+        return new Execution<>(parts, argument, runner).start();
     }
 
     private CommandException cancelled(Exception cause) {

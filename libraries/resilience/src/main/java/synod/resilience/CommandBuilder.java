@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Definition of a command. {@link #calls} or {@link #starts} completes it. */
@@ -19,12 +17,10 @@ public final class CommandBuilder<A, R> {
 
     private final Commands commands;
     private final String name;
-    private String group;
     private @Nullable BreakerSettings breaker = BreakerSettings.DEFAULT;
     private @Nullable Duration timeout;
     private boolean mayInterrupt = true;
     private Predicate<Throwable> isNotExecuted = error -> false;
-    private @Nullable Duration slowAfter;
     private boolean isWrite;
     private boolean isIdempotent;
     private boolean hasThreads;
@@ -35,10 +31,7 @@ public final class CommandBuilder<A, R> {
     private @Nullable Fallback<A, R> fallback;
     private Duration lastGood = Duration.ZERO;
     private @Nullable AsyncCode<A, R> otherServer;
-    private @Nullable UnaryOperator<R> copy;
-    private boolean isCached;
-    private @Nullable LimitRule limitRule;
-    private @Nullable VersionRule<R> versions;
+    private boolean isAdaptive;
 
     /** Code that calls the service and waits for its answer. */
     @FunctionalInterface
@@ -57,13 +50,6 @@ public final class CommandBuilder<A, R> {
     CommandBuilder(Commands commands, String name) {
         this.commands = commands;
         this.name = name;
-        this.group = Commands.serviceOf(name);
-    }
-
-    /** Sets the name of the service. All commands of a service share one retry budget. */
-    public CommandBuilder<A, R> group(String service) {
-        group = service;
-        return this;
     }
 
     /**
@@ -84,16 +70,10 @@ public final class CommandBuilder<A, R> {
         return this;
     }
 
-    /** Sets the duration from which an attempt is slow. The default is half of the timeout. */
-    public CommandBuilder<A, R> slowAfter(Duration limit) {
-        slowAfter = positive(limit);
-        return this;
-    }
-
     /**
      * Marks a command that changes data. After a failure, {@link CommandException#isOutcomeUnknown} says if it may have run.
      *
-     * <p>A write can have neither a fallback nor the options for reads.
+     * <p>A write can neither have a fallback nor be hedged.
      */
     public CommandBuilder<A, R> write() {
         isWrite = true;
@@ -138,23 +118,7 @@ public final class CommandBuilder<A, R> {
      * no effect.
      */
     public CommandBuilder<A, R> adaptiveLimit() {
-        return adaptiveLimit(LimitRule.GRADIENT);
-    }
-
-    /** Adapts the number of attempts in progress with another rule than {@link LimitRule#GRADIENT}. */
-    public CommandBuilder<A, R> adaptiveLimit(LimitRule rule) {
-        limitRule = rule;
-        return this;
-    }
-
-    /**
-     * Refuses answers that are older than data that the caller has seen. Hedged reads need this if a server can be behind
-     * another one. An old answer of the second server is ignored. An old answer of the first server is a failed attempt.
-     *
-     * @param versionOf returns the version of the server's whole state when it answered, such as the zxid of a reply
-     */
-    public CommandBuilder<A, R> notOlderThan(SeenVersion seen, ToLongFunction<R> versionOf) {
-        versions = new VersionRule<>(seen, versionOf);
+        isAdaptive = true;
         return this;
     }
 
@@ -164,28 +128,11 @@ public final class CommandBuilder<A, R> {
      *
      * <p>A read is late after the 95th percentile of the latency. No read is hedged for 10 seconds after the adaptive limit has fallen,
      * or after the service has refused a call.
+     *
+     * <p>If one server can be behind the other, an answer can be older than data that the caller has seen.
      */
     public CommandBuilder<A, R> hedged(AsyncCode<A, R> secondServer) {
         otherServer = secondServer;
-        return this;
-    }
-
-    /**
-     * Lets equal reads that are in progress at the same time share one call. The argument needs {@code equals} and must contain
-     * the identity of the user if the answer depends on it. Do not use it for reads that must see all earlier writes.
-     *
-     * <p>The deadline of the first caller applies to all.
-     *
-     * @param copyOf returns a copy of the answer for each caller, or its argument if answers are immutable
-     */
-    public CommandBuilder<A, R> joinEqualReads(UnaryOperator<R> copyOf) {
-        copy = copyOf;
-        return this;
-    }
-
-    /** Keeps answers while a {@link RequestContext} is open. The argument needs {@code equals} and {@code hashCode}. */
-    public CommandBuilder<A, R> cached() {
-        isCached = true;
         return this;
     }
 
@@ -202,7 +149,7 @@ public final class CommandBuilder<A, R> {
 
     /**
      * Passes a context of the caller to each attempt, hedge and fallback of its call, on whichever thread they run. Call it once for
-     * each kind of context. Joined reads run in the context of their first caller.
+     * each kind of context.
      */
     public CommandBuilder<A, R> propagate(ContextPropagator propagator) {
         propagators.add(propagator);
@@ -251,13 +198,13 @@ public final class CommandBuilder<A, R> {
 
     /**
      * Creates a command from code that blocks. The code runs on the thread of the caller, which {@link #timeout} interrupts. If
-     * the code ignores interrupts, pass {@link Deadline#remaining} to the library that it uses, or choose {@link #onOwnThread}.
+     * the code ignores interrupts, give the library that it uses a time limit, or choose {@link #onOwnThread}.
      *
      * <p>A late answer still counts, and the command clears its interrupt.
      */
     public Command<A, R> calls(BlockingCode<A, R> code) {
-        if (otherServer != null || (copy != null && !hasThreads)) {
-            throw new IllegalStateException(name + ": this option needs code that does not block");
+        if (otherServer != null) {
+            throw new IllegalStateException(name + ": a hedged read needs code that does not block");
         }
         Work<A, R> work = hasThreads ? onThread(code) : onCaller(code);
         Command<A, R> command = new Command<>(parts(work, !hasThreads));
@@ -308,25 +255,23 @@ public final class CommandBuilder<A, R> {
         if (isWrite && (fallback != null || !lastGood.isZero())) {
             throw new IllegalStateException(name + ": a write cannot have a fallback, because its outcome matters");
         }
-        if (isWrite && (otherServer != null || copy != null || isCached)) {
-            throw new IllegalStateException(name + ": only reads can be hedged, joined or cached");
-        }
-        if (versions != null && (isWrite || copy != null || isCached)) {
-            throw new IllegalStateException(name + ": notOlderThan needs a read that is neither joined nor cached");
+        if (isWrite && otherServer != null) {
+            throw new IllegalStateException(name + ": only reads can be hedged");
         }
     }
 
     private CommandParts<A, R> parts(Work<A, R> work, boolean isBlocking) {
         checkOptions();
         Environment environment = commands.environment();
-        int limit = limitRule != null ? AdaptiveLimit.MAX : maxConcurrent;
+        int limit = isAdaptive ? AdaptiveLimit.MAX : maxConcurrent;
         Duration timeLimit = timeout == null ? DEFAULT_TIMEOUT : timeout;
+        String group = Commands.serviceOf(name);
         CommandSettings settings = new CommandSettings(
                 name,
                 group,
                 breaker,
                 timeLimit,
-                slowAfter == null ? timeLimit.dividedBy(2) : slowAfter,
+                timeLimit.dividedBy(2),
                 isWrite,
                 isIdempotent,
                 hasThreads,
@@ -345,7 +290,7 @@ public final class CommandBuilder<A, R> {
                 isBlocking,
                 guard,
                 commands.budget(group),
-                new CallPermits(limit, limitRule != null ? new AdaptiveLimit(limitRule, environment.nanoTime()) : null),
+                new CallPermits(limit, isAdaptive ? new AdaptiveLimit(environment.nanoTime()) : null),
                 stats,
                 new DeadlineRule(environment, stats),
                 fallback == null && lastGood.isZero()
@@ -358,10 +303,7 @@ public final class CommandBuilder<A, R> {
                                 environment,
                                 stats,
                                 guard,
-                                argument -> second.start(argument).toCompletableFuture()),
-                copy == null ? null : new SharedCalls<>(stats, copy),
-                versions,
-                isCached);
+                                argument -> second.start(argument).toCompletableFuture()));
     }
 
     private static int positive(String setting, int value) {

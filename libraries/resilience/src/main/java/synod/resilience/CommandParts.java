@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isBlocking the work runs on the thread of the caller, so that no timer can end the attempt
  * @param hedges rule for second requests, or null if there are none
- * @param shared calls that equal reads can join, or null if each read makes its own call
- * @param versions rule against old answers, or null if answers have no version
- * @param isCached answers are kept in the {@link RequestContext}
  */
 record CommandParts<A, R>(
         CommandSettings settings,
@@ -22,7 +19,4 @@ record CommandParts<A, R>(
         CommandStats stats,
         DeadlineRule deadlines,
         @Nullable GuardedFallback<A, R> fallback,
-        @Nullable HedgeRule<A, R> hedges,
-        @Nullable SharedCalls<A, R> shared,
-        @Nullable VersionRule<R> versions,
-        boolean isCached) {}
+        @Nullable HedgeRule<A, R> hedges) {}

@@ -27,8 +27,6 @@ final class CommandStats {
         SEMAPHORE_REJECTED("SemaphoreRejected"),
         THREAD_POOL_REJECTED("ThreadPoolRejected"),
         EXCEPTIONS_THROWN("ExceptionsThrown"),
-        RESPONSES_FROM_CACHE("ResponsesFromCache"),
-        COLLAPSED_REQUESTS("CollapsedRequests"),
         FALLBACK_SUCCESS("FallbackSuccess"),
         FALLBACK_FAILURE("FallbackFailure"),
         FALLBACK_REJECTION("FallbackRejection"),

@@ -1,11 +1,9 @@
 package synod.resilience;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -34,7 +32,8 @@ public final class Commands {
     }
 
     /**
-     * Starts the definition of a command. The part of the name before the first dot is the name of the service.
+     * Starts the definition of a command. The part of the name before the first dot is the name of the service, whose commands
+     * share one retry budget.
      *
      * @param <A> type of the argument
      * @param <R> type of the answer
@@ -46,11 +45,6 @@ public final class Commands {
     /** Calls the listener at each change of a circuit breaker. An exception of the listener does not affect the call. */
     public void onBreakerChange(Consumer<BreakerChange> listener) {
         listeners.add(listener);
-    }
-
-    /** Runs code with a deadline for all its calls together. */
-    public <T> T within(Duration limit, Callable<T> code) throws Exception {
-        return Deadline.call(environment, limit.toNanos(), false, code);
     }
 
     Environment environment() {

@@ -110,8 +110,7 @@ public final class CuratorRetryPolicy implements RetryPolicy {
         if (!policy.allowRetry(retryCount, elapsedTimeMs, (time, unit) -> pauseNanos[0] += unit.toNanos(time))) {
             return false;
         }
-        BreakerState state = breaker.state();
-        if (state == BreakerState.OPEN || state == BreakerState.FORCED_OPEN || !budget.tryTake()) {
+        if (breaker.state() == BreakerState.OPEN || !budget.tryTake()) {
             stats.count(Counter.RETRIES_DENIED);
             return false;
         }
@@ -136,8 +135,7 @@ public final class CuratorRetryPolicy implements RetryPolicy {
         long now = environment.nanoTime();
         if (now - lastFailureNanos >= breaker.settings().window().toNanos()) {
             // Without observe(), the absence of failures is the only sign of health.
-            BreakerState state = breaker.state();
-            if (state == BreakerState.OPEN || state == BreakerState.HALF_OPEN) {
+            if (breaker.state() != BreakerState.CLOSED) {
                 breaker.reset();
             }
         }

@@ -5,12 +5,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time limit for all calls that a thread makes while it does one task, such as the reply to one request.
- *
- * <p>While a command runs its function, the timeout of the attempt is the deadline. The function can pass
- * {@link #remaining} to a library that has timeouts of its own.
+ * Time limit for all calls that a thread makes. While a command runs its function, the timeout of the attempt is the deadline
+ * of the commands inside it.
  */
-public final class Deadline {
+final class Deadline {
     private static final ThreadLocal<@Nullable Deadline> CURRENT = new ThreadLocal<>();
 
     private final Environment environment;
@@ -24,7 +22,7 @@ public final class Deadline {
     }
 
     /** Returns the time that is left for the current task, or null if the thread has no deadline. */
-    public static @Nullable Duration remaining() {
+    static @Nullable Duration remaining() {
         Deadline deadline = CURRENT.get();
         return deadline == null ? null : Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
     }

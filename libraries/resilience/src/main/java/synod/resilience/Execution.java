@@ -16,7 +16,7 @@ final class Execution<A, R> {
     private static final long MAX_PAUSE_MILLIS = 2_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** A longer pause would keep the caller, and those that join its call, from a service that has recovered. */
+    /** A longer pause would keep the caller from a service that has recovered. */
     private static final Duration MAX_RETRY_AFTER = Duration.ofSeconds(30);
 
     /** Code that still blocks this long after its timeout loses its permit. */
@@ -105,7 +105,7 @@ final class Execution<A, R> {
         }
         if (command.permits().tryTake(1)) {
             command.stats().count(Counter.HEDGES);
-            new Attempt(pass, otherServer, true, false).start(timeout);
+            new Attempt(pass, otherServer, false).start(timeout);
         } else if (breaker != null && pass != null) {
             breaker.giveBack(pass);
         }
@@ -136,7 +136,7 @@ final class Execution<A, R> {
                     CallOutcome.REJECTED,
                     command.settings().hasThreads() ? Counter.THREAD_POOL_REJECTED : Counter.SEMAPHORE_REJECTED);
         } else {
-            new Attempt(pass, command.work(), false, isShort).start(timeout);
+            new Attempt(pass, command.work(), isShort).start(timeout);
         }
     }
 
@@ -148,11 +148,6 @@ final class Execution<A, R> {
 
     private long now() {
         return command.environment().nanoTime();
-    }
-
-    private long seenVersion() {
-        VersionRule<R> versions = command.versions();
-        return versions == null ? 0 : versions.seen().newest();
     }
 
     private void onSuccess(R value) {
@@ -252,20 +247,17 @@ final class Execution<A, R> {
     private final class Attempt {
         private final Breaker.@Nullable Pass pass;
         private final Work<A, R> work;
-        private final boolean isHedge;
         private final boolean isShort;
         private final long beginNanos = now();
         private final CallPermits.Hold permit =
                 command.permits().hold(beginNanos + command.settings().timeout().toNanos() + ABANDON_NANOS);
-        private final long seenAtBegin = seenVersion();
         private @Nullable Runnable timer;
         private @Nullable CompletableFuture<R> answer;
         private boolean hasEnded;
 
         /** @param isShort the deadline of the caller leaves less time than the service usually needs */
-        Attempt(Breaker.@Nullable Pass pass, Work<A, R> work, boolean isHedge, boolean isShort) {
+        Attempt(Breaker.@Nullable Pass pass, Work<A, R> work, boolean isShort) {
             this.isShort = isShort;
-            this.isHedge = isHedge;
             this.pass = pass;
             this.work = work;
         }
@@ -311,47 +303,13 @@ final class Execution<A, R> {
                 future.cancel(true);
             }
             var unused = future.whenComplete((value, error) -> {
-                if (error == null) {
-                    onAnswer(value);
-                } else {
+                if (error != null) {
                     Throwable cause = Failures.unwrap(error);
                     fail(Failures.outcome(cause), cause);
-                }
-            });
-        }
-
-        private void onAnswer(R value) {
-            VersionRule<R> versions = command.versions();
-            boolean isCurrent;
-            try {
-                // Concurrent answers of the first server may overtake each other. That is no failure of the server.
-                isCurrent = versions == null || versions.accept(value, isHedge ? seenVersion() : seenAtBegin);
-            } catch (RuntimeException | Error e) {
-                fail(CallOutcome.FAILURE, e);
-                return;
-            }
-            if (isCurrent) {
-                if (end(CallOutcome.SUCCESS)) {
+                } else if (end(CallOutcome.SUCCESS)) {
                     onSuccess(value);
                 }
-            } else if (isHedge) {
-                ignore();
-            } else {
-                fail(CallOutcome.FAILURE, new IllegalStateException("the answer is older than version " + seenAtBegin));
-            }
-        }
-
-        /** Ends a hedge without a result. If the first request has failed meanwhile, the call continues with its error. */
-        private void ignore() {
-            if (end(CallOutcome.CANCELLED) && !result.isDone()) {
-                Failure earlier;
-                synchronized (Execution.this) {
-                    earlier = firstFailure;
-                }
-                if (earlier != null) {
-                    onFailure(earlier);
-                }
-            }
+            });
         }
 
         void fail(CallOutcome outcome, @Nullable Throwable error) {

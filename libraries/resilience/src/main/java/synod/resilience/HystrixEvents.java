@@ -40,7 +40,7 @@ final class HystrixEvents {
         CommandSettings settings = command.settings();
         CommandStats stats = command.stats();
         Breaker breaker = command.breaker();
-        BreakerState state = breaker == null ? BreakerState.DISABLED : breaker.state();
+        BreakerState state = breaker == null ? BreakerState.CLOSED : breaker.state();
         BreakerSettings rules = breaker == null ? BreakerSettings.DEFAULT : breaker.settings();
         long errors = stats.total(Counter.FAILURE)
                 + stats.total(Counter.TIMEOUT)
@@ -52,7 +52,7 @@ final class HystrixEvents {
                 .put("name", shown(settings.name()))
                 .put("group", settings.group())
                 .put("currentTime", wallClockMillis)
-                .put("isCircuitBreakerOpen", state.isOpen())
+                .put("isCircuitBreakerOpen", state != BreakerState.CLOSED)
                 .put("errorPercentage", requests == 0 ? 0 : errors * 100 / requests)
                 .put("errorCount", errors)
                 .put("requestCount", requests);
@@ -63,6 +63,8 @@ final class HystrixEvents {
         }
         json.put("rollingCountEmit", 0)
                 .put("rollingCountFallbackEmit", 0)
+                .put("rollingCountResponsesFromCache", 0)
+                .put("rollingCountCollapsedRequests", 0)
                 .put("currentConcurrentExecutionCount", stats.running())
                 .put("rollingMaxConcurrentExecutionCount", stats.maxRunning());
         latency(json, "latencyExecute", stats.attempts());
@@ -73,10 +75,8 @@ final class HystrixEvents {
                         "propertyValue_circuitBreakerSleepWindowInMilliseconds",
                         rules.firstWait().toMillis())
                 .put("propertyValue_circuitBreakerErrorThresholdPercentage", rules.failurePercent())
-                .put("propertyValue_circuitBreakerForceOpen", state == BreakerState.FORCED_OPEN)
-                .put(
-                        "propertyValue_circuitBreakerForceClosed",
-                        state == BreakerState.DISABLED || state == BreakerState.METRICS_ONLY)
+                .put("propertyValue_circuitBreakerForceOpen", false)
+                .put("propertyValue_circuitBreakerForceClosed", breaker == null)
                 .put("propertyValue_circuitBreakerEnabled", breaker != null)
                 .put("propertyValue_executionIsolationStrategy", settings.hasThreads() ? "THREAD" : "SEMAPHORE")
                 .put("propertyValue_executionIsolationThreadTimeoutInMilliseconds", timeoutMillis)
@@ -85,7 +85,7 @@ final class HystrixEvents {
                 .put("propertyValue_executionIsolationThreadPoolKeyOverride", shown(settings.name()))
                 .put("propertyValue_executionIsolationSemaphoreMaxConcurrentRequests", settings.maxConcurrent())
                 .put("propertyValue_fallbackIsolationSemaphoreMaxConcurrentRequests", settings.maxFallbacks())
-                .put("propertyValue_requestCacheEnabled", command.isCached())
+                .put("propertyValue_requestCacheEnabled", false)
                 .put("propertyValue_requestLogEnabled", false)
                 .put("propertyValue_metricsRollingStatisticalWindowInMilliseconds", WINDOW_MILLIS)
                 .put("reportingHosts", 1)

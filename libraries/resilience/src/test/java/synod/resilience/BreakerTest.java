@@ -311,24 +311,6 @@ class BreakerTest {
         assertThat(breaker.allowedShare()).isEqualTo(1);
     }
 
-    @Test
-    void operatorChoosesTheState() {
-        breaker.forceOpen();
-        time.advance(Duration.ofHours(1));
-        assertThat(breaker.tryBegin(TIMEOUT)).isNull();
-        assertThat(breaker.state()).isEqualTo(BreakerState.FORCED_OPEN);
-        breaker.disable();
-        results(100, true, true);
-        assertThat(breaker.state()).isEqualTo(BreakerState.DISABLED);
-        breaker.countOnly();
-        results(100, true, true);
-        assertThat(breaker.state()).isEqualTo(BreakerState.METRICS_ONLY);
-        breaker.reset();
-        assertThat(breaker.state()).isEqualTo(BreakerState.CLOSED);
-        assertThat(breaker.allowedShare()).isEqualTo(1);
-        open();
-    }
-
     /** While the breaker is closed, both machines follow the same rules. */
     @Test
     void r16_agreesWithResilience4j() {

@@ -105,8 +105,14 @@ class CommandTest {
         assertThat(calls).hasValue(100);
     }
 
+    private Command<String, String> outer(String name, long timeoutMillis, Command<String, String> inner) {
+        return commands.<String, String>named(name)
+                .timeout(Duration.ofMillis(timeoutMillis))
+                .calls(inner::get);
+    }
+
     @Test
-    void r19_callWithoutEnoughTimeDoesNotStart() throws Exception {
+    void r19_callWithoutEnoughTimeDoesNotStart() {
         AtomicInteger calls = new AtomicInteger();
         Command<String, String> command = commands.<String, String>named("usual")
                 .calls(argument -> {
@@ -118,11 +124,10 @@ class CommandTest {
             command.get("x");
         }
         CommandException error = catchThrowableOfType(
-                CommandException.class, () -> commands.within(Duration.ofMillis(10), () -> command.get("x")));
-        assertThat(error.outcome()).isEqualTo(CallOutcome.EXPIRED);
+                CommandException.class, () -> outer("hasty", 10, command).get("x"));
+        assertThat(error).cause().hasMessage("usual: too little time left before the deadline");
         assertThat(calls).hasValue(10);
-        assertThat(commands.within(Duration.ofMillis(100), () -> command.get("x")))
-                .isEqualTo("x");
+        assertThat(outer("patient", 100, command).get("x")).isEqualTo("x");
     }
 
     @Test

@@ -24,13 +24,18 @@ class CuratorRetryPolicyTest {
 
     private final VirtualTime time = new VirtualTime(1);
     private final Commands commands = Commands.with(time);
-    private final CuratorRetryPolicy policy =
+    private CuratorRetryPolicy policy =
             new CuratorRetryPolicy(commands, "zookeeper", new SessionFailedRetryPolicy(new RetryNTimes(3, 1_000)));
     private final CuratorFramework client = CuratorFrameworkFactory.newClient("127.0.0.1:1", policy);
     private final List<Long> pausesMillis = new ArrayList<>();
 
     private boolean fail(int retryCount) {
         return policy.allowRetry(retryCount, 0, (pause, unit) -> pausesMillis.add(unit.toMillis(pause)));
+    }
+
+    private void keepBreakerClosed() {
+        BreakerSettings never = BreakerSettings.DEFAULT.opensAt(Integer.MAX_VALUE, 100, 100);
+        policy = new CuratorRetryPolicy(Commands.with(time), "zookeeper", new RetryNTimes(3, 1_000), never);
     }
 
     private long retriesFor(int failures) {
@@ -66,7 +71,7 @@ class CuratorRetryPolicyTest {
 
     @Test
     void freeRetriesReturnAtOneASecond() {
-        policy.breaker().disable();
+        keepBreakerClosed();
         assertThat(retriesFor(100)).isEqualTo(20);
         assertThat(pausesMillis).as("a denied retry does not wait").hasSize(20);
         time.advance(Duration.ofSeconds(3));
@@ -91,13 +96,13 @@ class CuratorRetryPolicyTest {
 
     @Test
     void errorOfAHealthyServerIsOneAnswer() {
+        keepBreakerClosed();
         for (int i = 0; i < 100; i++) {
             KeeperException missing = KeeperException.create(Code.NONODE, "/a");
             policy.allowRetry(missing);
             policy.allowRetry(missing);
             policy.allowRetry(KeeperException.create(Code.SESSIONEXPIRED, "/a"));
         }
-        policy.breaker().disable();
         assertThat(retriesFor(100)).isEqualTo(10 + 20);
     }
 
@@ -124,13 +129,6 @@ class CuratorRetryPolicyTest {
         assertThat(policy.breaker().state()).isEqualTo(BreakerState.OPEN);
         time.advance(Duration.ofSeconds(10));
         assertThat(retriesFor(10)).isEqualTo(10);
-    }
-
-    @Test
-    void forcedBreakerStaysOpen() {
-        policy.breaker().forceOpen();
-        time.advance(Duration.ofHours(1));
-        assertThat(fail(0)).isFalse();
     }
 
     @Test

@@ -26,7 +26,7 @@ class FallbackLimitsTest {
         Command<Integer, Integer> created = builder.calls(argument -> argument);
         command.set(created);
         IntStream.range(0, answers).forEach(this::get);
-        Objects.requireNonNull(created.breaker()).forceOpen();
+        Breakers.open(created);
     }
 
     private int concurrentFallbacks(CommandBuilder<Integer, Integer> builder) {

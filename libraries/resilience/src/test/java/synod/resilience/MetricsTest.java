@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,28 +65,18 @@ class MetricsTest {
     }
 
     @Test
-    void r15_streamShowsForcedStates() {
-        Breaker breaker = Objects.requireNonNull(
-                commands.<String, String>named("a").calls(argument -> argument).breaker());
+    void r15_streamShowsTheState() {
+        Command<String, String> command = commands.<String, String>named("a").calls(argument -> argument);
         assertThat(event()).contains("\"isCircuitBreakerOpen\":false", "\"state\":\"CLOSED\"");
-        breaker.forceOpen();
-        assertThat(event())
-                .contains(
-                        "\"isCircuitBreakerOpen\":true",
-                        "\"propertyValue_circuitBreakerForceOpen\":true",
-                        "\"state\":\"FORCED_OPEN\"");
-        breaker.disable();
-        assertThat(event()).contains("\"propertyValue_circuitBreakerForceClosed\":true", "\"state\":\"DISABLED\"");
-        breaker.countOnly();
-        assertThat(event()).contains("\"propertyValue_circuitBreakerForceClosed\":true", "\"state\":\"METRICS_ONLY\"");
+        Breakers.open(command);
+        assertThat(event()).contains("\"isCircuitBreakerOpen\":true", "\"state\":\"OPEN\"");
     }
 
     @Test
     void r44_eventsHaveAllFieldsBeforeTheFirstCall() {
-        Breaker breaker = Objects.requireNonNull(commands.<String, String>named("users.read")
-                .calls(argument -> argument)
-                .breaker());
-        for (Runnable state : List.<Runnable>of(() -> {}, breaker::forceOpen, breaker::disable, breaker::countOnly)) {
+        Command<String, String> command =
+                commands.<String, String>named("users.read").calls(argument -> argument);
+        for (Runnable state : List.<Runnable>of(() -> {}, () -> Breakers.open(command))) {
             state.run();
             assertThat(event())
                     .contains("\"name\":\"users.read\"", "\"group\":\"users\"", "\"latencyExecute\":{\"0\":0,");

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +36,11 @@ class RecoveryOfCommandsTest {
         for (long seed = first; seed <= last; seed++) {
             new Outage(seed).run();
         }
+    }
+
+    /** Runs code as a command with this timeout does. */
+    private <T> T within(Duration limit, Callable<T> code) throws Exception {
+        return Deadline.call(time, limit.toNanos(), false, code);
     }
 
     private Command<String, String> blocking() {
@@ -65,12 +70,12 @@ class RecoveryOfCommandsTest {
         }
         latency = FAST;
         Duration left = Duration.ofMillis(50);
-        assertThat(catchThrowableOfType(CommandException.class, () -> commands.within(left, () -> command.get("x")))
+        assertThat(catchThrowableOfType(CommandException.class, () -> within(left, () -> command.get("x")))
                         .outcome())
                 .isEqualTo(CallOutcome.EXPIRED);
         time.advance(Duration.ofSeconds(1));
         for (int i = 0; i < 10; i++) {
-            assertThat(commands.within(left, () -> command.get("x"))).isEqualTo("x");
+            assertThat(within(left, () -> command.get("x"))).isEqualTo("x");
         }
     }
 
@@ -90,7 +95,7 @@ class RecoveryOfCommandsTest {
         }
         sent.clear();
         for (int i = 0; i < 200; i++) {
-            var unused = commands.within(Duration.ofMillis(10), () -> command.start("hasty"));
+            var unused = within(Duration.ofMillis(10), () -> command.start("hasty"));
             time.advance(Duration.ofMillis(100));
         }
         assertThat(sent).hasSize(19);
@@ -159,7 +164,7 @@ class RecoveryOfCommandsTest {
                 builder.withoutBreaker();
             }
             if (sometimes()) {
-                builder.adaptiveLimit(any(List.of(LimitRule.values())));
+                builder.adaptiveLimit();
             }
             if (sometimes()) {
                 builder.write();
@@ -182,9 +187,6 @@ class RecoveryOfCommandsTest {
             }
             if (style == Style.FUTURE && sometimes()) {
                 builder.hedged(argument -> start());
-            }
-            if (style == Style.FUTURE && random.nextBoolean()) {
-                builder.joinEqualReads(UnaryOperator.identity());
             }
         }
 
@@ -231,7 +233,7 @@ class RecoveryOfCommandsTest {
             int key = random.nextInt(3);
             return deadline == null
                     ? command.begin(key, time::execute)
-                    : commands.within(deadline, () -> command.begin(key, time::execute));
+                    : Deadline.call(this, deadline.toNanos(), false, () -> command.begin(key, time::execute));
         }
 
         void run() throws Exception {

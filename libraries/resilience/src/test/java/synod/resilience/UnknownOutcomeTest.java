@@ -19,7 +19,6 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,7 +139,7 @@ class UnknownOutcomeTest {
             assertThat(failure(pay).isOutcomeUnknown()).isFalse();
         }
         assertThat(failure(pay).isOutcomeUnknown()).isTrue();
-        Objects.requireNonNull(pay.breaker()).forceOpen();
+        Breakers.open(pay);
         assertThat(failure(pay).isOutcomeUnknown()).isFalse();
     }
 
@@ -164,7 +163,7 @@ class UnknownOutcomeTest {
     void refusalOfANestedCommandProvesNothing() {
         Command<String, String> mail =
                 commands.<String, String>named("mail.send").calls(argument -> argument);
-        Objects.requireNonNull(mail.breaker()).forceOpen();
+        Breakers.open(mail);
         assertThat(failure(pay().calls(mail::get)).isOutcomeUnknown()).isTrue();
     }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.resilience.BreakerSettings;
 import synod.resilience.BreakerState;
 import synod.resilience.Commands;
 import synod.resilience.CuratorRetryPolicy;
@@ -51,6 +52,12 @@ class CuratorRetriesTest extends ClientsTestCase {
         return new CuratorRetryPolicy(Commands.with(new VirtualTime(1)), "zookeeper", policy);
     }
 
+    /** Returns a policy in which only the budget denies retries. */
+    private static CuratorRetryPolicy withClosedBreaker() {
+        BreakerSettings never = BreakerSettings.DEFAULT.opensAt(Integer.MAX_VALUE, 100, 100);
+        return new CuratorRetryPolicy(Commands.with(new VirtualTime(1)), "zookeeper", new RetryNTimes(3, 1), never);
+    }
+
     private static CuratorFramework start(SynodServer server, RetryPolicy policy, String login)
             throws InterruptedException {
         CuratorFramework client = CuratorFrameworkFactory.builder()
@@ -68,12 +75,11 @@ class CuratorRetriesTest extends ClientsTestCase {
 
     @Test
     void answersEarnTheRetryOfALostReply() throws Exception {
-        CuratorRetryPolicy policy = guarded(new RetryNTimes(3, 1));
+        CuratorRetryPolicy policy = withClosedBreaker();
         AtomicInteger retries = new AtomicInteger();
         try (SynodServer server = SynodServer.start();
                 CuratorFramework client = start(server, counted(policy, retries), "app:secret")) {
             policy.observe(client);
-            policy.breaker().disable();
             assertThat(takeAllRetries(policy)).as("free retries").isEqualTo(20);
             client.create().forPath("/a");
             CountDownLatch answers = new CountDownLatch(25);
@@ -95,11 +101,10 @@ class CuratorRetriesTest extends ClientsTestCase {
 
     @Test
     void errorsInTheForegroundAreAnswers() throws Exception {
-        CuratorRetryPolicy policy = guarded(new RetryNTimes(3, 1));
+        CuratorRetryPolicy policy = withClosedBreaker();
         try (SynodServer server = SynodServer.start();
                 CuratorFramework client = start(server, policy, "app:secret")) {
             policy.observe(client);
-            policy.breaker().disable();
             takeAllRetries(policy);
             List<ThrowingCallable> requests = List.of(
                     () -> client.getData().forPath("/missing"),

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,10 +49,6 @@ final class HystrixDashboardIT {
             assertThat(closed.get("x")).isEqualTo("x");
             assertThatThrownBy(() -> open.get("x")).hasMessageStartingWith("open: ");
         }
-        Objects.requireNonNull(commands.<String, String>named("forced")
-                        .calls(argument -> argument)
-                        .breaker())
-                .forceOpen();
         reject(commands.named("full"), 17);
         reject(commands.<String, String>named("threads").onOwnThread(), 23);
         commands.<String, String>named("files.a/b-中文").calls(argument -> argument);
@@ -100,7 +95,6 @@ final class HystrixDashboardIT {
         assertThat(text("CIRCUIT_open", "a.errorPercentage")).isEqualTo("100.0 %");
         assertThat(text("CIRCUIT_open", "a.failure")).isEqualTo("20");
         assertThat(text("CIRCUIT_open", "a.shortCircuited")).isEqualTo("10");
-        assertThat(text("CIRCUIT_forced", ".circuitStatus")).contains("Forced Open");
         assertThat(text("CIRCUIT_full", "a.rejected")).isEqualTo("17");
         assertThat(text("CIRCUIT_threads", "a.rejected")).isEqualTo("23");
         assertThat(text("THREAD_POOL_threads", ".monitor_data")).contains("Pool Size");

@@ -99,9 +99,9 @@ class ConformanceItemsTest {
         return classes;
     }
 
-    private static void assertNamesTheTests(Map<String, String> rows, int items, Pattern method) {
+    private static void assertNamesTheTests(Map<String, String> rows, List<String> items, Pattern method) {
         Map<String, Set<String>> classes = classes(method);
-        assertThat(rows.keySet()).containsExactlyInAnyOrderElementsOf(numbers(1, items));
+        assertThat(rows.keySet()).containsExactlyInAnyOrderElementsOf(items);
         assertThat(rows.keySet()).containsAll(classes.keySet());
         rows.forEach((item, column) -> {
             if (classes.containsKey(item)) {
@@ -114,7 +114,7 @@ class ConformanceItemsTest {
 
     @Test
     void clientProtocolPageNamesTheTests() throws IOException {
-        assertNamesTheTests(rows("zookeeper-client.md"), 230, CLIENT_TEST);
+        assertNamesTheTests(rows("zookeeper-client.md"), numbers(1, 230), CLIENT_TEST);
     }
 
     @Test
@@ -134,12 +134,14 @@ class ConformanceItemsTest {
                     .as("tests of rule %s", rule.id())
                     .isEqualTo(tests);
         }
-        assertNamesTheTests(rows, 107, COMMIT_TEST);
+        assertNamesTheTests(rows, numbers(1, 107), COMMIT_TEST);
     }
 
     @Test
     void flowControlPageNamesTheTests() throws IOException {
-        assertNamesTheTests(rows("resilience.md"), 98, FLOW_TEST);
+        List<String> rules =
+                Stream.concat(numbers(1, 33).stream(), numbers(41, 98).stream()).toList();
+        assertNamesTheTests(rows("resilience.md"), rules, FLOW_TEST);
     }
 
     @Test
