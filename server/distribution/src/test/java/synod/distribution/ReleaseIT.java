@@ -115,7 +115,7 @@ final class ReleaseIT extends PodTestCase {
         Process first = machine.spawn(asUser + "server", folder.resolve("first.log"));
         awaitServing(machine);
         machine.succeed("export SYNOD_CACHE=; " + asUser + "create /kept value");
-        awaitProbe(machine, "test -s '/home/some one'/.cache/synod/server-*.aot");
+        awaitProbe(machine, "test -s '/home/some one'/.cache/synod/server-*.jsa");
         first.children().forEach(ProcessHandle::destroy);
         assertThat(first.waitFor()).isZero();
 
@@ -132,18 +132,18 @@ final class ReleaseIT extends PodTestCase {
         Pod machine = machine();
         machine.succeed("""
                 tar -xf synod-*.tar.gz -C /opt
-                setsid -w sh -c '/opt/synod-*/bin/synod --version & until ls ~/.cache/synod/cli-*.aot.*; do sleep 0.02; done; kill -KILL 0' || true
-                test -e ~/.cache/synod/cli-*.aot -a ! -s ~/.cache/synod/cli-*.aot
+                setsid -w sh -c '/opt/synod-*/bin/synod --version & until ls ~/.cache/synod/cli-*.jsa.*; do sleep 0.02; done; kill -KILL 0' || true
+                test -e ~/.cache/synod/cli-*.jsa -a ! -s ~/.cache/synod/cli-*.jsa
                 """);
         // Another start may still be training, so a new file stays.
         machine.succeed("""
-                touch -d '9 minutes ago' ~/.cache/synod/cli-*.aot
+                touch -d '9 minutes ago' ~/.cache/synod/cli-*.jsa
                 /opt/synod-*/bin/synod --version
-                test -n "$(find ~/.cache/synod -name '*.aot' -empty -mmin +8)"
-                touch -d '11 minutes ago' ~/.cache/synod/cli-*.aot
+                test -n "$(find ~/.cache/synod -name '*.jsa' -empty -mmin +8)"
+                touch -d '11 minutes ago' ~/.cache/synod/cli-*.jsa
                 /opt/synod-*/bin/synod --version
                 """);
-        awaitProbe(machine, "test -s ~/.cache/synod/cli-*.aot");
+        awaitProbe(machine, "test -s ~/.cache/synod/cli-*.jsa");
         assertThat(machine.succeed("SYNOD_OPTS=-Xlog:class+load /opt/synod-*/bin/synod --version"))
                 .contains("synod.cli.Main source: shared objects file");
         assertThat(machine.succeed("ls ~/.cache/synod")).hasLineCount(1);

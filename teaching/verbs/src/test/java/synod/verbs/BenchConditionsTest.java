@@ -65,9 +65,8 @@ final class BenchConditionsTest {
                         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                                 .map(entry -> Path.of(entry).toUri().toString())
                                 .collect(Collectors.joining(" ")));
-        Files.createFile(Files.createDirectory(home.resolve("bin")).resolve("synod"));
         Path lib = Files.createDirectories(home.resolve("server/cli/target/lib"));
         new JarOutputStream(Files.newOutputStream(lib.resolve("all.jar")), manifest).close();
-        Files.createFile(lib.resolveSibling("server-" + Runtime.version().feature() + ".aot"));
+        Files.createFile(lib.resolveSibling("bench-" + Runtime.version().feature() + ".jsa"));
     }
 }

@@ -11,12 +11,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.audit.Load;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
+import synod.testkit.JavaCommand;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
 /**
  * Sends SIGKILL to the leader, to a follower and to all servers in turn, under load: {@code -Dsynod.it.kills} times.
  * At least 100 writes must be acknowledged before each kill, and more after it.
+ * The servers have the collector and the compilers of {@code bin/synod}.
  */
 @ParameterizedClass
 @MethodSource("synod.testkit.Shape#ensembles")
@@ -36,7 +38,7 @@ class KillLoopIT {
 
     @Test
     void noAcknowledgedWriteIsLost() throws Exception {
-        try (Cluster cluster = Cluster.start(shape, 1_000, List.of());
+        try (Cluster cluster = Cluster.start(shape, 1_000, List.of(), JavaCommand.AS_LAUNCHED_SERVER);
                 Load load = Load.start(cluster, SEED)) {
             for (int kill = 0; kill < KILLS; kill++) {
                 load.awaitAcknowledged(WRITES_BEFORE);

@@ -14,6 +14,17 @@ import java.util.stream.Stream;
  * bin/synod}. A server then needs a third of the processor time to start, and the tests start hundreds of processes.
  */
 public final class JavaCommand {
+    /** The collector and the compiler that {@code bin/synod} gives to a command. They start fast, so all processes have them by default. */
+    public static final List<String> AS_LAUNCHED_COMMAND = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+    /** Overrides that default, so that Java generates the same code as for a server of {@code bin/synod}. */
+    public static final List<String> AS_LAUNCHED_SERVER = List.of(
+            "-XX:-UseSerialGC",
+            "-XX:+UseG1GC",
+            "-XX:TieredStopAtLevel=4",
+            "-XX:CompileCommand=quiet",
+            "-XX:CompileCommand=exclude,java.lang.invoke.MethodType::makeImpl");
+
     private static final Path FOLDER = TestProcess.folder("class-archive");
     private static final File LOG = FOLDER.resolve("log").toFile();
     private static final List<String> ENTRIES =
@@ -80,7 +91,8 @@ public final class JavaCommand {
     /** Returns a command with other classes, which cannot use the archive. */
     public static List<String> withClasspath(String classpath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        List<String> command = new ArrayList<>(List.of(java));
+        command.addAll(AS_LAUNCHED_COMMAND);
         // As in bin/synod, these keep Java's warnings out of the output. The archive must be created with them too.
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");

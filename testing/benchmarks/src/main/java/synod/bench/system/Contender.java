@@ -1,7 +1,6 @@
 package synod.bench.system;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,8 +9,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -70,11 +67,6 @@ public record Contender(Kind kind, Path home) {
     /** Name in {@code mntr} of the number of fsyncs, in all systems that report it. */
     static final String FSYNC_METRIC = "zk_cnt_fsynctime";
 
-    /** The line of {@code bin/synod} that names the class whose run creates the class archive of a server. */
-    private static final Pattern TRAINING_RUN = Pattern.compile("=(synod\\.server\\.(?!Main\\b)\\w+)");
-
-    private static final Pattern COMPILER_OPTIONS = Pattern.compile("compiler=\"(-XX:[^\"]*)\"");
-
     /**
      * Returns the order in which systems run in a round: A B C, then C B A. Each system follows the others equally often,
      * because a system can change the state of the machine for the next one.
@@ -106,23 +98,16 @@ public record Contender(Kind kind, Path home) {
 
     /** The folder with the jars of the server. */
     Path library() {
-        return built(kind.library);
+        return home.resolve(kind.library);
     }
 
     String main() {
         return kind.main;
     }
 
-    /** Java options that only this system needs. A baseline gets the options for the compiler that its start script has. */
-    List<String> ownOptions() throws IOException {
-        if (!kind.ownOption.isEmpty()) {
-            return List.of(kind.ownOption);
-        }
-        return COMPILER_OPTIONS
-                .matcher(Files.readString(home.resolve("bin/synod"), StandardCharsets.UTF_8))
-                .results()
-                .flatMap(line -> Arrays.stream(line.group(1).split(" ", -1)))
-                .toList();
+    /** Java options that only this system needs. */
+    List<String> ownOptions() {
+        return kind.ownOption.isEmpty() ? List.of() : List.of(kind.ownOption);
     }
 
     /**
@@ -145,21 +130,25 @@ public record Contender(Kind kind, Path home) {
         if (!isSynod()) {
             return List.of();
         }
-        Path archive = built("server/cli/target/server-" + Runtime.version().feature() + ".aot");
+        // The archive of bin/synod is for other options of Java.
+        Path archive = library().resolveSibling("bench-" + Runtime.version().feature() + ".jsa");
         if (!Files.exists(archive) || archive.toFile().lastModified() < newestJarMillis()) {
             createArchive(archive);
         }
         if (!Files.exists(archive) || Files.size(archive) == 0) {
             return List.of();
         }
-        return List.of("-XX:AOTCache=" + archive, "-Xlog:aot*=off");
+        return List.of("-XX:SharedArchiveFile=" + archive, "-XX:+VerifySharedSpaces", "-Xlog:cds*=off,aot*=off");
     }
 
     /** Creates the archive in the same way as {@code bin/synod}. */
     private void createArchive(Path archive) throws IOException, InterruptedException {
         Path fresh = archive.resolveSibling(
                 archive.getFileName() + "." + ProcessHandle.current().pid());
-        runJava("-XX:AOTCacheOutput=" + fresh, trainingRun());
+        Path classes = fresh.resolveSibling(fresh.getFileName() + ".txt");
+        runJava("-XX:DumpLoadedClassList=" + classes, "synod.server.TrainingRun");
+        runJava("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + fresh);
+        Files.deleteIfExists(classes);
         if (Files.exists(fresh)) {
             Files.move(fresh, archive, StandardCopyOption.REPLACE_EXISTING);
         }
@@ -179,25 +168,9 @@ public record Contender(Kind kind, Path home) {
                 .waitFor();
     }
 
-    /** The class has different names in different builds, so each build's start script is asked for it. */
-    String trainingRun() throws IOException {
-        Path script = home.resolve("bin/synod");
-        Matcher line = TRAINING_RUN.matcher(Files.readString(script, StandardCharsets.UTF_8));
-        if (!line.find()) {
-            throw new IOException(script + " names no class that creates the class archive of a server");
-        }
-        return line.group(1);
-    }
-
     private long newestJarMillis() throws IOException {
         try (Stream<Path> jars = Files.list(library())) {
             return jars.mapToLong(each -> each.toFile().lastModified()).max().orElse(0);
         }
-    }
-
-    /** Returns a result of the build. In a baseline, the modules may still be directly in the root folder. */
-    private Path built(String path) {
-        boolean isFlat = Files.isDirectory(home.resolve("cli/target"));
-        return home.resolve(isFlat && kind == Kind.BASELINE ? path.substring(path.indexOf('/') + 1) : path);
     }
 }

@@ -28,17 +28,4 @@ class ContenderTest {
         Files.createDirectories(home.resolve("server/cli/target/lib"));
         baseline.checkBuilt();
     }
-
-    /** Older builds use other names for this class. This test names an existing class. */
-    @Test
-    void findsTrainingRunInStartScript() throws IOException {
-        Contender baseline = new Contender(Contender.Kind.BASELINE, home);
-        Path script = Files.createDirectories(home.resolve("bin")).resolve("synod");
-        Files.writeString(script, "main=synod.server.Main\n    training=synod.server.Server\n");
-        assertThat(baseline.trainingRun()).isEqualTo("synod.server.Server");
-        Files.writeString(script, "main=synod.server.Main\n");
-        assertThatThrownBy(baseline::trainingRun).isInstanceOf(IOException.class);
-        assertThat(new Contender(Contender.Kind.SYNOD, Path.of("../..")).trainingRun())
-                .isEqualTo("synod.server.TrainingRun");
-    }
 }
