@@ -1,14 +1,10 @@
 package synod.cli.migration;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +19,6 @@ import synod.cli.admin.Consent;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
-import synod.cli.output.TerminalStream;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
@@ -391,30 +386,14 @@ public final class MigrateVerb {
                             AdminException.USAGE, "the server on this machine takes no part in this move");
                 }
                 out().println(EFFECTS_OF_FINISH);
-                if (consent.isDryRun()) {
+                if (!consent.ask(out())) {
                     out().println("All " + all.size() + " servers are ready. Nothing was changed.");
                     return;
-                }
-                if (!consent.isGiven() && !isConfirmed(servers)) {
-                    throw new AdminException(AdminException.FAILED, "nothing was changed");
                 }
             }
             servers.awaitAll(report -> report.fields().flag("is_finished"), leader -> {}, "migration_finish", Map.of());
             out().println("The migration is finished. If you have added synod.protocol=zab to any file, remove it.");
         });
-    }
-
-    private boolean isConfirmed(SwitchOptions servers) throws IOException {
-        if (!TerminalStream.isTerminal('i')) {
-            if (servers.isLocal()) {
-                throw Consent.noTerminal();
-            }
-            // Scripts for earlier releases run this command with a login, and without --apply.
-            return true;
-        }
-        spec.commandLine().getErr().append("Go on? [y/N] ").flush();
-        String answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
     }
 
     @Command(

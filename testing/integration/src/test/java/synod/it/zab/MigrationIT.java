@@ -167,7 +167,8 @@ class MigrationIT {
         steps.switchTo("paxos");
         try (ZooKeeper early = Clients.connect(first.address(), 60_000, event -> {})) {
             assertThat(steps.findings(first)).contains("unfinished-migration");
-            assertThat(admin("finish").code()).isZero();
+            assertThat(admin("finish").err()).contains("add --apply");
+            assertThat(admin("finish", "--apply").code()).isZero();
 
             assertThat(admin("switch", "--to=zab").err()).contains("the migration is finished");
             try (ZooKeeper late = Clients.connect(first.address(), 60_000, event -> {})) {
