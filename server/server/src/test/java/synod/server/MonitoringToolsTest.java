@@ -47,8 +47,8 @@ final class MonitoringToolsTest extends ServersTestCase {
     private static String checkedMntr(Server server) throws IOException {
         String reply = FourLetters.ask(server.clientPort(), "mntr");
         assertThat(reply.lines())
-                .allMatch(line -> line.matches(
-                        "zk_(version|server_state|peer_state|synod_voting)\t\\w.*|zk_[\\w.-]+\t-?\\d+(\\.\\d+)?"));
+                .allMatch(line ->
+                        line.matches("zk_(version|server_state|peer_state)\t\\w.*|zk_[\\w.-]+\t-?\\d+(\\.\\d+)?"));
         return reply;
     }
 
@@ -65,6 +65,33 @@ final class MonitoringToolsTest extends ServersTestCase {
                 .map(line -> line.replace(suffix, ""))
                 .containsExactlyInAnyOrder(
                         "zk_my-app_v1.0", "zk_my_app_v1_0", "zk_a-b", "zk_a_b", "zk_solr-9.1", "zk_solr_9_1");
+    }
+
+    /** Apache ZooKeeper's own tests require that the counter is absent until a quota refuses a request. */
+    @Test
+    void quotaCounterAppearsOnlyWithARefusal() throws IOException {
+        Server server = alone("4lw.commands.whitelist=mntr\n");
+        try (Wire wire = session(server)) {
+            writeWithQuota(wire, "/app");
+        }
+        assertThat(checkedMntr(server)).contains("zk_app_quota_count_usage").doesNotContain("quota_exceeded");
+        assertThat(get(server, "/commands/monitor")).doesNotContain("quota_exceeded");
+    }
+
+    @Test
+    @Tag("full")
+    void monitorReportsAnErrorAndItsMetricsWithoutAQuorum() throws IOException {
+        List<Server> three = ensemble("4lw.commands.whitelist=mntr\n");
+        Server last = awaitLeader();
+        assertThat(get(last, "/commands/monitor")).startsWith("HTTP/1.1 200 ").containsPattern("\"error\" ?: ?null");
+        List.copyOf(three).stream().filter(server -> server != last).forEach(this::close);
+
+        await(() -> get(last, "/commands/monitor").contains("\"looking\""));
+
+        assertThat(get(last, "/commands/monitor"))
+                .startsWith("HTTP/1.1 500 ")
+                .contains("not currently serving requests", "\"znode_count\"");
+        assertThat(checkedMntr(last)).contains("zk_server_state\tlooking");
     }
 
     /** Items 45, 52 and 58, with one ensemble. */

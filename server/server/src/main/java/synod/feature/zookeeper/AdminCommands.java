@@ -1,5 +1,6 @@
 package synod.feature.zookeeper;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,7 +131,7 @@ final class AdminCommands {
                         .aliases("srvr"),
                 open("stat_reset", "Resets the counters of the server", action(report::resetServer))
                         .aliases("srst"),
-                open("monitor", "Returns the metrics of mntr", fields(report::metrics))
+                open("monitor", "Returns the metrics of mntr", (request, then) -> then.accept(monitor()))
                         .aliases("mntr")
                         .always(),
                 open("hash", "Lists digests of recent states", fields(this::hash)),
@@ -162,6 +163,14 @@ final class AdminCommands {
                                         setTraceMask(request.arguments().get("traceMask"))))
                         .aliases("stmk")
                         .always());
+    }
+
+    /** ZooKeeper answers with the status 500 while it serves no clients. The metrics stay, because operators need them most then. */
+    private AdminAnswer monitor() {
+        Map<String, @Nullable Object> metrics = report.metrics();
+        return ServerFourLetterData.NOT_SERVING.equals(metrics.get("server_state"))
+                ? new AdminAnswer(HttpResponseStatus.INTERNAL_SERVER_ERROR.code(), metrics, AdminAnswer.NOT_SERVING)
+                : AdminAnswer.of(metrics);
     }
 
     private List<Route> ofEnsemble() {

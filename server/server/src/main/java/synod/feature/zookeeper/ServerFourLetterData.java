@@ -22,7 +22,6 @@ import synod.feature.Overview;
 import synod.kernel.Bytes;
 import synod.kernel.Health;
 import synod.kernel.HostPort;
-import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
 import synod.replica.Status;
@@ -70,7 +69,7 @@ public final class ServerFourLetterData implements FourLetterData {
      * The mode of a server that serves no clients. Scripts search for "leader", "follower", "observer" and
      * "standalone", also inside words. Therefore it cannot be ZooKeeper's "leaderelection".
      */
-    private static final String NOT_SERVING = "looking";
+    static final String NOT_SERVING = "looking";
 
     /** The objects of a line, besides its text. */
     private static final int LINE_BYTES = 48;
@@ -311,18 +310,6 @@ public final class ServerFourLetterData implements FourLetterData {
         return figures;
     }
 
-    @Override
-    public Map<String, String> earlierMetrics() {
-        Map<String, String> texts = new LinkedHashMap<>();
-        Status status = node.status();
-        if (status != null) {
-            NodeId leader = status.leader();
-            texts.put("synod_ballot", status.round() + "." + (leader == null ? 0 : leader.value()));
-            texts.put("synod_voting", Boolean.toString(node.votes()));
-        }
-        return texts;
-    }
-
     private static void putMemory(Map<String, Number> figures, String use, ClientMemory.Use memory) {
         figures.put("synod_memory_" + use + "_bytes", memory.bytes());
         figures.put("synod_memory_" + use + "_limit_bytes", memory.limitBytes());
@@ -330,7 +317,10 @@ public final class ServerFourLetterData implements FourLetterData {
 
     private static void putQuotas(Map<String, Number> figures, Map<String, QuotaFigures> quotas) {
         quotas.forEach((namespace, quota) -> {
-            figures.put(namespace + "_quota_exceeded_error_per_namespace", quota.refused());
+            // As in ZooKeeper, the counter appears with the first refusal.
+            if (quota.refused() > 0) {
+                figures.put(namespace + "_quota_exceeded_error_per_namespace", quota.refused());
+            }
             if (quota.isSet()) {
                 figures.put(namespace + "_quota_count_limit_per_namespace", quota.countLimit());
                 figures.put(namespace + "_quota_bytes_limit_per_namespace", quota.bytesLimit());

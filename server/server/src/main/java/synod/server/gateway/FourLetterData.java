@@ -87,11 +87,6 @@ public interface FourLetterData {
     /** Returns additional metrics for {@code mntr}, by name without the prefix. */
     Map<String, Number> metrics();
 
-    /** Returns the texts that an earlier release had in {@code mntr}, by name without the prefix. Scripts may still read them. */
-    default Map<String, String> earlierMetrics() {
-        return Map.of();
-    }
-
     /** Returns the watches on znodes; null while there is no node. */
     @Nullable
     Watches watches();

@@ -10,7 +10,7 @@ import synod.server.metrics.Latencies;
 
 /**
  * Metrics of the four-letter command {@code mntr}. All values are numbers, except the three texts that ZooKeeper has
- * too, and {@link FourLetterData#earlierMetrics}. The type of a value never changes, because many tools then fail to read the whole reply.
+ * too. The type of a value never changes, because many tools then fail to read the whole reply.
  *
  * <p>Unlike ZooKeeper, a server without a quorum reports its metrics too, because operators need them most then. Its state is {@code
  * looking}. ZooKeeper's name {@code leaderelection} would match scripts that search for {@code leader}.
@@ -63,7 +63,6 @@ final class MonitorReport {
             report.ofLeader(node);
         }
         report.metrics.putAll(data.metrics());
-        report.metrics.putAll(data.earlierMetrics());
         return report.metrics;
     }
 

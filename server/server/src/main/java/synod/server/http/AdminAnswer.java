@@ -23,6 +23,9 @@ public record AdminAnswer(
         Map<String, String> headers,
         @Nullable AdminStream stream,
         @Nullable AdminConnection connection) {
+    /** ZooKeeper's error text for a command that needs a server that serves clients. */
+    public static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
+
     private static final int OK = 200;
 
     /** Creates an answer without additional headers. */

@@ -24,8 +24,6 @@ import synod.kernel.Bytes;
  * event loop runs commands.
  */
 final class Routes {
-    private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
-
     /** The text of a page. */
     interface Text {
         /** Writes the text as UTF-8, in one or more pieces. */
@@ -193,7 +191,7 @@ final class Routes {
         if (command == null) {
             then.accept(name, AdminAnswer.failed("Unknown command: " + name));
         } else if (!command.isAlways() && !isServing.getAsBoolean()) {
-            then.accept(command.names().get(0), AdminAnswer.failed(NOT_SERVING));
+            then.accept(command.names().get(0), AdminAnswer.failed(AdminAnswer.NOT_SERVING));
         } else {
             command.handler()
                     .handle(request, answer -> then.accept(command.names().get(0), answer));

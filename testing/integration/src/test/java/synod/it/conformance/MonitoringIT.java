@@ -33,8 +33,7 @@ import synod.testkit.Shape;
 @ExtendWith(ClusterLogs.class)
 class MonitoringIT {
     /** Metrics that are not numbers. */
-    private static final List<String> TEXTS =
-            List.of("version", "server_state", "peer_state", "synod_ballot", "synod_voting");
+    private static final List<String> TEXTS = List.of("version", "server_state", "peer_state");
 
     /** Metrics that public alert rules use, in addition to those of item 205. */
     private static final List<String> ASKED_FOR = List.of(
@@ -138,7 +137,8 @@ class MonitoringIT {
 
     /** Requires that {@code mntr} and HTTP return each metric as the same type of number. */
     private void assertNumbers(ServerProcess server) throws IOException {
-        JsonNode json = get(server, "monitor");
+        JsonNode json =
+                new ObjectMapper().readTree(ask(server, "GET", "monitor").body());
         figures(server).forEach((name, value) -> {
             if (TEXTS.contains(name)) {
                 assertThat(json.get(name).isTextual()).as(name).isTrue();
@@ -158,11 +158,6 @@ class MonitoringIT {
                     assertThat(figures(server)).containsKeys(names.split(" ", -1));
                 }
                 assertThat(number(server, "cnt_election_time")).isPositive();
-                if (server.product() == Product.SYNOD) {
-                    assertThat(figures(server).get("synod_ballot")).matches("[1-9]\\d*\\.\\d+");
-                    assertThat(figures(server).get("synod_voting"))
-                            .isEqualTo(number(server, "synod_votes") == 1 ? "true" : "false");
-                }
                 assertThat(failing(server)).isEmpty();
                 HttpResponse<String> head = ask(server, "HEAD", "monitor");
                 assertThat(head.statusCode()).isEqualTo(200);
@@ -183,9 +178,10 @@ class MonitoringIT {
                     .containsExactlyElementsOf(COMMANDS.subList(0, COMMANDS.indexOf("get_trace_mask")));
             assertThat(last.ask("ruok")).contains("imok");
             assertThat(ask(last, "HEAD", "ruok").statusCode()).isEqualTo(200);
+            HttpResponse<String> monitor = ask(last, "GET", "monitor");
+            assertThat(monitor.statusCode()).isEqualTo(500);
             if (shape.product() == Product.APACHE) {
                 assertThat(last.ask("mntr").orElse("")).contains("not currently serving");
-                assertThat(ask(last, "GET", "monitor").statusCode()).isEqualTo(500);
                 return;
             }
             assertNumbers(last);
@@ -194,7 +190,7 @@ class MonitoringIT {
                     .containsEntry("peer_state", "looking")
                     .containsEntry("znode_count", "5");
             assertThat(number(last, "looking_count")).isGreaterThan(number(last, "cnt_election_time"));
-            assertThat(get(last, "monitor").get("server_state").asText()).isEqualTo("looking");
+            assertThat(monitor.body()).contains("\"looking\"", "not currently serving");
         }
     }
 
