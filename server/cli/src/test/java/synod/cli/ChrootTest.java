@@ -122,7 +122,7 @@ final class ChrootTest {
         }
         assertThat(output("du", "/")).contains("/hidden");
         assertThat(output("count", "/job").strip()).isEqualTo("1");
-        for (String line : List.of("history /", "undo / --by ip:", "restore /job --at 0s", "guard", "quota")) {
+        for (String line : List.of("history /", "undo / --all-authors", "restore /job --at 0s", "guard", "quota")) {
             assertThat(run(line, "").text()).as(line).contains("chroot");
         }
     }

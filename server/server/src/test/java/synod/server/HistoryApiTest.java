@@ -57,6 +57,31 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
+    void undoRefusesASearchTextAndTakesAllAuthorsOnlyOnRequest() throws IOException {
+        Server server = alone("");
+        ok(server, operator, "POST tree/a", "one");
+        ok(server, owner, "POST tree/a/b", "two");
+        List<String> zxids = ok(server, viewer, "GET history/a?subtree=true").all("zxid");
+        String range = "undo/a?first=" + zxids.get(1) + "&last=" + zxids.get(0);
+
+        for (String wrong : List.of(
+                "by=ann",
+                "by=",
+                "by=ann&author=digest:ann",
+                "allAuthors=true&author=digest:ann",
+                "allAuthors=true&session=0x1")) {
+            assertRefused(ask(server, admin, "GET " + range + "&" + wrong), 400, "bad_argument");
+            assertRefused(ask(server, admin, "POST " + range + "&" + wrong), 400, "bad_argument");
+        }
+
+        assertThat(ok(server, admin, "GET " + range + "&allAuthors=false").field("selected"))
+                .isEqualTo("1");
+        assertThat(ok(server, admin, "POST " + range + "&allAuthors=true").field("total"))
+                .isEqualTo("2");
+        assertThat(ask(server, admin, "GET tree/a").status()).isEqualTo(404);
+    }
+
+    @Test
     void endOfASessionIsACause() throws IOException {
         Server server = alone("");
         try (Wire wire = session(server)) {

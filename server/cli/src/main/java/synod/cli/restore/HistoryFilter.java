@@ -11,7 +11,6 @@ import synod.cli.client.VerbContext;
 /** Reads the options {@code --since}, {@code --until}, {@code --op} and {@code --author}, which select changes in the history. */
 final class HistoryFilter {
     static final String OP = "Only this operation: create, set, acl or delete.";
-    static final String BY = "Only changes whose user, address or session contains this text.";
     static final String AUTHOR = "Only changes of this whole identity or address, such as digest:app or 10.0.0.7.";
 
     private HistoryFilter() {}
@@ -45,17 +44,13 @@ final class HistoryFilter {
         return arguments;
     }
 
-    /** Adds the arguments for {@code --author} and {@code --by}. */
-    static void addAuthor(Map<String, String> arguments, @Nullable String author, @Nullable String by) {
-        if (author != null && (author.isEmpty() || by != null)) {
-            throw new UsageException("--author needs a whole identity or address from synod history, and no --by");
+    /** Adds the argument for {@code --author}, if there is one. */
+    static void addAuthor(Map<String, String> arguments, @Nullable String author) {
+        if ("".equals(author)) {
+            throw new UsageException("--author needs a whole identity or address from synod history");
         }
         if (author != null) {
             arguments.put("author", author);
-            // A server of an earlier release then answers too, and its answer shows that it has ignored the author.
-            arguments.put("by", author);
-        } else if (by != null) {
-            arguments.put("by", by);
         }
     }
 }

@@ -151,31 +151,14 @@ final class HistoryServers {
      */
     Answer previewOrApply(Consent consent, Map<String, String> arguments, boolean needsLongest)
             throws InterruptedException {
-        boolean hasBy = arguments.containsKey("by");
-        if (consent.isGiven() && !needsLongest && !hasBy) {
+        if (consent.isGiven() && !needsLongest) {
             Answer own = apply(null, arguments);
             if (!own.isOfOneServer()) {
                 return own;
             }
         }
         Answer preview = best(arguments, fields -> !needsLongest || fields.is("limitedBy", "start"));
-        if (arguments.containsKey("author") && !preview.isRefused() && !preview.fields.has("authors")) {
-            throw ignores("--author");
-        }
-        if (hasBy && !preview.isRefused() && !preview.fields.has("totalSkipped")) {
-            throw ignores("--by");
-        }
-        if (hasBy && !preview.isRefused() && !preview.fields.has("authors")) {
-            context.warn(
-                    "this server runs an earlier release, which neither lists nor checks the authors that --by matches");
-            context.err().flush();
-        }
         return consent.isGiven() && !preview.isRefused() ? apply(preview.member, arguments) : preview;
-    }
-
-    static AdminException ignores(String option) {
-        return new AdminException(
-                AdminException.FAILED, "this server ignores " + option + ": ask one with a newer release");
     }
 
     /** Applies a restore or an undo, and shows its progress on a terminal. */

@@ -72,7 +72,10 @@ public final class HistoryVerb implements Callable<Integer> {
     @Option(names = "--author", paramLabel = "NAME", description = HistoryFilter.AUTHOR)
     private @Nullable String author;
 
-    @Option(names = "--by", paramLabel = "TEXT", description = HistoryFilter.BY)
+    @Option(
+            names = "--by",
+            paramLabel = "TEXT",
+            description = "Only changes whose user, address or session contains this text.")
     private @Nullable String by;
 
     @Option(
@@ -115,7 +118,8 @@ public final class HistoryVerb implements Callable<Integer> {
         }
         Map<String, String> arguments =
                 HistoryFilter.arguments(context, since, until, op, ZonedDateTime.now(ZoneId.systemDefault()));
-        HistoryFilter.addAuthor(arguments, author, by);
+        HistoryFilter.addAuthor(arguments, author);
+        Optional.ofNullable(by).ifPresent(text -> arguments.put("by", text));
         Optional.ofNullable(page).ifPresent(cursor -> arguments.put("before", cursor));
         return arguments;
     }
@@ -129,9 +133,6 @@ public final class HistoryVerb implements Callable<Integer> {
                         arguments,
                         fields -> fields.has("next") || fields.at("sinceMillis").number(Long.MAX_VALUE) <= sinceMillis)
                 .accepted();
-        if (author != null && !answer.fields().has("author")) {
-            throw HistoryServers.ignores("--author");
-        }
         List<List<String>> lines = new ArrayList<>();
         for (long chars = 0;
                 ;

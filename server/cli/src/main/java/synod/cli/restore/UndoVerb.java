@@ -52,9 +52,8 @@ public final class UndoVerb implements Callable<Integer> {
     @Option(
             names = "--change",
             paramLabel = "ZXID[..ZXID]",
-            description =
-                    "Zxid of a history entry, or a range. Without --author, --by or --session, a range selects only"
-                            + " its first author's changes.")
+            description = "Zxid of a history entry, or a range. Without --author, --all-authors or --session, a range"
+                    + " selects only its first author's changes.")
     private @Nullable String change;
 
     @Option(names = "--session", paramLabel = "ID", description = "Only this session's changes.")
@@ -63,11 +62,8 @@ public final class UndoVerb implements Callable<Integer> {
     @Option(names = "--author", paramLabel = "NAME", description = HistoryFilter.AUTHOR)
     private @Nullable String author;
 
-    @Option(
-            names = "--by",
-            paramLabel = "TEXT",
-            description = HistoryFilter.BY + " Not applied if it is one author's whole name and a part of another's.")
-    private @Nullable String by;
+    @Option(names = "--all-authors", description = "The changes of all clients.")
+    private boolean isOfAllAuthors;
 
     @Option(
             names = "--split",
@@ -77,10 +73,13 @@ public final class UndoVerb implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Start time, such as 14:05. Needs --author, --session or --by.")
+            description = "Start time, such as 14:05. Needs --author, --all-authors or --session.")
     private @Nullable String since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End time. Needs --author, --session or --by.")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "End time. Needs --author, --all-authors or --session.")
     private @Nullable String until;
 
     @Option(names = "--op", paramLabel = "OP", description = HistoryFilter.OP)
@@ -105,9 +104,9 @@ public final class UndoVerb implements Callable<Integer> {
     }
 
     private Map<String, String> arguments() {
-        if (change == null ? session == null && by == null && author == null : since != null || until != null) {
+        if (change == null ? session == null && author == null && !isOfAllAuthors : since != null || until != null) {
             throw new UsageException(
-                    "name the changes with --change ZXID, or with --author NAME, --session ID or --by TEXT and perhaps --since and --until");
+                    "name the changes with --change ZXID, or with --author NAME, --all-authors or --session ID and perhaps --since and --until");
         }
         Map<String, String> arguments =
                 HistoryFilter.arguments(context, since, until, op, ZonedDateTime.now(ZoneId.systemDefault()));
@@ -130,10 +129,13 @@ public final class UndoVerb implements Callable<Integer> {
             }
             arguments.put("session", session);
         }
-        if ("".equals(by)) {
-            throw new UsageException("--by needs a part of a user, address or session from synod history");
+        if (isOfAllAuthors) {
+            if (author != null || session != null) {
+                throw new UsageException("--all-authors contradicts --author and --session");
+            }
+            arguments.put("allAuthors", "true");
         }
-        HistoryFilter.addAuthor(arguments, author, by);
+        HistoryFilter.addAuthor(arguments, author);
         if (splitsMultis) {
             arguments.put("split", "true");
         }
@@ -182,11 +184,6 @@ public final class UndoVerb implements Callable<Integer> {
     }
 
     private void explain(JsonPart plan) {
-        if (!plan.has("multis")) {
-            context.warn(
-                    "this server runs an earlier release, which can split a multi and does not report skipped changes");
-            return;
-        }
         listAuthors(plan);
         for (String parent : plan.at("changedAcls").texts()) {
             context.warn("znodes come back below " + HumanText.inline(parent)
@@ -198,7 +195,7 @@ public final class UndoVerb implements Callable<Integer> {
                             + HumanText.count(
                                     plan.number("totalSkipped"), "change in this range is", "changes in this range are")
                             + " not selected, and will stay. To include other clients, use --change " + range(plan)
-                            + " with --author IDENTITY, --author ADDRESS, or --by ip: for all"
+                            + " with --author IDENTITY, --author ADDRESS, or --all-authors"
                             + (op == null && session == null ? "" : ", and omit --op and --session"));
         }
         if (plan.number("multis") > 0 && plan.number("totalConflicts") > 0) {
@@ -227,9 +224,6 @@ public final class UndoVerb implements Callable<Integer> {
         String stay = conflicts == 0
                 ? ""
                 : "; " + HumanText.count(conflicts, "conflict stays as it is", "conflicts stay as they are");
-        if (plan.has("ambiguity")) {
-            return "synod: --apply will refuse this, because " + HumanText.inline(plan.shown("ambiguity"));
-        }
         if (plan.number("total") == 0) {
             return "synod: " + (conflicts == 0 ? "nothing to change for " : "cannot undo ") + range(plan) + stay;
         }
@@ -237,7 +231,7 @@ public final class UndoVerb implements Callable<Integer> {
             String without = conflicts == 0 ? "" : " and leave " + HumanText.count(conflicts, "conflict", "conflicts");
             return Consent.howToApply(PlanText.counts(plan) + without, pinnedOptions(plan));
         }
-        long skipped = plan.at("totalSkipped").number(0);
+        long skipped = plan.number("totalSkipped");
         if (conflicts == 0 && skipped > 0) {
             return "synod: the selected changes in " + range(plan) + " are undone" + PlanText.counts(plan) + "; "
                     + HumanText.count(skipped, "other change stays", "other changes stay");
@@ -248,9 +242,9 @@ public final class UndoVerb implements Callable<Integer> {
 
     /** Returns the options that select the previewed changes, and no later ones. */
     private String pinnedOptions(JsonPart plan) {
-        // A single zxid names the entry of one author. With its range, --by would add others.
+        // A single zxid names the entry of one author. With its range, --all-authors would add others.
         boolean isRange = change == null || change.contains("..");
-        String authors = author != null ? " --author " + quoted(author) : by != null ? " --by " + quoted(by) : "";
+        String authors = author != null ? " --author " + quoted(author) : isOfAllAuthors ? " --all-authors" : "";
         return "--change " + range(plan) + (session == null ? "" : " --session " + session)
                 + (isRange ? authors : "") + (op == null ? "" : " --op " + op)
                 + (splitsMultis ? " --split" : "");

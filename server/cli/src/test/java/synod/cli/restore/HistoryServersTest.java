@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
-import synod.cli.admin.AdminException;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.SingleCommand;
 import synod.testkit.Await;
@@ -82,36 +81,6 @@ final class HistoryServersTest {
 
         assertThat(servers.best(Map.of(), fields -> false).member()).isNull();
         assertThat(messages()).isEmpty();
-    }
-
-    @Test
-    void serverThatIgnoresTheAuthorIsRefused() throws Exception {
-        servers(reach(10, false) + ",\"limitedBy\":\"start\",\"totalSkipped\":0,\"changes\":[]", reach(20, false));
-        String[] words = {"/a", "--author", "10.0.0.7", "--admin", address};
-
-        assertThat(CommandLine.populateCommand(new HistoryVerb(context), words).call())
-                .isOne();
-        UndoVerb undo = new UndoVerb(context);
-        assertThat(CommandLine.populateCommand(undo, "/a", "--author=10.0.0.7", "--admin=" + address, "--apply")
-                        .call())
-                .isOne();
-
-        assertThat(messages().lines()).hasSize(2).allMatch(line -> line.contains("this server ignores --author"));
-        assertThat(requests).allMatch(request -> request.startsWith("GET"));
-    }
-
-    @Test
-    void warnsOfUncheckedAuthorsBeforeItApplies() throws Exception {
-        servers(reach(10, false) + ",\"limitedBy\":\"start\",\"totalSkipped\":0", reach(20, false));
-        FutureTask<Integer> undo = new FutureTask<>(CommandLine.populateCommand(
-                new UndoVerb(context), "/a", "--by=10.0.0.7", "--admin=" + address, "--apply"));
-        new Thread(undo, "command").start();
-        posted.get();
-        String before = printed.toString(StandardCharsets.UTF_8);
-        port.stop(0);
-
-        assertThat(undo.get()).isEqualTo(AdminException.NOT_CONNECTED);
-        assertThat(before).contains("neither lists nor checks the authors");
     }
 
     @Test

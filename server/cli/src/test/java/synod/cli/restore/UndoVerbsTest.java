@@ -416,15 +416,17 @@ final class UndoVerbsTest {
 
         for (String line : List.of(range, range + " --apply")) {
             assertThat(run(server, SUPER, UndoVerb::new, line))
-                    .contains("delete /a/bob by digest:bob", "3 changes in this range are not selected", "--by ip:")
+                    .contains(
+                            "delete /a/bob by digest:bob", "3 changes in this range are not selected", "--all-authors")
                     .doesNotContain(" is undone", "partly");
         }
         assertThat(printed.toString(StandardCharsets.UTF_8)).contains("are undone (1 create); 3 other changes stay");
-        String preview = run(server, SUPER, UndoVerb::new, "/a --by ann --since 1h");
+        String preview = run(server, SUPER, UndoVerb::new, "/a --author digest:ann2 --since 1h");
         run(server, SUPER, UndoVerb::new, "/a " + found(preview, "use (.*--apply)"));
-        assertThat(send(client, Call.count("/a"))).isEqualTo(3);
-        assertThat(run(server, SUPER, UndoVerb::new, range + " --by ip: --apply"))
-                .contains(" is undone (1 create)");
+        assertThat(send(client, Call.count("/a"))).isEqualTo(2);
+        preview = run(server, SUPER, UndoVerb::new, range + " --all-authors");
+        assertThat(run(server, SUPER, UndoVerb::new, "/a " + found(preview, "use (.*--all-authors --apply)")))
+                .contains(" is undone (2 create)");
     }
 
     /** Writes three quarters of a memory limit of 4 MiB below a new znode, and returns the last zxid. */
@@ -475,15 +477,7 @@ final class UndoVerbsTest {
             create(context(server, "digest:" + user + ":secret").client(), "/a/" + user, "");
         }
 
-        for (String text : List.of("digest:app", "app")) {
-            assertThat(run(server, SUPER, UndoVerb::new, "/a --by " + text))
-                    .contains("by digest:app, 127.0.0.1", "by digest:app-billing, ", "--apply will refuse");
-            assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--by", text, "--apply"))
-                    .contains("nothing was changed", "--author digest:app");
-        }
-        assertThat(run(1, server, SUPER, UndoVerb::new, "/a/webapp", "--by", "app", "--apply"))
-                .contains("nothing was changed", "also selects digest:webapp");
-        for (String part : List.of("127.0.0.", "digest:ap", "ip:")) {
+        for (String part : List.of("127.0.0.", "digest:ap", "app", "ip:")) {
             assertThat(run(1, server, SUPER, UndoVerb::new, "/a", "--author", part, "--apply"))
                     .contains("no such write", "a whole name, such as digest:app");
         }
@@ -491,11 +485,12 @@ final class UndoVerbsTest {
         assertThat(run(server, SUPER, HistoryVerb::new, "/a --author digest:app"))
                 .contains("/a/app ")
                 .doesNotContain("billing");
+        assertThat(run(server, SUPER, HistoryVerb::new, "/a --by app")).contains("billing", "webapp");
 
         String preview = run(server, SUPER, UndoVerb::new, "/a --author digest:app");
         run(server, SUPER, UndoVerb::new, "/a " + found(preview, "use (.*--author digest:app --apply)"));
         assertThat(send(client, Call.count("/a"))).isEqualTo(2);
-        assertThat(run(server, SUPER, UndoVerb::new, "/a --by billing --apply"))
+        assertThat(run(server, SUPER, UndoVerb::new, "/a --author digest:app-billing --apply"))
                 .contains("selected changes by digest:app-billing");
         assertThat(send(client, Call.count("/a"))).isEqualTo(1);
         assertThat(run(server, SUPER, UndoVerb::new, "/a/webapp --author 127.0.0.1 --apply"))

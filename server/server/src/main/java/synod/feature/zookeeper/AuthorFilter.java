@@ -27,13 +27,9 @@ record AuthorFilter(String part, @Nullable String whole) implements Predicate<Zn
         return new AuthorFilter(arguments.text("by", ""), whole);
     }
 
-    boolean isEmpty() {
-        return part.isEmpty() && whole == null;
-    }
-
     @Override
     public boolean test(ZnodeChange.Author author) {
-        if (isEmpty()) {
+        if (part.isEmpty() && whole == null) {
             return true;
         }
         List<String> names = names(author);
@@ -42,7 +38,7 @@ record AuthorFilter(String part, @Nullable String whole) implements Predicate<Zn
     }
 
     /** Returns the identities with the address, the cause and the session. */
-    static List<String> names(ZnodeChange.Author author) {
+    private static List<String> names(ZnodeChange.Author author) {
         List<String> names = new ArrayList<>(ApiCaller.texts(author.identities()));
         names.add(JsonObject.word(author.cause()));
         if (author.session() != 0) {

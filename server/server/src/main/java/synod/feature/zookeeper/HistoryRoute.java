@@ -59,8 +59,7 @@ final class HistoryRoute {
                             later.reach().zxid() > view.reach().zxid() ? later : view)
                     .with("changes", changes)
                     .with("next", next == null ? null : JsonObject.hex(next.zxid()) + "-" + next.part());
-            // Earlier releases ignore the argument, so a caller needs a sign that it was used.
-            return AdminAnswer.of((authors.whole() == null ? answer : answer.with("author", authors.whole())).get());
+            return AdminAnswer.of(answer.get());
         });
     }
 

@@ -1,12 +1,14 @@
 package synod.feature.zookeeper;
 
 import java.util.Locale;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.server.api.ApiCall;
-import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
+import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.restore.ChangeSelection;
 import synod.service.zookeeper.restore.RestoreSummary;
 import synod.service.zookeeper.restore.Revert;
@@ -18,21 +20,15 @@ import synod.service.zookeeper.tree.TreeRows;
  */
 record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
     void answer(ApiCall call) {
-        AuthorFilter filter = AuthorFilter.of(call.arguments());
-        ChangeSelection.Query query = query(call, filter);
+        ChangeSelection.Query query = query(call);
         Revert.Settings settings = new Revert.Settings(
                 call.arguments().number("limit", 100, 0, RestoreRoute.MAX_LISTED),
                 maxFrameBytes,
                 history.work().node().featureLevel() >= FeatureLevel.SECOND);
         runs.start(call, (run, view, answer) -> {
             RestoreRuns.requireReached(Math.max(query.firstZxid(), query.lastZxid()), view);
-            SelectedAuthors authors = new SelectedAuthors(filter.whole() == null ? filter.part() : "");
+            SelectedAuthors authors = new SelectedAuthors();
             ChangeSelection selection = new ChangeSelection(query, view, authors);
-            view.scan(change -> authors.lookAt(change.author()));
-            String ambiguity = authors.ambiguity();
-            if (ambiguity != null && !run.isPreview()) {
-                throw new ApiException(ApiException.CONFLICT, "ambiguous_author", "nothing was changed: " + ambiguity);
-            }
             authors.addTo(answer);
             try (Revert revert =
                     new Revert(selection, view, run, history.files().scratch(), settings)) {
@@ -58,17 +54,18 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
         });
     }
 
-    private static ChangeSelection.Query query(ApiCall call, AuthorFilter authors) {
+    private static ChangeSelection.Query query(ApiCall call) {
         AdminArguments arguments = call.arguments();
         long first = arguments.has("first") ? RestoreRoute.zxid(arguments, "first") : 0;
         long last = arguments.has("last") ? RestoreRoute.zxid(arguments, "last") : 0;
         long session = session(arguments);
+        Predicate<ZnodeChange.Author> authors = authors(arguments);
         boolean hasTime = arguments.has("since") || arguments.has("until");
         if (first == 0
-                ? (session == 0 && authors.isEmpty()) || arguments.has("first") || arguments.has("last")
+                ? (session == 0 && authors == null) || arguments.has("first") || arguments.has("last")
                 : hasTime) {
             throw new IllegalArgumentException(
-                    "name the changes with the zxid first and perhaps last, or with session, author or by and perhaps since and until");
+                    "name the changes with the zxid first and perhaps last, or with session, author or allAuthors and perhaps since and until");
         }
         if (arguments.has("last") && last < first) {
             throw new IllegalArgumentException("last must not be below first");
@@ -82,8 +79,24 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
                 arguments.number("since", 0),
                 arguments.number("until", Long.MAX_VALUE),
                 op == null ? null : TreeRows.Op.valueOf(op.toUpperCase(Locale.ROOT)),
-                authors.isEmpty() ? null : authors,
+                authors,
                 arguments.flag("split", false));
+    }
+
+    /** Returns null if the request names no authors. */
+    private static @Nullable Predicate<ZnodeChange.Author> authors(AdminArguments arguments) {
+        // To ignore it would select other changes than the caller means.
+        if (arguments.has("by")) {
+            throw new IllegalArgumentException(
+                    "an undo does not take by, which matches a part of a name: use author with a whole name, or allAuthors=true");
+        }
+        if (arguments.flag("allAuthors", false)) {
+            if (arguments.has("author") || arguments.has("session")) {
+                throw new IllegalArgumentException("allAuthors contradicts author and session");
+            }
+            return author -> true;
+        }
+        return arguments.has("author") ? AuthorFilter.of(arguments) : null;
     }
 
     private static long session(AdminArguments arguments) {

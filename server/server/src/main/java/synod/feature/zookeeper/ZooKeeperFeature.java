@@ -146,7 +146,7 @@ public final class ZooKeeperFeature implements Feature {
 
         private static Route undo(ApiCalls api, UndoRoute route) {
             String arguments =
-                    "first=0x9 last=0x9 session=0x1f since=0 until=9 op=delete by=ann author=digest:ann split=false limit=100 member=1";
+                    "first=0x9 last=0x9 session=0x1f since=0 until=9 op=delete author=digest:ann allAuthors=false split=false limit=100 member=1";
             AdminCommand.Handler undo = api.slowOfMember(route::answer);
             return Route.of(
                             "/api/v1/undo/ " + arguments,

@@ -95,10 +95,10 @@ const outcomeOf = ({total, totalConflicts}) => total === 0 ? 'Nothing was undone
 const MissingMemory = ({plan: {addedBytes, missingBytes}}) => missingBytes > 0 && h(Notice, {level: 'warning'},
     `This may stop partway at the memory limit: it adds about ${bytes(addedBytes)}, which is ${bytes(missingBytes)} more than is free. Delete other data or raise -Xmx first.`);
 
-const Caveats = ({plan: {authors = [], changedAcls = [], totalSkipped}}) => [
+const Caveats = ({plan: {authors, changedAcls, totalSkipped}}) => [
     authors.map(({identities, address}) => h('p', `Made by ${[...identities, address].filter(Boolean).join(', ') || 'an unknown client'}.`)),
     changedAcls.map(path => h(Notice, {key: path, level: 'warning'}, `Znodes come back below ${path}, whose ACL has changed and may no longer protect them.`)),
-    totalSkipped > 0 && h('p', `${plural(totalSkipped, 'other change')} in this range will stay. To include other clients, use synod undo --author.`),
+    totalSkipped > 0 && h('p', `${plural(totalSkipped, 'other change')} in this range will stay. To include other clients, use synod undo with --author or --all-authors.`),
 ];
 
 /** Takes back the changes of one entry, or with a session all of its changes in the last minutes. It shows them first. */

@@ -10,7 +10,7 @@ import synod.server.api.JsonObject;
 import synod.service.zookeeper.history.ZnodeChange;
 import synod.tree.Identity;
 
-/** Tests which authors a whole name selects, and when a search text is ambiguous. */
+/** Tests which authors a whole name selects, and how many of them an answer lists. */
 final class SelectedAuthorsTest {
     private static ZnodeChange.Author author(String identity) {
         String[] parts = identity.split(":", 2);
@@ -28,29 +28,11 @@ final class SelectedAuthorsTest {
     void nameOfOneAuthorIsAPartOfAnother(String name, String meant, String other) {
         assertThat(new AuthorFilter("", name)).accepts(author(meant)).rejects(author(other));
         assertThat(new AuthorFilter(name, null)).accepts(author(meant), author(other));
-        for (List<String> order : List.of(List.of(meant, other), List.of(other, meant))) {
-            SelectedAuthors authors = new SelectedAuthors(name);
-            authors.accept(author(order.get(0)));
-            authors.accept(author(order.get(1)));
-            assertThat(authors.ambiguity()).contains(other.replaceFirst("^ip:", ""));
-        }
-
-        SelectedAuthors onlyMeant = new SelectedAuthors(name);
-        onlyMeant.accept(author(meant));
-        assertThat(onlyMeant.lookAt(author(other))).isFalse();
-        assertThat(onlyMeant.ambiguity()).isNull();
-
-        SelectedAuthors onlyOther = new SelectedAuthors(name);
-        onlyOther.accept(author(other));
-        // An address is known to be whole even if it has never written.
-        assertThat(onlyOther.ambiguity() != null).isEqualTo(meant.startsWith("ip:"));
-        onlyOther.lookAt(author(meant));
-        assertThat(onlyOther.ambiguity()).contains(other.replaceFirst("^ip:", ""));
     }
 
     @Test
-    void authorsBeyondTheListStillCount() {
-        SelectedAuthors authors = new SelectedAuthors("app");
+    void authorsBeyondTheListAreReported() {
+        SelectedAuthors authors = new SelectedAuthors();
         for (int i = 0; i < SelectedAuthors.MAX_LISTED; i++) {
             authors.accept(author("sasl:app" + i));
         }
@@ -60,6 +42,5 @@ final class SelectedAuthorsTest {
 
         assertThat((List<?>) answer.get().get("authors")).hasSize(SelectedAuthors.MAX_LISTED);
         assertThat(answer.get()).containsEntry("hasMoreAuthors", true);
-        assertThat(authors.ambiguity()).contains("--author sasl:app");
     }
 }

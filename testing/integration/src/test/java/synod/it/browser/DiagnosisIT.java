@@ -70,7 +70,7 @@ final class DiagnosisIT {
             "whoami",
             "ephemerals",
             "history /",
-            "undo / --by ip:",
+            "undo / --all-authors",
             "restore /app --at 1s",
             "delete /app --recursive --dry-run",
             "locks",

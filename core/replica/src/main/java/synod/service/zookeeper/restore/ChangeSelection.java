@@ -136,7 +136,7 @@ public final class ChangeSelection {
                         + (query.by == null
                                 ? ": take the zxid or the session from synod history"
                                 : ": take the author from synod history. --author needs a whole name, such as digest:app or"
-                                        + " 10.0.0.7, and --by also matches a part"));
+                                        + " 10.0.0.7"));
     }
 
     private void findTime(HistoryView history) {
