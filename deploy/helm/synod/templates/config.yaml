@@ -8,7 +8,7 @@ data:
   replicas: "{{ .Values.replicas }}"
   zoo.cfg: |
     {{- include "synod.config" . | nindent 4 }}
-  {{- range list "common.sh" "start.sh" "stop.sh" "shrink.sh" }}
+  {{- range list "common.sh" "start.sh" "stop.sh" }}
   {{ . }}: |
     {{- include "synod.script" (dict "root" $ "name" . "indent" 4) }}
   {{- end }}

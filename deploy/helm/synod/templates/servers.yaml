@@ -43,8 +43,6 @@ spec:
       # A stopping server waits until the others do not need it.
       terminationGracePeriodSeconds: {{ add $waitSeconds $stopSeconds }}
       serviceAccountName: {{ $account.name | default $name }}
-      # Kubernetes fills in this older name by itself. A rollback to a chart without an account removes it only if it stands here.
-      serviceAccount: {{ $account.name | default $name }}
       affinity:
         {{- with $affinity }}
         {{- toYaml . | nindent 8 }}

@@ -1,6 +1,6 @@
 # Follows one ensemble through the task pages: stages the event that a page is for, runs its commands, and checks the result.
 source machines.sh
-confirm='s/--auth-file/--yes &/'
+confirm='s/--auth-file/--apply &/'
 
 for n in 1 2 3; do install_package $n; done
 # These servers share a host, so server 1 must be told where the others confirm a revocation.

@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -223,15 +222,6 @@ public final class Main implements Runnable {
         // An argument such as @body.json is data, or it belongs to the command of "synod lock".
         line.setExpandAtFiles(false);
         add(line, verbs, commands, true);
-        CommandLine status = line.getSubcommands().get("status");
-        if (status != null) {
-            // Scripts for the first release can have the option among others.
-            status.getCommandSpec()
-                    .addOption(OptionSpec.builder(VERSION.toArray(String[]::new))
-                            .versionHelp(true)
-                            .hidden(true)
-                            .build());
-        }
         shareVersion(line);
         line.setExecutionStrategy(parsed -> executeParsed(verbs, parsed));
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);

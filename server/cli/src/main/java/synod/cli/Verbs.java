@@ -106,7 +106,6 @@ public final class Verbs {
             Verb.of("upgrade", Group.CHANGE, UpgradeVerb.class),
             Verb.of("balance", Group.CHANGE, BalanceVerb.class),
             Verb.of("overload", Group.CHANGE, OverloadVerb.class),
-            Verb.of("ladder", Group.CHANGE, OverloadVerb.Ladder.class),
             Verb.of("journal", Group.CHANGE, JournalVerb.class),
             Verb.of("migrate", Group.CHANGE, MigrateVerb.class),
             Verb.of("mirror", Group.CHANGE, MirrorVerb.class),

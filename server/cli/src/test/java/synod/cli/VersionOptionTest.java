@@ -32,7 +32,6 @@ final class VersionOptionTest {
     @Test
     void everyCommandPrintsTheRelease() {
         assertAllPrintRelease("", line);
-        assertPrintsRelease("status --json --version");
         assertPrintsRelease("lock --shared --version");
     }
 

@@ -138,7 +138,7 @@ final class DebianMoveIT extends PodTestCase {
             machine.succeed("if printf srvr | nc localhost 2181 | grep 'Mode: leader'; then synod migrate switch; fi");
         }
         machines.forEach(this::awaitServing);
-        first.succeed("synod migrate finish --yes");
+        first.succeed("synod migrate finish --apply");
 
         for (Pod machine : machines) {
             machine.succeed("synod migrate adopt; systemctl is-active broker");

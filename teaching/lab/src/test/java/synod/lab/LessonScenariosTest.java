@@ -101,7 +101,7 @@ final class LessonScenariosTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"3pc-abort", "3pc-textbook-lost-abort"})
-    void theEarlierNamesOfThreePhaseCommitPlayTheSameRun(String name) {
+    void theNamesOfTwoPhaseCommitPlayTheSameRun(String name) {
         String earlier = source(name)
                 .replace("deliver CanCommit", "deliver Prepare")
                 .replaceAll("(deliver|drop) Abort", "$1 Decided");

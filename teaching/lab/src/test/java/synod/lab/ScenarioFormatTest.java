@@ -23,7 +23,7 @@ final class ScenarioFormatTest {
                 "begin\\ndeliver; line 4; expected \"all\" or one of Request",
                 "begin\\ndeliver Promise; line 4; expected \"all\" or one of Request",
                 "begin\\ndeliver Voted; line 4; in transit: Prepare from coord to A",
-                "begin\\ndeliver CommitAlone; line 4; in transit: Prepare from coord to A",
+                "begin\\ndeliver CommitOnePhase; line 4; in transit: Prepare from coord to A",
                 "begin\\ndeliver Prepare via A; line 4; expected \"from\" or \"to\"",
                 "begin\\ndeliver Prepare to Z; line 4; expected one of coord, A, B",
                 "begin\\ncrash; line 4; expected the name of a process",

@@ -27,7 +27,6 @@ final class DurationOptionsTest {
         "migrate switch, --timeout, 7s",
         "migrate replace, --wait, 7s",
         "overload, --for, 7s",
-        "ladder, --seconds, 7s",
         "top, --window, 7s",
         "top, --interval, 7s",
         "lock, --wait, 7s",

@@ -120,7 +120,6 @@ final class MainTest {
                 .toList();
         List<String> present =
                 new ArrayList<>(Main.line(Verbs.ALL).getSubcommands().keySet());
-        assertThat(present.remove("ladder")).isTrue();
         assertThat(listed).containsExactlyInAnyOrderElementsOf(present);
         assertThat(out.toString())
                 .containsSubsequence(
@@ -130,13 +129,6 @@ final class MainTest {
                         "\n  seed ",
                         "\nChange the ensemble:",
                         "\n  member ");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"overload, --seconds, --for", "ladder, --seconds, --for", "tree, --most, --max-children"})
-    void helpLeavesOutTheEarlierNameOfAnOption(String verb, String earlier, String present) {
-        assertThat(run(verb, "--help")).isZero();
-        assertThat(out.toString()).contains(present).doesNotContain(earlier);
     }
 
     @ParameterizedTest

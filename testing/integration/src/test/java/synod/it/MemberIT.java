@@ -72,7 +72,7 @@ class MemberIT {
 
     private void change(int asked, String... words) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of(words));
-        all.add("--yes");
+        all.add("--apply");
         Commands.Outcome outcome = member(asked, all.toArray(new String[0]));
         assertThat(outcome.code()).as("%s", outcome).isZero();
     }
@@ -158,7 +158,7 @@ class MemberIT {
             try (Load load = Load.start(cluster, 2)) {
                 load.awaitAcknowledged(WRITES);
                 servers.get(2).kill();
-                assertThat(member(1, "replace", "3", "--with", line(cluster, 4), "--yes", "--timeout", "1")
+                assertThat(member(1, "replace", "3", "--with", line(cluster, 4), "--apply", "--timeout", "1")
                                 .code())
                         .as("the new server does not run yet")
                         .isOne();

@@ -81,7 +81,7 @@ class ShellIT extends ClusterTestCase {
         assertThat(done("stat", root + "/a/b")).contains("data         5 bytes, version 1");
         assertThat(done("tree", root))
                 .isEqualTo(root + "\n└── a\n    ├── b  (5 bytes)\n    └── n-0000000001\n\n4 znodes\n");
-        assertThat(done("tree", "--most", "1", root))
+        assertThat(done("tree", "--max-children", "1", root))
                 .isEqualTo(done("tree", "--max-children", "1", root))
                 .isNotEqualTo(done("tree", root));
         assertThat(done("tree", "--depth", "1", root)).isEqualTo(root + "\n└── a  (2 children)\n\n2 znodes\n");

@@ -72,7 +72,7 @@ class TxDemoIT {
                 "30",
                 "--down",
                 "800",
-                "--folder",
+                "--dir",
                 folder.resolve("processes").toString(),
                 "--json");
         assertThat(outcome.code()).as(outcome.toString()).isZero();
@@ -100,7 +100,7 @@ class TxDemoIT {
                 "16",
                 "--down",
                 "500",
-                "--folder",
+                "--dir",
                 folder.resolve("processes").toString(),
                 "--json");
         assertThat(outcome.code()).as(outcome.toString()).isZero();
@@ -118,7 +118,7 @@ class TxDemoIT {
                 "coordinator@after-pre-commit",
                 "--transfers",
                 "10",
-                "--folder",
+                "--dir",
                 folder.resolve("processes").toString());
         assertThat(outcome.code()).as(outcome.toString()).isEqualTo(1);
         assertThat(outcome.out()).contains("THE TOTAL IS WRONG");
@@ -136,7 +136,7 @@ class TxDemoIT {
                 "10",
                 "--down",
                 "500",
-                "--folder",
+                "--dir",
                 folder.resolve("processes").toString());
         assertThat(outcome.code()).as(outcome.toString()).isZero();
         assertThat(outcome.out())

@@ -13,15 +13,12 @@ public final class Consent {
     @Option(names = "--apply", description = "Applies the change without prompting.")
     private boolean isApplied;
 
-    @Option(names = "--yes", hidden = true)
-    private boolean isAppliedByAlias;
-
     @Option(names = "--dry-run", description = "Only prints the preview, even with --apply.")
     private boolean isDryRun;
 
     /** Returns true if the command line says to apply the change. */
     public boolean isGiven() {
-        return (isApplied || isAppliedByAlias) && !isDryRun;
+        return isApplied && !isDryRun;
     }
 
     public boolean isDryRun() {

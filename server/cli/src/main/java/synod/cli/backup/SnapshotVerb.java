@@ -107,11 +107,9 @@ public final class SnapshotVerb {
                             paramLabel = "DIR",
                             description = "dataLogDir of the server, if it has one.")
                     @Nullable
-                    Path dataLogDirectory,
-            @Option(names = "--log-dir", paramLabel = "DIR", hidden = true) @Nullable Path byAlias,
+                    Path logDirectory,
             @Option(names = "-o", required = true, paramLabel = "FILE", description = "Backup file to create.")
                     Path target) {
-        Path logDirectory = dataLogDirectory != null ? dataLogDirectory : byAlias;
         return run(out -> {
             RunningZooKeeper.refuse(new DataPaths(from, logDirectory == null ? from : logDirectory));
             SavedState saved = SavedState.load(from, logDirectory, this::warn);

@@ -35,11 +35,7 @@ import synod.cli.client.Durations;
             "  synod overload --at-least 3 --for 1m --auth-file admin.auth",
             "  synod overload --at-least 0 --auth-file admin.auth     clears an override"
         })
-public class OverloadVerb implements Callable<Integer> {
-    /** The earlier name. It is no alias of Picocli, because the help would list that. */
-    @Command(name = "ladder", description = "Alias of overload.", hidden = true)
-    public static final class Ladder extends OverloadVerb {}
-
+public final class OverloadVerb implements Callable<Integer> {
     // Picocli sets it before call() is called.
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -63,20 +59,12 @@ public class OverloadVerb implements Callable<Integer> {
             converter = Durations.WholeSeconds.class,
             defaultValue = "10m",
             description = "Duration of the override (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
-    private int forSeconds;
-
-    /** The earlier name of {@code --for}. */
-    @Option(names = "--seconds", paramLabel = Durations.LABEL, converter = Durations.WholeSeconds.class, hidden = true)
-    private @Nullable Integer earlierSeconds;
+    private int seconds;
 
     @Override
     public Integer call() throws InterruptedException {
         boolean hasFor = spec.commandLine().getParseResult().hasMatchedOption("--for");
-        if (hasFor && earlierSeconds != null) {
-            throw new ParameterException(spec.commandLine(), "--seconds is the earlier name of --for: use only one");
-        }
-        int seconds = earlierSeconds == null ? forSeconds : earlierSeconds;
-        if (lowest == null && highest == null && (hasFor || earlierSeconds != null)) {
+        if (lowest == null && highest == null && hasFor) {
             throw new ParameterException(spec.commandLine(), "--for needs --at-least or --at-most");
         }
         try {

@@ -83,12 +83,8 @@ final class HistoryServers {
                     : whose + " reaches back to " + HumanText.time(sinceMillis(), ZoneId.systemDefault()) + limit();
         }
 
-        /** Servers of earlier releases give no reason. */
         private String limit() {
-            if (fields.flag("isTooLarge")) {
-                return "; an earlier tree is too large for the heap of the server";
-            }
-            return !isRefused() && fields.has("reason") && !fields.is("limitedBy", "start")
+            return !isRefused() && !fields.is("limitedBy", "start")
                     ? "; " + fields.shown("reason")
                     : "";
         }

@@ -53,10 +53,6 @@ public final class TreeVerb implements Callable<Integer> {
             defaultValue = "100")
     private int maxChildren = 100;
 
-    /** The earlier name of {@code --max-children}. */
-    @Option(names = "--most", hidden = true)
-    private @Nullable Integer most;
-
     @Option(names = "--json", description = "Prints one JSON object, with all children.")
     private boolean isJson;
 
@@ -66,7 +62,6 @@ public final class TreeVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        maxChildren = most == null ? maxChildren : most;
         if (depth < 0 || maxChildren < 1) {
             throw new UsageException("--depth must be at least 0, and --max-children at least 1");
         }

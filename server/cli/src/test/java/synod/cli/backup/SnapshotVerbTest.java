@@ -46,7 +46,7 @@ class SnapshotVerbTest {
     void importWithoutALogWarnsWithAndWithoutTheOption() {
         assertThat(run("export --from @backup -o @apache")).isZero();
         for (String rest :
-                List.of(" -o @1", " --log-dir @apache -o @2", "/version-2 -o @3", "/version-2/snapshot.0 -o @4")) {
+                List.of(" -o @1", " --data-log-dir @apache -o @2", "/version-2 -o @3", "/version-2/snapshot.0 -o @4")) {
             err.getBuffer().setLength(0);
             assertThat(run("import --from @apache" + rest)).as(rest).isZero();
             assertThat(err.toString()).contains("warning", "no transaction log", "ends at zxid 0x0");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The commands {@code limits} and {@code ladder}, with a server that has a fixed answer. */
+/** The commands {@code limits} and {@code overload}, with a server that has a fixed answer. */
 @Tag("full")
 class FlowVerbsTest {
     private final StringWriter out = new StringWriter();
@@ -63,38 +63,28 @@ class FlowVerbsTest {
     }
 
     @Test
-    void ladderChangesNothingWithoutARange() {
+    void overloadChangesNothingWithoutARange() {
         assertThat(run(new OverloadVerb())).isZero();
         assertThat(out.toString()).contains("Step 3: bulk reads wait", "loop 93 %", "requests 70");
         assertThat(requests).containsExactly("/commands/flow");
     }
 
     @Test
-    void ladderSendsTheRangeWithAnEnd() {
+    void overloadSendsTheRangeWithAnEnd() {
         assertThat(run(new OverloadVerb(), "--at-least=3", "--at-most=4")).isZero();
         assertThat(requests).contains("/commands/flow_steps?at_least=3&at_most=4&seconds=600");
     }
 
     @Test
-    void theEarlierNameTakesADuration() {
-        assertThat(run(new OverloadVerb.Ladder(), "--at-least=3", "--for=2m")).isZero();
+    void overloadTakesADuration() {
+        assertThat(run(new OverloadVerb(), "--at-least=3", "--for=2m")).isZero();
 
         assertThat(requests).contains("/commands/flow_steps?at_least=3&seconds=120");
     }
 
     @Test
-    void theEarlierOptionSetsTheTime() {
-        assertThat(run(new OverloadVerb(), "--at-least=3", "--seconds=7")).isZero();
-
-        assertThat(requests).contains("/commands/flow_steps?at_least=3&seconds=7");
-    }
-
-    @Test
-    void overloadRefusesATimeWithoutARangeAndTwoTimes() {
-        assertThat(run(new OverloadVerb(), "--seconds=5")).isEqualTo(2);
+    void overloadRefusesATimeWithoutARange() {
         assertThat(run(new OverloadVerb(), "--for=5")).isEqualTo(2);
-        assertThat(run(new OverloadVerb(), "--at-least=3", "--for=5", "--seconds=7"))
-                .isEqualTo(2);
         assertThat(requests).isEmpty();
     }
 

@@ -125,11 +125,11 @@ class MemberVerbTest {
 
     @Test
     void changesSendTheLinesOfTheServers() {
-        assertThat(run("replace", "3", "--with", "4=h4:2888:3888", "--yes"))
+        assertThat(run("replace", "3", "--with", "4=h4:2888:3888", "--apply"))
                 .as("%s", err)
                 .isZero();
         assertThat(run("demote", "2", "--apply")).isZero();
-        assertThat(run("add", "server.4=h4:2888:3888", "--observer", "--yes")).isZero();
+        assertThat(run("add", "server.4=h4:2888:3888", "--observer", "--apply")).isZero();
         assertThat(requests)
                 .containsExactly(
                         "member_change?joining=server.4=h4:2888:3888:participant&leaving=3&version=7&seconds=60",
@@ -141,13 +141,13 @@ class MemberVerbTest {
     @Test
     void failuresSayWhatToDo() {
         outcome = "\"no_quorum\"";
-        assertThat(run("remove", "2", "--yes")).isEqualTo(AdminException.FAILED);
-        assertThat(run("add", "5=h5:2888:3888", "--yes", "--timeout", "0")).isEqualTo(AdminException.FAILED);
-        assertThat(run("remove", "9", "--yes")).isEqualTo(AdminException.FAILED);
-        assertThat(run("add", "4=h4:2888:3888", "--yes")).isEqualTo(AdminException.FAILED);
-        assertThat(run("add", "2=other:2888:3888", "--yes")).isEqualTo(AdminException.FAILED);
+        assertThat(run("remove", "2", "--apply")).isEqualTo(AdminException.FAILED);
+        assertThat(run("add", "5=h5:2888:3888", "--apply", "--timeout", "0")).isEqualTo(AdminException.FAILED);
+        assertThat(run("remove", "9", "--apply")).isEqualTo(AdminException.FAILED);
+        assertThat(run("add", "4=h4:2888:3888", "--apply")).isEqualTo(AdminException.FAILED);
+        assertThat(run("add", "2=other:2888:3888", "--apply")).isEqualTo(AdminException.FAILED);
         assertThat(run("transfer", "3")).isEqualTo(AdminException.FAILED);
-        assertThat(run("add", "h5:2888:3888", "--yes")).isEqualTo(AdminException.USAGE);
+        assertThat(run("add", "h5:2888:3888", "--apply")).isEqualTo(AdminException.USAGE);
         assertThat(run("remove", "2")).isEqualTo(AdminException.USAGE);
         assertThat(err.toString())
                 .contains("nothing has changed: no quorum of the new voters is connected")

@@ -156,17 +156,17 @@ final class StuckClientsTest {
         assertThat(run(AdminRole.VIEWER, "expire --dry-run " + id).out)
                 .contains(held)
                 .doesNotContain("/secret");
-        assertThat(run(AdminRole.OPERATOR, "expire --yes " + id).err).contains("needs the role admin");
+        assertThat(run(AdminRole.OPERATOR, "expire --apply " + id).err).contains("needs the role admin");
         assertThat(states).isEmpty();
 
-        Outcome ended = run(AdminRole.ADMIN, "expire --yes " + id);
+        Outcome ended = run(AdminRole.ADMIN, "expire --apply " + id);
         assertThat(ended.out).as(ended.err).contains("has ended");
         assertThat(states).startsWith(Client.State.CONNECTING);
         assertThat(run(AdminRole.VIEWER, "locks").out)
                 .containsPattern("held .*worker-2")
                 .doesNotContain("worker-1");
         Await.text(() -> Files.readString(folder.resolve("audit3")), "revocation/" + id + "\tresult=success");
-        assertThat(run(AdminRole.ADMIN, "expire --yes " + id).code).isEqualTo(1);
+        assertThat(run(AdminRole.ADMIN, "expire --apply " + id).code).isEqualTo(1);
         assertThat(run(AdminRole.VIEWER, "sessions --ended").out)
                 .contains("an admin had asked")
                 .doesNotContain("no message");
@@ -187,7 +187,7 @@ final class StuckClientsTest {
             assertThat(withoutToken.err).contains("Curator and kazoo are not shown");
             assertThat(run("lock --timeout 0 job true").err).contains("is not free");
 
-            Outcome expired = run(AdminRole.ADMIN, "expire " + holder.group(1) + " --yes");
+            Outcome expired = run(AdminRole.ADMIN, "expire " + holder.group(1) + " --apply");
             assertThat(expired.out).contains("(report)", "  /job", "has ended");
             assertThat(lock.isHeld()).isFalse();
             assertThat(run(AdminRole.VIEWER, "locks").out).isEqualTo("No lock is in use.\n");
@@ -241,8 +241,8 @@ final class StuckClientsTest {
         servers.awaitServing();
         CompletableFuture<Outcome> balanced = CompletableFuture.supplyAsync(() -> {
             assertThat(run(AdminRole.VIEWER, "balance --dry-run").out).containsPattern("1 +10 +9 +3\n");
-            assertThat(run(AdminRole.OPERATOR, "balance --yes").err).contains("needs the role admin");
-            return run(AdminRole.ADMIN, "balance --yes");
+            assertThat(run(AdminRole.OPERATOR, "balance --apply").err).contains("needs the role admin");
+            return run(AdminRole.ADMIN, "balance --apply");
         });
         while (!balanced.isDone()) {
             busy.call(Call.set("/", null, -1));

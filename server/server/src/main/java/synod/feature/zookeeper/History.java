@@ -81,8 +81,7 @@ record History(HistoryFiles files, SlicedWork work, Executor loop, NodeId self, 
         return JsonObject.of("sinceMillis", reach.millis())
                 .with("limitedBy", JsonObject.word(reach.limit()))
                 .with("isGap", reach.limit().isGap())
-                .with("reason", reach.limit().reason())
-                .with("isTooLarge", false);
+                .with("reason", reach.limit().reason());
     }
 
     /** The way of one request from its side thread to the event loop. */

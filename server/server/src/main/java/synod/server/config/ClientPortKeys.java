@@ -47,8 +47,6 @@ final class ClientPortKeys {
             "synod.net.transport",
             Sockets.Kind.AUTO,
             "network interface: `epoll` (Linux) or `nio`. `auto` uses `epoll` if it is available");
-    static final Key<Integer> IO_THREADS =
-            Key.number("synod.ioThreads", 0, 0, 32, "has no effect: the event loop does all client socket I/O");
 
     static final List<Key<?>> KEYS = List.of(
             PORT,
@@ -60,8 +58,7 @@ final class ClientPortKeys {
             SESSIONLESS,
             KEEP_ALIVE,
             WHITELIST,
-            TRANSPORT,
-            IO_THREADS);
+            TRANSPORT);
 
     private final ConfigurationValues values;
 
@@ -75,9 +72,6 @@ final class ClientPortKeys {
         HostPort address = clientAddress(lineAddress);
         if (address == null) {
             refuseNoPort(isAlone, hasSecurePort);
-        }
-        if (values.get(IO_THREADS) > 0) {
-            values.warn(IO_THREADS + " has no effect: the event loop does all client socket I/O");
         }
         int backlog = values.get(BACKLOG);
         boolean hasLocal = !isAlone && values.get(SessionKeys.LOCAL);

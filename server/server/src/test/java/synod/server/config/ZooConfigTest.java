@@ -212,6 +212,7 @@ final class ZooConfigTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             skipList=true                | skipList (line 3) has no effect: neither ZooKeeper 3.10 nor Synod has such a key
+            synod.ioThreads=2            | synod.ioThreads (line 3) has no effect: neither
             noValue                      | noValue (line 3) has no effect: neither
             zookeeper.snapCount=5        | has no effect, as in ZooKeeper: in the file this key is snapCount
             requireClientAuthScheme=sasl | ZooKeeper does not read it either; sessionRequireClientSASLAuth=true

@@ -2,7 +2,6 @@ package synod.lab.play;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.lab.play.ProtocolRun.Flight;
 import synod.lab.play.Scenario.Line;
@@ -15,14 +14,6 @@ import synod.lab.play.Scenario.Line;
  * @param number the number of the only message, or {@link #ANY_NUMBER}
  */
 record MessageChoice(int max, List<String> kinds, List<Integer> from, List<Integer> to, long number) {
-    /** Scenarios of earlier releases have these names for messages. */
-    private static final Map<String, String> EARLIER_KINDS = Map.of(
-            "CommitAlone", "CommitOnePhase",
-            "PrePrepare", "PreVote",
-            "PrePromise", "PreVoteReply",
-            "Reborn", "NewGeneration",
-            "Remembered", "GenerationReply");
-
     private static final long ANY_NUMBER = 0;
     private static final long NO_NUMBER = -1;
 
@@ -49,7 +40,7 @@ record MessageChoice(int max, List<String> kinds, List<Integer> from, List<Integ
         if (at == words.size()) {
             throw line.wrong("expected \"all\" or one of " + String.join(", ", run.kinds()));
         }
-        String kind = EARLIER_KINDS.getOrDefault(words.get(at), words.get(at));
+        String kind = words.get(at);
         at++;
         if (!kind.equals("all") && run.kindsNamed(kind).isEmpty()) {
             if (isLenient) {

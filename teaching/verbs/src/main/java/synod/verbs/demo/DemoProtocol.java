@@ -132,21 +132,6 @@ enum DemoProtocol {
         return points;
     }
 
-    /** Returns the present name of a crash point. The names of earlier releases still work, but are not listed. */
-    static String presentName(String point) {
-        int dash = point.indexOf('-') + 1;
-        String when = point.substring(0, dash);
-        boolean isRecord = when.equals("wrote-") || when.equals("forced-");
-        return switch (point.substring(dash)) {
-            case "commit-alone" -> when + "commit-one-phase";
-            case "settling-settle" -> when + "prune-request";
-            case "settling-settled" -> when + "prune-promise";
-            case "settling-promised" -> when + "promised";
-            case "settling-ended" -> when + (isRecord ? "pruned" : "prune");
-            default -> point;
-        };
-    }
-
     private Class<?> messages() {
         return switch (this) {
             case TWO_PHASE, PRESUMED_COMMIT -> synod.commit.twophase.Message.class;

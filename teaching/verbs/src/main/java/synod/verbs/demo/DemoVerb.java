@@ -104,11 +104,6 @@ final class DemoVerb implements Callable<Integer> {
                     "Directory for the data of the processes; must be new or empty. Default: a temporary directory.")
     private @Nullable Path folder;
 
-    @Option(names = "--folder", paramLabel = "DIR", hidden = true)
-    void folderByAlias(Path directory) {
-        folder = directory;
-    }
-
     @Option(names = "--json", description = "Prints the result as one JSON object.")
     private boolean isJson;
 
@@ -130,7 +125,7 @@ final class DemoVerb implements Callable<Integer> {
         if (crash != null) {
             int at = crash.indexOf('@');
             victim = victim(chosen, at < 0 ? "" : crash.substring(0, at));
-            point = DemoProtocol.presentName(crash.substring(at + 1));
+            point = crash.substring(at + 1);
             if (!chosen.crashPoints().contains(point)) {
                 throw wrong(
                         "unknown crash point \"" + point + "\" of " + protocol + "; --crash list prints all points");

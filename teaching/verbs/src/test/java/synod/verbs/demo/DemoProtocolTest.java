@@ -11,20 +11,6 @@ import synod.lab.play.PlayableProtocol;
 class DemoProtocolTest {
     @ParameterizedTest
     @CsvSource({
-        "got-commit-alone, got-commit-one-phase",
-        "before-settling-settle, before-prune-request",
-        "after-settling-settled, after-prune-promise",
-        "got-settling-ended, got-prune",
-        "wrote-settling-promised, wrote-promised",
-        "forced-settling-ended, forced-pruned",
-        "forced-ended, forced-ended"
-    })
-    void crashPointsKeepTheirEarlierNames(String earlier, String present) {
-        assertThat(DemoProtocol.presentName(earlier)).isEqualTo(present).isIn(DemoProtocol.TWO_PHASE.crashPoints());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
         "3pc, TEXTBOOK, THREE_PHASE_TEXTBOOK",
         "e3pc, E3PC, THREE_PHASE_E3PC",
         "3pc-e3pc, E3PC, THREE_PHASE_E3PC",

@@ -138,7 +138,7 @@ class PeerCertificatesIT {
                             "member",
                             "add",
                             line,
-                            "--yes",
+                            "--apply",
                             "--admin",
                             "127.0.0.1:" + admin,
                             "--auth-file",

@@ -172,7 +172,7 @@ class TakeoverIT {
             assertThat(machines.migrate(follower, "finish").err()).contains("add --apply");
             assertThat(machines.migrate(follower, "finish", "--dry-run").out()).contains("Nothing was changed");
             assertThat(follower.folder().resolve("data/synod/migration")).exists();
-            shown("finish", machines.migrate(follower, "finish", "--yes"));
+            shown("finish", machines.migrate(follower, "finish", "--apply"));
             await("no folder selects ZAB")
                     .until(() -> cluster.servers().stream()
                             .noneMatch(server -> Files.exists(server.folder().resolve("data/synod/migration"))));
