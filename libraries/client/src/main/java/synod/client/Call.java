@@ -151,7 +151,7 @@ public final class Call<T> {
      * Reads one page of children, at a cost that does not depend on the size of the directory. The order is not alphabetical, but the
      * same on all servers. So consecutive pages list each child that exists throughout exactly once, also across a failover.
      *
-     * <p>Apache ZooKeeper and Synod up to 0.3.0 have no paged listing. The client then sends getChildren, and the page has all remaining
+     * <p>Apache ZooKeeper has no paged listing. The client then sends getChildren, and the page has all remaining
      * children, whatever the limit is. To find that out, the first page on each connection and the requests behind it take one more
      * round trip. {@link Client#send} does not wait for it.
      *

@@ -121,7 +121,7 @@ final class LargeTreesTest {
                     "ls /a/wide", "tree /a/wide", "import " + parentOnly + " --delete", "export /a", "delete -r /a")) {
                 CommandRun refused = run(line);
                 assertThat(refused.code()).as(line).isOne();
-                assertThat(refused.text()).as(line).contains("/a/wide has 12,000 children", "reply limit");
+                assertThat(refused.text()).as(line).contains("of /a/wide with MarshallingError", "the reply exceeds");
             }
             client.call(Call.delete(PagedListing.PATH, -1));
             assertThat(lines("delete -r /a")).containsExactly("deleted /a, 12,002 znodes");
@@ -142,7 +142,7 @@ final class LargeTreesTest {
             assertThat(incomplete("du /a --json").get(0)).contains("\"znodes\":2");
             for (String line : List.of("tree /a", "find /a", "du /a")) {
                 assertThat(String.join("\n", incomplete(line)))
-                        .contains("the result is incomplete", "/a/wide", "reply limit")
+                        .contains("the result is incomplete", "/a/wide", "MarshallingError")
                         .doesNotContain("may not read", "cannot read");
             }
         }

@@ -1,5 +1,6 @@
 package synod.cli.admin;
 
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -15,7 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.cli.output.HumanText;
@@ -28,7 +32,10 @@ import synod.server.json.JsonReader;
 import synod.server.security.Tls;
 import synod.server.state.HealthPages;
 
-/** Client for the HTTP commands of one server. */
+/**
+ * Client for the HTTP commands of one server. Before its first request to a server, it checks the {@link ServerRelease}. Health checks,
+ * metrics and backups work with every release, because an operator needs them before an upgrade.
+ */
 public final class AdminClient {
     static final String DEFAULT_ADDRESS = "127.0.0.1:8080";
 
@@ -46,11 +53,17 @@ public final class AdminClient {
 
     private static final int PIECE_BYTES = 1 << 20;
 
+    /** The statuses of a server or a relay that cannot answer now, but may answer the next request. */
+    private static final Set<Integer> TRANSIENT = Set.of(429, 502, 503, 504);
+
     private final HttpClient http;
     private final String scheme;
     private final String address;
     private final @Nullable String authorization;
     private final Duration replyTimeout;
+
+    /** The releases that are known, by the name of their server in a message. */
+    private final Map<String, ServerRelease> releases = new ConcurrentHashMap<>();
 
     /** The header {@code Synod-Login}, or null. */
     private @Nullable String secondLogin;
@@ -114,10 +127,15 @@ public final class AdminClient {
     }
 
     private JsonPart fieldsOrRefusal(HttpResponse<String> response, String route) {
+        JsonPart answer = parsed(response);
+        return answer.has("code") ? answer : new JsonPart(fields(response, route));
+    }
+
+    /** Returns an empty part for an answer of another type. */
+    private static JsonPart parsed(HttpResponse<String> response) {
         boolean isJson =
                 response.headers().firstValue("content-type").orElse("").startsWith("application/json");
-        JsonPart answer = new JsonPart(isJson ? JsonReader.parse(response.body()) : null);
-        return answer.has("code") ? answer : new JsonPart(fields(response, route));
+        return new JsonPart(isJson ? JsonReader.parse(response.body()) : null);
     }
 
     /** Returns the wait for a request that is known to take this long. */
@@ -133,7 +151,7 @@ public final class AdminClient {
     /** A frozen member accepts connections, so a slow request would wait for minutes. Any answer will do, even a refusal. */
     private void requireAwake(String member) throws InterruptedException {
         try {
-            get(uri("").resolve("/api/v1/settings?member=" + member), replyTimeout);
+            getUnchecked("/api/v1/settings?member=" + member, replyTimeout);
         } catch (AdminException e) {
             throw new AdminException(
                     e.exitCode(),
@@ -215,7 +233,7 @@ public final class AdminClient {
 
     /** Returns the failure of {@code /health/ready}, or null. Unlike {@link #page}, it gives up on a frozen server within seconds. */
     public HealthPages.@Nullable Problem readiness() throws InterruptedException {
-        HttpResponse<String> response = get(uri("").resolve("/health/ready"), replyTimeout);
+        HttpResponse<String> response = getUnchecked("/health/ready", replyTimeout);
         if (response.statusCode() != 503 || !response.body().startsWith("{\"status\"")) {
             fields(response, "/health/ready");
             return null;
@@ -230,7 +248,7 @@ public final class AdminClient {
 
     /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */
     public String metrics() throws InterruptedException {
-        HttpResponse<String> response = get(uri("").resolve("/metrics"), replyTimeout);
+        HttpResponse<String> response = getUnchecked("/metrics", replyTimeout);
         if (response.statusCode() != 200) {
             String reason = response.statusCode() == 401 ? reason(401) : "status " + response.statusCode();
             throw new AdminException(AdminException.FAILED, "no metrics from " + address + ": " + reason);
@@ -242,7 +260,43 @@ public final class AdminClient {
         return send(HttpRequest.newBuilder(uri).timeout(timeout));
     }
 
+    private HttpResponse<String> getUnchecked(String path, Duration timeout) throws InterruptedException {
+        return sendUnchecked(HttpRequest.newBuilder(uri("").resolve(path)).timeout(timeout));
+    }
+
+    /**
+     * Sends a request if the server that will execute it is new enough. Both questions for the release work without a quorum, and need
+     * no higher role than the request. So if the server refuses the credentials, the request gets its own refusal.
+     */
     private HttpResponse<String> send(HttpRequest.Builder request) throws InterruptedException {
+        HttpRequest built = request.build();
+        Map<String, List<String>> parameters = new QueryStringDecoder(built.uri()).parameters();
+        String member =
+                parameters.containsKey("member") ? parameters.get("member").getFirst() : null;
+        String server = member == null ? "the server at " + address : "server " + member;
+        ServerRelease release = releases.get(server);
+        if (release == null) {
+            boolean isApi = member != null || built.uri().getPath().startsWith("/api/");
+            HttpResponse<String> answer = getUnchecked(
+                    isApi
+                            ? "/api/v1/now?series=false" + (member == null ? "" : "&member=" + encoded(member))
+                            : "/commands/monitor",
+                    built.timeout().orElse(replyTimeout));
+            if (TRANSIENT.contains(answer.statusCode())) {
+                return answer;
+            }
+            release = isApi
+                    ? ServerRelease.of(parsed(answer).at("server", "release").text())
+                    : ServerRelease.in(answer.body());
+            if (release.number() != null) {
+                releases.put(server, release);
+            }
+        }
+        release.require(server, parameters.keySet());
+        return sendUnchecked(request);
+    }
+
+    private HttpResponse<String> sendUnchecked(HttpRequest.Builder request) throws InterruptedException {
         if (authorization != null) {
             request.header("Authorization", authorization);
         }

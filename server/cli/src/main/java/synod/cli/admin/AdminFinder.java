@@ -103,11 +103,11 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
         return ports.adminTls().equals("required") ? "https://" + address : address;
     }
 
-    /** Assumes that an earlier release with the usual client port also has the usual admin port. */
+    /** Assumes that a server that names no ports, such as Apache ZooKeeper, and has the usual client port also has the usual admin port. */
     private String usual(Servers.Address server) throws IOException {
         if (server.port() != USUAL_CLIENT_PORT) {
             throw new IOException("no answer about ports: it needs TLS options, this machine has reached its"
-                    + " maxClientCnxns, or it is no Synod server of this release");
+                    + " maxClientCnxns, or it is no Synod server");
         }
         // A port that needs TLS also closes the connection, and then no login may follow without TLS.
         FourLetterCommand.send(server, tls.transport(), "srvr", timeoutMillis);

@@ -196,7 +196,7 @@ public record Members(
      * Returns true if the user has named a member.
      *
      * @param address the result of {@link #clientAddress}
-     * @param named the named servers, each with the number that it has reported; null if it is down, or has an earlier release
+     * @param named the named servers, each with the number that it has reported; null if it is down, or is Apache ZooKeeper
      */
     public boolean isNamed(
             Member member, Servers.@Nullable Address address, Map<Servers.Address, @Nullable Integer> named) {

@@ -131,8 +131,7 @@ final class RecoverQuorumVerb implements Callable<Integer> {
         }
         printSessionsAndZxids(preview, out);
         out.print(CONSEQUENCES);
-        // A server of 0.3.0 does not report it.
-        if (!preview.has("finishesUpgrade") || preview.flag("finishesUpgrade")) {
+        if (preview.flag("finishesUpgrade")) {
             out.println("An unfinished upgrade to 0.3.0 becomes final.");
         }
         out.println();

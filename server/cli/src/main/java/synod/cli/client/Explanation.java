@@ -134,15 +134,7 @@ public final class Explanation {
     }
 
     /** The same code stands for a malformed request and for a reply that is too long. */
-    private String marshalling(String path) throws InterruptedException {
-        Stat stat = path.isEmpty() ? null : look(path).stat();
-        boolean lists = List.of("ls", "tree", "find", "du", "delete", "export", "import", "restore")
-                .contains(verb);
-        if (lists && stat != null && stat.numChildren() > 0) {
-            return HumanText.inline(path) + " has " + HumanText.count(stat.numChildren(), "child", "children")
-                    + ", and their names exceed the server's reply limit (MarshallingError): upgrade the server to a"
-                    + " release with paged listing, or raise its heap";
-        }
+    private String marshalling(String path) {
         return "the server refused " + verb + (path.isEmpty() ? "" : " of " + HumanText.inline(path))
                 + " with MarshallingError (-5): the request is malformed, or the reply exceeds the server's limit; see its log";
     }

@@ -23,9 +23,9 @@ import synod.server.state.HealthPages;
  * @param adminPort {@link #NONE} if the server has none at the named address; the same for {@code lockPort}
  * @param adminTls none, optional or required
  * @param allowsMonitor true if the whitelist has {@code mntr}
- * @param serverId the number of the server; null if it is standalone, or has an earlier release
+ * @param serverId the number of the server; null if it is standalone
  * @param stoppedBy a reason why the server has no clients: other-ensemble, diverged, no-member, or null
- * @param outage the reason why clients cannot write there; null if there is none, or with an earlier release
+ * @param outage the reason why clients cannot write there; null if there is none
  */
 public record ServerPorts(
         int clientPort,
@@ -42,7 +42,7 @@ public record ServerPorts(
     /**
      * Asks a server.
      *
-     * @return null if the server does not know the command, as Apache ZooKeeper and earlier releases
+     * @return null if the server does not know the command, as Apache ZooKeeper
      * @throws IOException if the server cannot be reached; the message is for the user
      */
     public static @Nullable ServerPorts ask(Servers.Address server, Transport transport, int timeoutMillis)

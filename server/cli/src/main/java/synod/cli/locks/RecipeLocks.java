@@ -25,7 +25,7 @@ import synod.server.json.Json;
 record RecipeLocks(List<JsonPart> recipes, Map<String, String> addresses, boolean isComplete) {
     static final int MAX_RECIPES = 10_000;
 
-    /** Asks a server, which scans its ephemerals in slices. Up to 0.3.0, it ignores the order and walks the subtree. */
+    /** Asks a server, which scans its ephemerals in slices. */
     static RecipeLocks below(AdminClient client, ChrootPaths paths, String root, Consumer<String> warnings)
             throws InterruptedException {
         JsonPart now = client.stateForReading(warnings);

@@ -3,11 +3,14 @@ package synod.cli.migration;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
+import synod.cli.admin.ServerRelease;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.ServerOption;
+import synod.client.FourLetterCommand;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.feature.migration.FolderRequests;
@@ -25,10 +28,11 @@ record LocalServer(Path dataDirectory, Servers servers, Transport transport, Ser
     SwitchOptions.Report ask(String address) throws InterruptedException {
         JsonPart report;
         try {
-            report = OptionsAccess.report(
-                    Servers.parse(address).all().get(0),
-                    transport,
-                    options.replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
+            Servers.Address server = Servers.parse(address).all().get(0);
+            int timeoutMillis = options.replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS);
+            report = OptionsAccess.report(server, transport, timeoutMillis);
+            ServerRelease.in(FourLetterCommand.send(server, transport, "srvr", timeoutMillis))
+                    .require(address, List.of());
         } catch (IOException e) {
             throw new AdminException(
                     AdminException.NOT_CONNECTED,

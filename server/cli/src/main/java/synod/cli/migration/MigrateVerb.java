@@ -338,7 +338,6 @@ public final class MigrateVerb {
             Map<String, String> request = Map.of("to", to, "drop", drop);
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
-                leaderOf(all).requireQuotaAlignment(all);
                 printPause(leaderOf(all));
                 JsonPart answer = leaderOf(all).run("migration_switch", request);
                 String obstacle = answer.textOrNull("obstacle");
@@ -353,11 +352,7 @@ public final class MigrateVerb {
                                             + ". Their clients reconnect twice, and get those of ZooKeeper. A session without a client must expire.");
                 }
             }
-            servers.awaitAll(
-                    report -> report.servesWith(to),
-                    leader -> leader.requireQuotaAlignment(all),
-                    "migration_switch",
-                    request);
+            servers.awaitAll(report -> report.servesWith(to), "migration_switch", request);
             out().println(
                             to.equals(ZAB)
                                     ? "All servers use ZAB. To return to Apache ZooKeeper, on each machine: synod migrate takeover --back"
@@ -391,7 +386,7 @@ public final class MigrateVerb {
                     return;
                 }
             }
-            servers.awaitAll(report -> report.fields().flag("is_finished"), leader -> {}, "migration_finish", Map.of());
+            servers.awaitAll(report -> report.fields().flag("is_finished"), "migration_finish", Map.of());
             out().println("The migration is finished. If you have added synod.protocol=zab to any file, remove it.");
         });
     }
@@ -412,8 +407,6 @@ public final class MigrateVerb {
             new SwitchPause(fields.number("expected_pause_ms"))
                     .against(fields.number("shortest_session_ms"))
                     .forEach(out()::println);
-        } else if (leader.commands() != null && !fields.flag("is_finished")) {
-            out().println("The pause of a switch is unknown, because the leader runs an older release.");
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -89,18 +88,6 @@ final class SwitchOptions {
                 throw new AdminException(
                         AdminException.FAILED,
                         "for a switch, server " + fields.shown("id") + " " + fields.shown("shortage"));
-            }
-        }
-
-        /** Refuses a ZAB leader that would not align the quota usage that a newer server may have recounted. It lacks the field. */
-        void requireQuotaAlignment(List<Report> all) {
-            if (fields.is("protocol", "zab")
-                    && !fields.has("has_quotas")
-                    && all.stream().anyMatch(report -> report.fields.flag("has_quotas"))) {
-                throw new AdminException(
-                        AdminException.FAILED,
-                        "no switch: quota usage may differ between the servers, and the release of"
-                                + " the leader cannot align it. Upgrade server " + fields.shown("id") + " first");
             }
         }
 
@@ -192,7 +179,7 @@ final class SwitchOptions {
      *
      * @param command is repeated for a leader or a local server that does not pass, because a request ends with its leadership
      */
-    void awaitAll(Predicate<Report> isDone, Consumer<Report> checkLeader, String command, Map<String, String> arguments)
+    void awaitAll(Predicate<Report> isDone, String command, Map<String, String> arguments)
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<String> open = new ArrayList<>(addresses());
@@ -210,9 +197,6 @@ final class SwitchOptions {
                     if (isDone.test(report)) {
                         open.remove(address);
                     } else if (report.takesRequest()) {
-                        if (report.isLeader()) {
-                            checkLeader.accept(report);
-                        }
                         report.run(command, arguments);
                     }
                 } catch (AdminException e) {

@@ -30,7 +30,7 @@ final class HistoryServers {
             "Admin port of any server. Default: SYNOD_ADMIN, or discovered from the first reachable --server.";
 
     private static final Set<String> CODES_OF_ONE_SERVER =
-            Set.of("too_early", "too_late", "too_large", "no_change", "busy", "unavailable");
+            Set.of("too_early", "too_late", "no_change", "busy", "unavailable");
     private static final int PROGRESS_MILLIS = 100;
     private static final int CANCEL_SECONDS = 5;
     private static final Map<String, String> CANCEL = Map.of("cancel", "true");
@@ -84,9 +84,7 @@ final class HistoryServers {
         }
 
         private String limit() {
-            return !isRefused() && !fields.is("limitedBy", "start")
-                    ? "; " + fields.shown("reason")
-                    : "";
+            return !isRefused() && !fields.is("limitedBy", "start") ? "; " + fields.shown("reason") : "";
         }
 
         /** Returns true if this server has written nothing, and another one can do better. */
@@ -160,12 +158,7 @@ final class HistoryServers {
     /** Applies a restore or an undo, and shows its progress on a terminal. */
     Answer apply(@Nullable String member, Map<String, String> arguments) throws InterruptedException {
         // A wrong address or TLS option fails here, before any write. So a later failure means that the server is lost.
-        JsonPart probe = send("GET", "restore", member, PROGRESS).fields;
-        // A server of an earlier release would ignore "seen". It refuses the question for the progress.
-        if (arguments.containsKey("seen") && probe.is("code", "bad_argument")) {
-            throw new AdminException(
-                    AdminException.FAILED, "this server cannot check --seen: ask one with a newer release");
-        }
+        send("GET", "restore", member, PROGRESS);
         Progress progress = new Progress(context, "changes");
         // The server does the work, so it must learn of Ctrl-C. That ends a single command, and interrupts one of the
         // shell.
@@ -213,11 +206,7 @@ final class HistoryServers {
 
     /** Cancels the restores and undos of the path on all members. Returns the exit code. */
     int cancelAll() throws InterruptedException {
-        Answer own = send("POST", "restore", null, CANCEL);
-        if (own.fields.is("code", "bad_argument")) {
-            throw new AdminException(AdminException.FAILED, "this server cannot cancel: ask one with a newer release");
-        }
-        JsonPart first = own.accepted().fields;
+        JsonPart first = send("POST", "restore", null, CANCEL).accepted().fields;
         long cancelled = first.number("cancelled");
         for (String member : first.at("others").texts()) {
             Answer other = askOther("POST", member, CANCEL);
@@ -235,7 +224,7 @@ final class HistoryServers {
         return cancelled == 0 ? AdminException.FAILED : 0;
     }
 
-    /** Turns each failure into a refusal. A member of an earlier release can lack the route. */
+    /** Turns each failure into a refusal. */
     private Answer askOther(String method, String member, Map<String, String> arguments) throws InterruptedException {
         try {
             return send(method, member, arguments);

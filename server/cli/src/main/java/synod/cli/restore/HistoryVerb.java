@@ -209,14 +209,9 @@ public final class HistoryVerb implements Callable<Integer> {
         return purged.size() > others.size() ? 0 : AdminException.FAILED;
     }
 
-    /** A server of an earlier release answers with a list of changes. */
     private static HistoryServers.Answer purge(HistoryServers servers, @Nullable String member, String zxid)
             throws InterruptedException {
-        HistoryServers.Answer answer = servers.send("POST", member, Map.of("op", "purge", "at", zxid));
-        return answer.isRefused() || answer.fields().has("zxid")
-                ? answer
-                : new HistoryServers.Answer(
-                        member, new JsonPart(Map.of("code", "unsupported", "error", "its release has no purge")));
+        return servers.send("POST", member, Map.of("op", "purge", "at", zxid));
     }
 
     /** Returns the cells of the row, and then the lines below it. */

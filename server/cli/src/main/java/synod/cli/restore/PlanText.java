@@ -32,7 +32,7 @@ final class PlanText {
         }
     }
 
-    /** Warns in a preview if the changes do not fit into the memory. A server of an earlier release does not report that. */
+    /** Warns in a preview if the changes do not fit into the memory. */
     static void warnOfMemory(VerbContext context, String command, JsonPart plan) {
         long missing = plan.at("missingBytes").number(0);
         if (missing > 0) {

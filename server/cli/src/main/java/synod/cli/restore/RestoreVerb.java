@@ -142,13 +142,10 @@ public final class RestoreVerb implements Callable<Integer> {
         Map<String, String> arguments = new HashMap<>(Map.of("limit", PlanText.MAX_LISTED));
         if (before == null) {
             arguments.put("at", moment.argument());
-        } else if (moment.millis().isPresent()) {
-            arguments.put("before", moment.argument());
-        } else if (Long.decode(moment.argument()) == 0) {
+        } else if (moment.millis().isEmpty() && Long.decode(moment.argument()) == 0) {
             throw new UsageException("--before needs a zxid from synod history, such as 0x10000002a");
         } else {
-            // Servers of earlier releases know only this argument.
-            arguments.put("at", JsonText.hex(Long.decode(moment.argument()) - 1));
+            arguments.put("before", moment.argument());
         }
         if (seen != null) {
             arguments.put("seen", JsonText.hex(Moment.seen(seen)));

@@ -43,7 +43,7 @@ final class Balance {
     private final List<Load> first;
     private final int maxMoves;
 
-    /** The servers that have disconnected each session. A server of release 0.2.0 names no sessions. */
+    /** The servers that have disconnected each session. */
     private final Map<String, List<String>> serversLeft = new HashMap<>();
 
     private int moved;

@@ -195,17 +195,12 @@ public final class BalanceVerb implements Callable<Integer> {
                         AdminException.FAILED,
                         "clients move only while all servers answer. Server " + member + ": " + e.getMessage());
             }
-            if (!includesHolders && !answer.has("holders") && answer.number("owners") > 0) {
-                throw new AdminException(
-                        AdminException.FAILED,
-                        "server " + member + " cannot spare lock holders: upgrade it, or add --include-holders");
-            }
             loads.add(new Load(
                     member,
                     (int) answer.number("clients"),
                     (int) answer.number("movable"),
                     (int) answer.number("owners"),
-                    (int) answer.at("holders").number(0),
+                    (int) answer.number("holders"),
                     answer.at("arrived").texts()));
         }
         return loads;

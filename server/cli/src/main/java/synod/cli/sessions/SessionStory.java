@@ -25,10 +25,8 @@ final class SessionStory {
     private static final String SILENCE = "no message from the client";
     private static final String STALL = ".*; in (that time|the minute before), .*";
 
-    /** An earlier release sends no offset. Its zone is probably ours. */
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
-                    "uuuu-MM-dd HH:mm:ss.SSS[ xxx]", Locale.ROOT)
-            .withZone(ZoneId.systemDefault());
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
     /** @param millis 0 if the time has an unknown form */
     private record Event(long millis, String time, String server, String text) {
@@ -70,12 +68,9 @@ final class SessionStory {
         List<Event> events = new ArrayList<>();
         for (Answer report : reports) {
             List<String> own = report.lines().subList(1, report.lines().size());
-            boolean hadClient = own.stream().anyMatch(line -> line.contains("connection"));
             for (String line : own) {
                 String[] parts = line.split(GAP, 2);
-                // An earlier release reports its stall also if it had no part in the session.
-                String text =
-                        parts[parts.length - 1].startsWith(EXPIRED) && !hadClient ? EXPIRED : parts[parts.length - 1];
+                String text = parts[parts.length - 1];
                 boolean isCommon = text.equals(EXPIRED) || text.equals(CLOSED);
                 if (!isCommon || events.stream().noneMatch(event -> event.text.equals(text))) {
                     events.add(Event.of(parts[0], isCommon ? "all" : report.server(), text));

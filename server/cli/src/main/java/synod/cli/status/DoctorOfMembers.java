@@ -15,13 +15,11 @@ import synod.cli.admin.AdminLogin;
 import synod.cli.admin.Members;
 import synod.client.Servers;
 import synod.feature.doctor.AvailabilityChecks;
-import synod.feature.doctor.CheckArea;
 import synod.feature.doctor.DoctorFinding;
 import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.EnsembleChecks;
 import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.feature.doctor.FindingKind;
-import synod.kernel.JsonPart;
 import synod.server.state.HealthPages.Problem;
 
 /** Fetches the findings of the named servers, and then of all other members. A server that cannot be checked is a finding too. */
@@ -96,8 +94,7 @@ final class DoctorOfMembers {
         List<DoctorFinding> ofReadiness = AvailabilityChecks.of(notReady).findings().stream()
                 .map(finding -> finding.at(name))
                 .toList();
-        // The readiness check stands in for a server that refuses /doctor, or whose release does not check
-        // availability.
+        // The readiness check stands in for a server that refuses /doctor.
         findings.addAll(ofReadiness);
         if (notReady != null && notReady.reason().equals("waiting")) {
             // Before its start, a server has only health checks.
@@ -105,18 +102,11 @@ final class DoctorOfMembers {
         }
         Source source = new Source(name, client, "");
         DoctorAnswer answer = source.ask();
-        boolean isOther = id != null && !answer.fact("id").text().equals(id);
-        if (isOther || hasAvailability(answer)) {
-            findings.removeAll(ofReadiness);
-        }
-        if (isOther) {
+        findings.removeAll(ofReadiness);
+        if (id != null && !answer.fact("id").text().equals(id)) {
             throw new AdminException(AdminException.FAILED, "another server answers at its address");
         }
         answers.put(source, answer);
-    }
-
-    private static boolean hasAvailability(DoctorAnswer answer) {
-        return new JsonPart(answer.fields()).at("checked").texts().contains(CheckArea.AVAILABILITY.id());
     }
 
     private void askOthers(AdminClient first, DoctorAnswer ofFirst) throws InterruptedException {

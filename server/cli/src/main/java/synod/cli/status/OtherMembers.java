@@ -108,7 +108,7 @@ final class OtherMembers {
     private StatusRow row(Members.Member member, @Nullable ServerStatus answer) {
         String number = "server " + member.id();
         String missing = missing(member.state());
-        // An earlier release does not report its number, so the guessed address can belong to another server.
+        // Apache ZooKeeper does not report its number, so the guessed address can belong to another server.
         if (answer != null
                 && answer.hasAnswered()
                 && (answer.id() == null ? missing == null : answer.id() == member.id())) {

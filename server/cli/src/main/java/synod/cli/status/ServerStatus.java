@@ -77,7 +77,7 @@ public record ServerStatus(
                 ports == null ? null : ports.outage());
     }
 
-    /** Replaces the error of {@code srvr} with the cause, the state and the remedy, as far as the server's release names them. */
+    /** Replaces the error of {@code srvr} with the cause, the state and the remedy. */
     private static @Nullable String explain(ServerPorts ports, @Nullable String error) {
         HealthPages.Problem outage = ports.outage();
         String cause;

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.admin.AdminException;
+import synod.cli.admin.ServerRelease;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.FailureHandler;
 import synod.cli.client.VerbContext;
@@ -100,6 +101,7 @@ public final class StatusVerb implements Callable<Integer> {
         List<StatusRow> rows = new ArrayList<>(asked.stream().map(StatusRow::of).toList());
         rows.addAll(others.rows());
         print(rows);
+        warnOfOldRelease(rows);
         // A user who names several servers has probably named all.
         if (unknown != null && (isEnsemble || asked.size() == 1)) {
             context.out().flush();
@@ -131,6 +133,18 @@ public final class StatusVerb implements Callable<Integer> {
                     + HumanText.inline(whyUnchecked));
         }
         return Math.max(code, unknown != null || others.isFragile() ? DEGRADED : 0);
+    }
+
+    private void warnOfOldRelease(List<StatusRow> rows) {
+        for (StatusRow row : rows) {
+            String release = row.status().release();
+            String problem = release == null ? null : ServerRelease.of(release).problem(row.name());
+            if (problem != null) {
+                context.out().flush();
+                context.warn(HumanText.inline(problem));
+                return;
+            }
+        }
     }
 
     /** Replaces the answers of the named servers with newer ones. */

@@ -146,7 +146,6 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
                                 row.decimal("bytes"),
                                 row.decimal("writes"),
                                 row.decimal("events"),
-                                // The share of an earlier release is always that of the requests.
                                 total == 0 ? 0 : load(row, query) / total,
                                 weight * row.decimal("shareError")),
                         Row::plus);

@@ -170,10 +170,7 @@ public final class TreeWalk {
                 + HumanText.inline(znodes.firstPath)
                 + (znodes.count == 1 ? "" : " and " + HumanText.count(znodes.count - 1, "other znode", "other znodes"))
                 + " (" + refusal.apiName() + ")"
-                + (refusal == ServerError.MARSHALLING_ERROR
-                        ? ", because the names of the children exceed its reply limit: upgrade it to a release with paged"
-                                + " listing, or raise its heap"
-                        : ": see its log")));
+                + ": see its log"));
         return hasUnlisted() ? FailureHandler.REFUSED : 0;
     }
 

@@ -66,10 +66,9 @@ final class RecoverQuorumVerbTest {
     }
 
     @Test
-    void previewMentionsTheUpgradeUnlessItIsKnownToBeFinished() {
+    void previewMentionsTheUpgradeOnlyIfTheRecoveryFinishesIt() {
         assertThat(run("", STUCK + ",\"finishesUpgrade\":false")).doesNotContain("upgrade");
         assertThat(run("", STUCK + ",\"finishesUpgrade\":true")).contains("unfinished upgrade");
-        assertThat(run("", STUCK)).contains("unfinished upgrade");
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import synod.cli.admin.ReleaseAnswers;
 
 /** The commands {@code limits} and {@code overload}, with a server that has a fixed answer. */
 @Tag("full")
@@ -32,6 +33,7 @@ class FlowVerbsTest {
 
     FlowVerbsTest() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/commands/monitor", ReleaseAnswers.MONITOR);
         server.createContext("/commands/", exchange -> {
             requests.add(exchange.getRequestURI().toString());
             byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import synod.cli.admin.AdminException;
+import synod.cli.admin.ReleaseAnswers;
 
 /** The server of these tests has three voters, of which server 3 is silent. Server 4 waits to be added. */
 class MemberVerbTest {
@@ -43,6 +44,7 @@ class MemberVerbTest {
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/commands/monitor", ReleaseAnswers.MONITOR);
         server.createContext("/commands/", exchange -> {
             URI uri = exchange.getRequestURI();
             if (!uri.getPath().endsWith("/members")) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import synod.cli.admin.ReleaseAnswers;
 
 /** The server of these tests has one whole mirror that has caught up, unless a test changes its fields. */
 @Tag("full")
@@ -53,6 +54,7 @@ class MirrorVerbTest {
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/commands/monitor", ReleaseAnswers.MONITOR);
         server.createContext("/commands/", exchange -> {
             commands.add(exchange.getRequestURI().getPath().substring("/commands/".length()));
             String fields = mirror.entrySet().stream()

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
+import synod.cli.admin.ReleaseAnswers;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.SingleCommand;
 import synod.testkit.Await;
@@ -48,6 +49,7 @@ final class HistoryServersTest {
 
     /** Starts the port with the fields of its own server and of member 2. A restore gets no answer. */
     private HistoryServers servers(String own, String other) throws IOException {
+        port.createContext("/api/v1/now", ReleaseAnswers.NOW);
         port.createContext("/api/v1/", exchange -> {
             boolean cancels = exchange.getRequestURI().toString().endsWith("cancel=true");
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());

@@ -30,8 +30,11 @@ final class SessionStoryTest {
     }
 
     @Test
-    void pauseOfAServerWithoutAPartIsLeftOut() {
-        assertThat(story(answer("a", GONE, PAUSED), LEADER, answer("c", GONE, DROPPED, "10:00:09  expired")))
+    void expiryThatAllServersReportIsShownOnce() {
+        assertThat(story(
+                        answer("a", GONE, "10:00:09  expired"),
+                        LEADER,
+                        answer("c", GONE, DROPPED, "10:00:09  expired")))
                 .containsExactly(
                         "0x7: not open",
                         "TIME SERVER EVENT",

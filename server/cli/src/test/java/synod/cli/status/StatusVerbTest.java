@@ -74,6 +74,18 @@ final class StatusVerbTest {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
+    @Test
+    void serverThatIsTooOldIsShownWithTheUpgradeStep() throws IOException {
+        String old = server(srvr("leader", "0x1", 1).replace("-x,", "-synod-0.3.0-1ed9c057,"), NOT_ALLOWED);
+        String supported = server(srvr("follower", "0x1", 1).replace("-x,", "-synod-0.4.0-3f5bd2be,"), NOT_ALLOWED);
+
+        assertThat(run("--server", supported + "," + old)).isZero();
+
+        assertThat(lines()).contains("HOST leader yes 0x1 0 0 0.3.0-1ed9c057");
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .contains(old + " runs Synod 0.3.0", "Upgrade the ensemble to 0.4.0 first");
+    }
+
     private static String nobody() {
         return "127.0.0.1:" + Ports.free();
     }

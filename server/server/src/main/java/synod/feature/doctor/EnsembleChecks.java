@@ -138,7 +138,7 @@ public final class EnsembleChecks {
     static SortedMap<String, String> commonSettings(ServerSetup setup) {
         SortedMap<String, String> common = new TreeMap<>(setup.settings());
         common.keySet().removeIf(key -> !COMMON.contains(key) && !key.matches("(server|group|weight)\\.[0-9]+"));
-        // Earlier releases do not report these defaults.
+        // A missing setting stands for these defaults, at each supported release.
         common.remove(DURABILITY, USUAL_DURABILITY);
         common.remove("synod.tls.identity", "subject");
         return common;

@@ -8,7 +8,7 @@ import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.server.api.ApiCaller;
 import synod.server.http.AdminRole;
 
-/** Compares the names and roles of the tokens that the servers accept. Earlier releases do not report them. */
+/** Compares the names and roles of the tokens that the servers accept. */
 final class TokenChecks {
     private static final String COUNT = "token_count";
     private static final String NAMES = "tokens";
@@ -27,10 +27,7 @@ final class TokenChecks {
     }
 
     static List<DoctorFinding> compare(List<DoctorAnswer> answers) {
-        List<DoctorAnswer> counted = answers.stream()
-                .filter(answer -> answer.fact(COUNT).number(-1) >= 0)
-                .toList();
-        List<DoctorAnswer> named = counted.stream()
+        List<DoctorAnswer> named = answers.stream()
                 .filter(answer -> answer.fact(NAMES).texts().size() == count(answer))
                 .toList();
         TreeSet<String> tokens = new TreeSet<>();
@@ -46,8 +43,8 @@ final class TokenChecks {
             }
         }
         if (findings.isEmpty()
-                && counted.stream().map(TokenChecks::count).distinct().count() > 1) {
-            List<String> counts = counted.stream()
+                && answers.stream().map(TokenChecks::count).distinct().count() > 1) {
+            List<String> counts = answers.stream()
                     .map(answer -> count(answer) + " at " + answer.name())
                     .distinct()
                     .toList();

@@ -29,8 +29,6 @@ import synod.server.loop.NodeView;
 import synod.server.loop.notes.SessionEnd;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Tree;
-import synod.service.zookeeper.tree.ZnodeRow;
-import synod.tree.Paths;
 
 /** Commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
 final class MigrationCommands {
@@ -134,11 +132,6 @@ final class MigrationCommands {
                         .filter(server -> !learners.contains(server))
                         .map(NodeId::value)
                         .toList());
-        Node replica = node.replica();
-        if (replica != null && node.protocol() == ServerProtocol.ZAB) {
-            ZnodeRow quotas = replica.tree().rows().find(Paths.QUOTA);
-            fields.put("has_quotas", quotas != null && quotas.children() > 0);
-        }
         fields.put("is_finished", isFinished());
         return fields;
     }

@@ -128,7 +128,6 @@ public final class ReplacementStep {
 
     private void checkSynod(Goal goal) {
         JsonPart report = access.report(goal.address);
-        // An earlier release has no report.
         if (goal.offersSasl && report.is("has_sasl", "false")) {
             throw new StoppedException(goal.address + " has offered SASL, and does not any more: clients that log in"
                     + " lose their sessions. Restart it with -Djava.security.auth.login.config in SYNOD_OPTS");

@@ -10,14 +10,10 @@ const MAX_ROWS = 1_000;
 function eventsOf(reports) {
     const events = [];
     for (const {id, answer} of reports) {
-        const hadClient = answer.lines.slice(1).some(line => line.includes('connection'));
         for (const line of answer.lines.slice(1)) {
-            const [, time, said] = line.match(/^(.*?) {2}(.*)$/s) ?? [line, '', line];
-            // An earlier release reports its stall also if it had no part in the session.
-            const text = said.startsWith(EXPIRED) && !hadClient ? EXPIRED : said;
+            const [, time, text] = line.match(/^(.*?) {2}(.*)$/s) ?? [line, '', line];
             const isCommon = text === EXPIRED || text === CLOSED;
             if (!isCommon || !events.some(event => event.text === text)) {
-                // An earlier release sends no offset. Its zone is probably ours.
                 const millis = Date.parse(time.replace(' ', 'T').replace(' ', '')) || 0;
                 events.push({millis, time: millis ? exactTime(millis) : time, server: isCommon ? 'all' : `server ${id}`, text, isCommon});
             }

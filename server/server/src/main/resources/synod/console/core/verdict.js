@@ -2,7 +2,7 @@
 import {capital, moment, sentence, serverList} from './format.js';
 import {attentionOf} from './others.js';
 
-function votes({voters, silentVoters, recoveringVoters = [], unfitVoters = [], mayFail}) {
+function votes({voters, silentVoters, recoveringVoters, unfitVoters, mayFail}) {
     if (voters <= 1) {
         return 'This server is the only voter, so there is no failover.';
     }

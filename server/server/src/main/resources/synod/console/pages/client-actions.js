@@ -37,13 +37,7 @@ const totalOf = loads => loads.reduce((sum, load) => sum + load.clients, 0);
 const limitOf = (first, loads) => Math.ceil(Math.max(totalOf(first), totalOf(loads)) * 11 / (10 * loads.length));
 const surplusOf = (load, limit) => Math.max(0, Math.min(load.movable, load.clients - limit));
 const maxMovesOf = first => first.reduce((sum, load) => sum + surplusOf(load, limitOf(first, first)), 0);
-const loadsOf = (ids, ageMillis) => Promise.all(ids.map(async member => {
-    const load = await get('api/v1/balance', {member, ageMillis});
-    if (load.holders == null && load.owners > 0) {
-        throw new Error(`Server ${member} cannot spare lock holders. Upgrade it first.`);
-    }
-    return {member, holders: 0, arrived: [], ...load};
-}));
+const loadsOf = (ids, ageMillis) => Promise.all(ids.map(async member => ({member, ...await get('api/v1/balance', {member, ageMillis})})));
 
 const isSettled = (first, loads) => totalOf(loads) >= totalOf(first) && loads.every(load => surplusOf(load, limitOf(first, loads)) === 0);
 
@@ -73,7 +67,7 @@ async function moveSome(run, loads, age) {
     for (const move of nextMoves(run, loads)) {
         const wanted = Math.min(move.count, RATE - disconnects, move.sessions ? RATE : run.maxMoves - run.moved);
         if (wanted > 0) {
-            const {moved, movedSessions = []} = await post('api/v1/balance', {...move, count: wanted, ageMillis: age()});
+            const {moved, movedSessions} = await post('api/v1/balance', {...move, count: wanted, ageMillis: age()});
             movedSessions.forEach(session => run.serversLeft.set(session, [...serversLeftBy(run, session), move.member]));
             run.moved += move.sessions ? 0 : moved;
             disconnects += moved;

@@ -62,7 +62,7 @@ async function findPlan(url, query) {
     try {
         return await slowly('GET', url, query);
     } catch (error) {
-        for (const member of ['too_early', 'too_large', 'no_change'].includes(error.code) ? error.others : []) {
+        for (const member of ['too_early', 'no_change'].includes(error.code) ? error.others : []) {
             // If no other server has a plan either, the first refusal tells the reason.
             const plan = await slowly('GET', url, {...query, member}).catch(() => null);
             if (plan) {
