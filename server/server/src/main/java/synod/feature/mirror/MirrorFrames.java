@@ -19,7 +19,8 @@ import synod.service.mirror.tasks.MirrorMessage;
  * </pre>
  *
  * The checksum is the CRC-32C of the rest, and the length is that of the {@link MirrorMessage}. A shorter body is compressed with
- * Zstandard (RFC 8878). The methods throw a {@link LinkageError} if its native library cannot be loaded.
+ * Zstandard (RFC 8878), whose own checksum covers the message, and so a wrong result of the compression or the decompression.
+ * The methods throw a {@link LinkageError} if its native library cannot be loaded.
  */
 final class MirrorFrames implements AutoCloseable {
     static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -46,7 +47,7 @@ final class MirrorFrames implements AutoCloseable {
     /** Returns the compressed bytes, or the same ones if compression does not shorten them. */
     private Bytes shorter(Bytes plain) {
         if (compressor == null) {
-            compressor = new ZstdCompressCtx().setLevel(LEVEL);
+            compressor = new ZstdCompressCtx().setLevel(LEVEL).setChecksum(true);
         }
         byte[] packed = new byte[Math.toIntExact(Zstd.compressBound(plain.length()))];
         int length =

@@ -75,6 +75,30 @@ final class MirrorFramesTest {
         }
     }
 
+    /** The checksum of the frame is calculated afterwards, so it cannot detect such a fault. */
+    @Test
+    void faultOfTheCompressionIsRefused() {
+        byte[] entries = new byte[1_000];
+        byte[] noise = new byte[100];
+        new Random(1).nextBytes(noise);
+        System.arraycopy(noise, 0, entries, 0, noise.length);
+        byte[] packed = frames.pack(batch(entries));
+        byte[] body = Arrays.copyOfRange(packed, MirrorFrames.HEADER_BYTES, packed.length);
+        // The middle of the body has the noise, which is stored as it is.
+        body[body.length / 2] ^= 1;
+
+        assertRefused(frame(MirrorFrames.messageLength(packed), body), "checksum");
+    }
+
+    @Test
+    void compressedBodyNeedsNoChecksumOfItsOwn() throws MalformedBytesException {
+        MirrorMessage message = batch(new byte[1_000]);
+        Bytes plain = message.encode();
+        byte[] body = Zstd.compress(Arrays.copyOfRange(plain.array(), plain.offset(), plain.offset() + plain.length()));
+
+        assertThat(frames.unpack(frame(plain.length(), body), MAX_BYTES)).isEqualTo(message);
+    }
+
     @Test
     void longMessageIsCompressed() {
         assertThat(frames.pack(batch(new byte[1_000]))).hasSizeLessThan(200);
