@@ -73,7 +73,6 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jctools.version>4.0.7</jctools.version>
     <jline.version>4.7.1</jline.version>
-    <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.10</logback.version>
@@ -161,7 +160,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- The checks that are off concern only the style. -->
-                  <arg>-Xplugin:ErrorProne -Xep:MissingCasesInEnumSwitch:ERROR -XepExcludedPaths:.*/generated-.*-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF -Xep:UnnamedVariable:OFF -Xep:JUnitMethodInvoked:OFF -Xep:ExposedPrivateType:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:BoxingComparator:OFF -Xep:RefactorSwitch:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:MissingCasesInEnumSwitch:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF -Xep:UnnamedVariable:OFF -Xep:JUnitMethodInvoked:OFF -Xep:ExposedPrivateType:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:BoxingComparator:OFF -Xep:RefactorSwitch:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -542,11 +541,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

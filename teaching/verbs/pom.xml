@@ -102,7 +102,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/lib/bench</outputDirectory>
-              <includeArtifactIds>benchmarks,testkit,jmh-core,jopt-simple,commons-math3,HdrHistogram,${curator.artifacts}</includeArtifactIds>
+              <includeArtifactIds>benchmarks,testkit,HdrHistogram,${curator.artifacts}</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

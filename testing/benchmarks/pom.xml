@@ -18,31 +18,18 @@
     <apache.logback.version>1.3.15</apache.logback.version>
   </properties>
 
-  <profiles>
-    <profile>
-      <id>full</id>
-      <properties>
-        <test.compilerLevel>4</test.compilerLevel>
-      </properties>
-    </profile>
-  </profiles>
-
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
-      <artifactId>storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>synod</groupId>
-      <artifactId>replica</artifactId>
+      <artifactId>client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>synod</groupId>
@@ -85,21 +72,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Error Prone ignores folders with this name, and so the code that JMH generates. See the root pom.xml. -->
-          <generatedSourcesDirectory>${project.build.directory}/generated-jmh-sources</generatedSourcesDirectory>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -13,8 +13,7 @@ public final class TeachingVerbs {
     public static final String SIM = "Simulates ensembles with faults, and checks the rules of the protocols.";
     public static final String LAB = "Runs a protocol scenario and draws it as a web page.";
     public static final String BENCH =
-            "Runs benchmarks: a comparison with Apache ZooKeeper, load on running servers, single"
-                    + " components, or overloaded servers.";
+            "Runs benchmarks: a comparison with Apache ZooKeeper, load on running servers, or overloaded servers.";
     public static final String DEMO =
             "Transfers money between three processes with a commit protocol, and checks the total.";
 

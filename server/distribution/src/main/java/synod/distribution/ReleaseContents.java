@@ -36,7 +36,7 @@ final class ReleaseContents {
         this.time = Instant.parse(pom.text("properties/project.build.outputTimestamp"));
         addJars("lib", "server/cli");
         addJars("lib/shell", "server/cli");
-        // Its lib/bench stays out: it has Apache ZooKeeper and JMH.
+        // Its lib/bench stays out: it has Apache ZooKeeper.
         addJars("lib", "teaching/verbs");
         program.copy("bin/synod", project.resolve("bin/synod"))
                 .copy("bin/lock-job.pl", project.resolve("bin/lock-job.pl"))

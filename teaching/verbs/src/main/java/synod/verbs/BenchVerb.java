@@ -33,9 +33,6 @@ final class BenchVerb implements Callable<Integer> {
         if (!words.isEmpty() && words.get(0).equals("storm")) {
             return StormCommand.run(words.subList(1, words.size()), System.out);
         }
-        if (!words.isEmpty() && words.get(0).equals("figures")) {
-            return FiguresCommand.run(words.subList(1, words.size()), System.out);
-        }
-        return BenchCommand.run(words.toArray(new String[0]), System.out);
+        return BenchCommand.run(words.toArray(new String[0]), System.out, new FiguresCommand());
     }
 }

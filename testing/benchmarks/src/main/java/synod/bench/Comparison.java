@@ -83,23 +83,6 @@ public final class Comparison {
             Contender last = contenders.get(contenders.size() - 1);
             return contenders.get(contender).isSynod() == last.isSynod();
         }
-
-        /** Returns a copy with other sizes and another load. */
-        Settings with(List<Integer> newSizes, int newConnections, int newKeys, int newPayloadBytes) {
-            return new Settings(
-                    contenders,
-                    newSizes,
-                    scenarios,
-                    rounds,
-                    newConnections,
-                    newKeys,
-                    newPayloadBytes,
-                    warmUpSeconds,
-                    seconds,
-                    javaOptions,
-                    home,
-                    folder);
-        }
     }
 
     /**

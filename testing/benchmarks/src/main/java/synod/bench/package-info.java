@@ -1,5 +1,5 @@
 /**
- * Benchmarks: comparisons of whole servers with Apache ZooKeeper, and JMH benchmarks of single components.
+ * Benchmarks of whole servers, most of them comparisons with Apache ZooKeeper.
  *
  * <p>The speed of a machine changes from minute to minute. So a comparison runs the systems in turns, in several rounds. All
  * systems have the same Java version, Java options, configuration and load. The report contains medians, their spread, and the

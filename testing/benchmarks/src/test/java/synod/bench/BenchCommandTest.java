@@ -9,12 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import synod.bench.load.LoadScenario;
 import synod.bench.system.Contender;
 
 final class BenchCommandTest {
@@ -30,16 +31,43 @@ final class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "compare --help", "grow set -h", "load --help", "micro --help"})
-    void printsHelpForEachCommand(String words) {
-        assertThat(run(words)).isZero();
-        assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("Usage: bin/synod bench compare");
+    @ValueSource(
+            strings = {
+                "compare",
+                "load",
+                "flow",
+                "top",
+                "history",
+                "durability",
+                "locks",
+                "abuse",
+                "capacity",
+                "conditions"
+            })
+    void printsHelpForEachCommand(String name) {
+        assertThat(run("--help")).isZero();
+        assertThat(run(name + " --help")).isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .contains("\n  " + name + " ", "Usage: bin/synod bench " + name)
+                .doesNotContain("${", "null");
     }
 
-    @Test
-    void refusesTreeThatIsTooSmall() {
-        assertThat(run("size --znodes 1000,999")).isEqualTo(2);
-        assertThat(out.toString(StandardCharsets.UTF_8)).contains("not \"999\"");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    compare --fast        | --fast
+                    compare --rounds      | --rounds
+                    compare --rounds=0    | at least 1
+                    flow --rate -5        | at least 1
+                    compare --nodes 3,10  | from 1 to 9
+                    flow create           | one of get, set and mix
+                    durability disk       | disk
+                    comprae               | comprae
+                    """)
+    void refusesWrongArguments(String words, String reason) {
+        assertThat(run(words)).isEqualTo(2);
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .startsWith("synod bench: ")
+                .contains(reason);
     }
 
     @Test
@@ -74,10 +102,28 @@ final class BenchCommandTest {
                 .hasMessageContaining("add baseline to --systems");
     }
 
+    @Test
+    void givenOptionsOverrideTheDefaultsOfAQuickRun() throws Exception {
+        Files.createDirectories(home.resolve("server/cli/target/lib"));
+
+        Comparison.Settings settings =
+                settings("--systems=synod,synod", "--rounds", "3", "set", "--java-options", "-Xmx1g -Da=b", "--quick");
+
+        assertThat(settings.rounds()).isEqualTo(3);
+        assertThat(settings.seconds()).isEqualTo(3);
+        assertThat(settings.sizes()).containsExactly(1, 3);
+        assertThat(settings.scenarios()).containsExactly(LoadScenario.SET);
+        assertThat(settings.javaOptions()).containsExactly("-Xmx1g", "-Da=b");
+        assertThat(settings.folder()).isEqualTo(home.resolve("target/bench"));
+    }
+
+    private Comparison.Settings settings(String... words) {
+        CompareCommand command = CommandLine.populateCommand(new CompareCommand(), words);
+        command.directories.named = home;
+        return command.settings();
+    }
+
     private List<String> systems(String... words) {
-        Options options = Options.parse(List.of(words), Set.of("--baseline", "--systems"), Set.of());
-        return BenchCommand.contenders(options, home).stream()
-                .map(each -> each.kind().id)
-                .toList();
+        return settings(words).contenders().stream().map(each -> each.kind().id).toList();
     }
 }

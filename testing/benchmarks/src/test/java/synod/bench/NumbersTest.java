@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.within;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadResult;
@@ -93,24 +92,5 @@ class NumbersTest {
         assertThat(FourLetters.metric("zk_a\t1\nzk_cnt_fsynctime\t42\n", "zk_cnt_fsynctime"))
                 .hasValue(42);
         assertThat(FourLetters.metric("zk_a\t1\n", "zk_b")).isEmpty();
-    }
-
-    @Test
-    void parsesOptionsAndReportsUnknownOnes() {
-        Options options = Options.parse(
-                List.of("--rounds", "3", "set", "--nodes=1,3", "--quick"),
-                Set.of("--rounds", "--nodes"),
-                Set.of("--quick"));
-        assertThat(options.count("--rounds", 5)).isEqualTo(3);
-        assertThat(options.text("--nodes", "")).isEqualTo("1,3");
-        assertThat(options.has("--quick")).isTrue();
-        assertThat(options.words()).containsExactly("set");
-        assertThatThrownBy(() -> Options.parse(List.of("--fast"), Set.of(), Set.of()))
-                .hasMessageContaining("--fast");
-        assertThatThrownBy(() -> Options.parse(List.of("--rounds"), Set.of("--rounds"), Set.of()))
-                .hasMessageContaining("needs a value");
-        assertThatThrownBy(() -> Options.parse(List.of("--rounds=0"), Set.of("--rounds"), Set.of())
-                        .count("--rounds", 5))
-                .hasMessageContaining("at least 1");
     }
 }

@@ -102,30 +102,6 @@ class ReportTest {
     }
 
     @Test
-    void growthTableHasLineForEachPoint() {
-        Comparison.Outcome outcome = new Comparison.Outcome(List.of(
-                new Comparison.Entry(0, 1, LoadScenario.SET, 1, result(1_000L), 0.25),
-                new Comparison.Entry(1, 1, LoadScenario.SET, 1, result(4_000L), Double.NaN)));
-        Growth growth = new Growth(
-                settings(),
-                List.of(
-                        new Growth.Point(Growth.Axis.VALUES, 100, outcome, ""),
-                        new Growth.Point(Growth.Axis.VALUES, 65_536, null, "no answer")));
-        assertThat(growth.markdown("Made today.\n"))
-                .contains("### Bytes in each value", "| 100 |", "**4.00**", "| 65,536 | not measured |")
-                .endsWith("\nNot measured at 65,536: no answer.\n")
-                .doesNotContain("Servers");
-        List<Long> bars = growth.markdown("Made today.\n")
-                .lines()
-                .filter(line -> line.startsWith("|"))
-                .map(line -> line.chars().filter(each -> each == '|').count())
-                .distinct()
-                .toList();
-        assertThat(bars).hasSize(1);
-        assertThat(growth.failure()).contains("no answer");
-    }
-
-    @Test
     void comparesLastOfThreeSystemsWithBothOthers() throws Exception {
         List<Contender> contenders = List.of(APACHE, new Contender(Contender.Kind.BASELINE, Path.of("old")), SYNOD);
         List<Comparison.Entry> entries = new ArrayList<>();

@@ -109,19 +109,7 @@ public enum Part {
     /** Benchmarks. */
     BENCHMARKS(
             List.of("synod.bench"),
-            Set.of(
-                    "KERNEL",
-                    "PROTOCOL",
-                    "CONSENSUS",
-                    "STORAGE",
-                    "STATE_MACHINES",
-                    "SERVICES",
-                    "REPLICA",
-                    "SERVER",
-                    "CLIENT",
-                    "LOCK_PROTOCOL",
-                    "LOCK_VERIFIER",
-                    "TESTKIT")),
+            Set.of("KERNEL", "PROTOCOL", "CLIENT", "LOCK_PROTOCOL", "LOCK_VERIFIER", "TESTKIT")),
     /** Command line. */
     CLI(
             List.of("synod.cli"),

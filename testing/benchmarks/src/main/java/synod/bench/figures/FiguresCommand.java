@@ -5,60 +5,65 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import synod.bench.BenchCommand;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.bench.BenchDirectories;
+import synod.bench.Benchmark;
 import synod.bench.Machine;
-import synod.bench.Options;
 import synod.bench.system.Contender;
 
-/** Implements {@code bin/synod bench figures}. */
-public final class FiguresCommand {
-    private static final int OK = 0;
-    private static final int FAILED = 1;
-    private static final int WRONG_USAGE = 2;
+/** Implements {@code bin/synod bench figures}, which measures the missing figures and writes the pages. */
+@Command(
+        name = "figures",
+        description = {
+            "Measures the figures of the README and of the page Benchmarks, and writes them there; about 90 minutes.",
+            "It saves each round, and measures only the missing ones. Exits with 1 if a round has no result. It needs the"
+                    + " C compiler cc."
+        })
+public final class FiguresCommand implements Benchmark {
+    @Parameters(
+            paramLabel = "SECTION",
+            description = {
+                "speed, faults, capacity, everyday, quota, laggard, durability, idle, history, sizes, millions (needs"
+                        + " 24 GiB of memory), overwrite (all).",
+                "everyday is a light load, and quota the same with half a core for each server, which needs the right to"
+                        + " create cgroups. These two, idle and the last three can be renewed without the others."
+            })
+    List<String> names = new ArrayList<>();
 
-    private FiguresCommand() {}
+    @Mixin
+    BenchDirectories directories = new BenchDirectories();
 
-    /**
-     * Measures the missing figures, and writes the pages.
-     *
-     * @param words the arguments after {@code figures}
-     * @return 0, 1 if a step has no result, or 2 if an argument or a page is wrong
-     */
-    public static int run(List<String> words, PrintStream out) {
-        if (words.contains("--help") || words.contains("-h")) {
-            return BenchCommand.run(new String[] {"--help"}, out);
-        }
-        try {
-            return run(
-                    Options.parse(
-                            words,
-                            Set.of("--results", "--baseline", "--dir", "--home"),
-                            Set.of("--quick", "--write-only")),
-                    out);
-        } catch (IllegalArgumentException e) {
-            out.println("synod bench: " + e.getMessage());
-            return WRONG_USAGE;
-        } catch (IOException e) {
-            out.println("synod bench: " + e);
-            return FAILED;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            out.println("synod bench: interrupted");
-            return FAILED;
-        }
-    }
+    @Option(names = "--baseline", paramLabel = "DIR", description = "Also measure this checkout in everyday and quota.")
+    @Nullable
+    Path baseline;
 
-    private static int run(Options options, PrintStream out) throws IOException, InterruptedException {
-        List<Section> sections = Section.named(options.words());
-        Path home = BenchCommand.home(options);
-        Path results =
-                home.resolve(options.text("--results", "target/figures" + (options.has("--quick") ? "-quick" : "")));
-        SavedRun saved =
-                options.has("--write-only") ? SavedRun.open(results) : measure(options, sections, home, results, out);
+    @Option(
+            names = "--results",
+            paramLabel = "DIR",
+            description = "Saved rounds of one commit and machine (target/figures; quick target/figures-quick).")
+    @Nullable
+    String savedIn;
+
+    @Option(names = "--write-only", description = "Write the pages from the saved rounds, also on a later commit.")
+    boolean isWriteOnly;
+
+    @Option(names = "--quick", description = "Try the command with the smallest sizes. The pages go to --results.")
+    boolean isQuick;
+
+    @Override
+    public boolean run(PrintStream out) throws IOException, InterruptedException {
+        List<Section> sections = Section.named(names);
+        Path home = directories.home();
+        Path results = home.resolve(Objects.requireNonNullElse(savedIn, "target/figures" + (isQuick ? "-quick" : "")));
+        SavedRun saved = isWriteOnly ? SavedRun.open(results) : measure(sections, home, results, out);
         // The figures of a trial must never reach the documentation.
         Path root = saved.origin().isQuick() ? results : home;
         FigurePages pages = FigurePages.fill(home, new FigureTables(saved.origin(), saved.read()));
@@ -69,14 +74,13 @@ public final class FiguresCommand {
             out.println("synod bench: no result of " + String.join(", ", missing) + "; a further run on commit "
                     + saved.origin().commit() + " measures only these");
         }
-        return missing.isEmpty() ? OK : FAILED;
+        return missing.isEmpty();
     }
 
-    private static SavedRun measure(Options options, List<Section> sections, Path home, Path results, PrintStream out)
+    private SavedRun measure(List<Section> sections, Path home, Path results, PrintStream out)
             throws IOException, InterruptedException {
-        boolean isQuick = options.has("--quick");
-        Path folder = Files.createDirectories(home.resolve(options.text("--dir", "target/bench")));
-        Measurements measurements = new Measurements(home, baseline(options), folder, isQuick, out);
+        Path folder = Files.createDirectories(directories.servers());
+        Measurements measurements = new Measurements(home, builtBaseline(), folder, isQuick, out);
         measurements.systems().forEach(Contender::checkBuilt);
         Machine machine = Machine.describe(home, folder);
         RunOrigin origin = RunOrigin.of(machine, isQuick);
@@ -98,14 +102,14 @@ public final class FiguresCommand {
         return saved;
     }
 
-    private static @Nullable Contender baseline(Options options) {
-        if (!options.has("--baseline")) {
+    private @Nullable Contender builtBaseline() {
+        if (baseline == null) {
             return null;
         }
-        Path root = Path.of(options.text("--baseline", "")).toAbsolutePath().normalize();
-        Contender baseline = new Contender(Contender.Kind.BASELINE, root);
-        baseline.checkBuilt();
-        return baseline;
+        Contender contender =
+                new Contender(Contender.Kind.BASELINE, baseline.toAbsolutePath().normalize());
+        contender.checkBuilt();
+        return contender;
     }
 
     private static Duration limit(Step step) {

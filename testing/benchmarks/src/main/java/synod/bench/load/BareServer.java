@@ -119,7 +119,7 @@ public final class BareServer implements AutoCloseable {
      *
      * @param file new file for the requests
      */
-    public static int serve(Path file, InputStream in, PrintStream out) throws IOException {
+    public static void serve(Path file, InputStream in, PrintStream out) throws IOException {
         try (FileChannel log = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 ServerSocketChannel listener = ServerSocketChannel.open()) {
             fill(log);
@@ -133,7 +133,6 @@ public final class BareServer implements AutoCloseable {
                 // Wait for the end of the input.
             }
         }
-        return 0;
     }
 
     private static void fill(FileChannel log) throws IOException {

@@ -67,7 +67,7 @@ public final class GeneratorProcess implements AutoCloseable {
     }
 
     /** Runs plans in this process until the input ends. */
-    public static int serve(InputStream plans, PrintStream results) throws IOException {
+    public static void serve(InputStream plans, PrintStream results) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(plans, StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             try {
@@ -77,7 +77,6 @@ public final class GeneratorProcess implements AutoCloseable {
             }
             results.flush();
         }
-        return 0;
     }
 
     @Override

@@ -7,8 +7,6 @@
  *
  * <p>If a trial fails, takes too long or is impossible on this machine, the report contains the reason, and the other trials
  * continue.
- *
- * <p>{@link synod.bench.trial.Sizing} uses the same clients to measure Synod alone, with trees of several sizes.
  */
 @NullMarked
 package synod.bench.trial;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.bench.BenchCommand;
 import synod.bench.system.Contender;
 
 final class FiguresCommandTest {
@@ -45,8 +46,10 @@ final class FiguresCommandTest {
 
     private int run(String... words) {
         List<String> all = new ArrayList<>(List.of(words));
+        all.addFirst("figures");
         all.addAll(List.of("--home", home.toString()));
-        return FiguresCommand.run(all, new PrintStream(out, true, StandardCharsets.UTF_8));
+        return BenchCommand.run(
+                all.toArray(String[]::new), new PrintStream(out, true, StandardCharsets.UTF_8), new FiguresCommand());
     }
 
     private String said() {
@@ -172,6 +175,12 @@ final class FiguresCommandTest {
         Files.writeString(home.resolve("target/figures/speed-1.tsv"), "small\tSynod\tmany\n");
         assertThat(run("--write-only")).isEqualTo(1);
         assertThat(said()).contains("speed-1.tsv is damaged");
+    }
+
+    @Test
+    void printsItsHelp() {
+        assertThat(run("--help")).isZero();
+        assertThat(said()).startsWith("Usage: bin/synod bench figures").contains("--write-only");
     }
 
     @Test
