@@ -59,9 +59,7 @@ public final class TypedText implements Closeable {
 
     /** Returns the text of a small file or a named pipe, with LF as the line end. */
     public static String read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return read(file.toString(), in, SMALL_BYTES);
-        }
+        return decode(file.toString(), bytes(file, SMALL_BYTES));
     }
 
     /** Returns the text of a stream, with LF as the line end. */

@@ -49,6 +49,11 @@ final class TypedTextTest {
     }
 
     @Test
+    void emptyFileWithAMarkHasNoLine() throws IOException {
+        assertThat(TypedText.read(file("\ufeff", StandardCharsets.UTF_8))).isEmpty();
+    }
+
+    @Test
     void badByteFailsItsOwnLine() throws IOException {
         Path file = file("a=1\r\nsecret=ä\r\n", StandardCharsets.ISO_8859_1);
         try (TypedText lines = new TypedText("the file", Files.newInputStream(file), 100)) {
