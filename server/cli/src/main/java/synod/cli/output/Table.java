@@ -2,7 +2,7 @@ package synod.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jline.utils.AttributedString;
+import org.jline.utils.WCWidth;
 
 /** Table for a terminal. Each column is as wide as its widest cell. */
 public final class Table {
@@ -41,7 +41,7 @@ public final class Table {
 
     /** Returns the columns of a terminal that a text takes: two for a Chinese character, and none for an accent. */
     private static int width(String cell) {
-        return new AttributedString(cell).columnLength();
+        return cell.codePoints().map(c -> Math.max(0, WCWidth.wcwidth(c))).sum();
     }
 
     /** Returns the lines, each with a line break. */
