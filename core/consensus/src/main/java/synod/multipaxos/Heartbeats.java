@@ -173,8 +173,8 @@ final class Heartbeats {
 
     // ---- leases
 
-    void allowShortLeases(boolean mayOmit) {
-        sent.allowShortLeases(mayOmit);
+    void allowShortLeases() {
+        sent.allowShortLeases();
     }
 
     /** Lets the next rounds ask for a lease. */

@@ -108,8 +108,8 @@ final class Leader {
         return isEstablished && heartbeats.isLeaseValid(now);
     }
 
-    void allowShortLeases(boolean mayOmit) {
-        heartbeats.allowShortLeases(mayOmit);
+    void allowShortLeases() {
+        heartbeats.allowShortLeases();
     }
 
     boolean isFollowed(long now) {

@@ -182,10 +182,10 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         return leader != null && leader.isLeaseValid(now);
     }
 
-    /** Lets the present leadership ask for short leases, or also for none. All members must know such heartbeats. */
-    public void allowShortLeases(boolean mayOmit) {
+    /** Lets the present leadership ask for short leases, or for none. All members must know such heartbeats. */
+    public void allowShortLeases() {
         if (leader != null) {
-            leader.allowShortLeases(mayOmit);
+            leader.allowShortLeases();
         }
     }
 

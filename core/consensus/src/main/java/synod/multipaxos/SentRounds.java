@@ -21,21 +21,14 @@ final class SentRounds {
     private long last;
     private long wantedUntil = Long.MIN_VALUE;
     private boolean mayShorten;
-    private boolean mayOmit;
 
     SentRounds(PaxosSettings settings) {
         this.settings = settings;
     }
 
-    /**
-     * Lets further rounds ask for less than the configured lease.
-     *
-     * @param isOptional true if they may ask for none. A voter of an earlier release has only the lease to keep it from an election while
-     *     a broken connection returns
-     */
-    void allowShortLeases(boolean isOptional) {
+    /** Lets further rounds ask for less than the configured lease, or for none. */
+    void allowShortLeases() {
         mayShorten = true;
-        mayOmit = isOptional;
     }
 
     /** Notes a read for which a lease is enough. */
@@ -45,7 +38,7 @@ final class SentRounds {
 
     /** Returns true if a round that begins now asks for a lease of its own. */
     boolean asksForLease(long now) {
-        return !mayOmit || now < wantedUntil;
+        return !mayShorten || now < wantedUntil;
     }
 
     /**
@@ -73,7 +66,7 @@ final class SentRounds {
 
     /** Returns the grace period for broken connections that a round announces. */
     long graceNanos(long roundTripNanos) {
-        return mayOmit ? shortLeaseNanos(roundTripNanos) : 0;
+        return mayShorten ? shortLeaseNanos(roundTripNanos) : 0;
     }
 
     /** Returns true if the times of a round that was sent are still known. */

@@ -19,7 +19,7 @@ final class IdleLeaderTest {
     @BeforeEach
     void leadForASecond() {
         ballot = replica.establish();
-        replica.core.allowShortLeases(true);
+        replica.core.allowShortLeases();
         beatFor(1_000);
     }
 
@@ -104,14 +104,6 @@ final class IdleLeaderTest {
     void beatsFasterWhileARoundLacksItsAnswers() {
         beat();
         assertThat(List.of(beat(), beat(), beat())).containsExactly(100L, 50L, 50L);
-    }
-
-    @Test
-    void keepsItsLeaseWhileAVoterMayRelyOnIt() {
-        replica.core.allowShortLeases(false);
-        beatFor(100);
-        assertThat(last.leaseNanos()).isEqualTo(75 * MILLISECOND);
-        assertThat(beat()).isEqualTo(50);
     }
 
     @Test

@@ -258,7 +258,8 @@ class MultiPaxosRulesTest {
     void leaseFollowsTheRoundTripAndNeverEndsBeforeAnEarlierOne() {
         TestReplica replica = TestReplica.voter();
         Ballot ballot = replica.establish();
-        replica.core.allowShortLeases(false);
+        replica.core.allowShortLeases();
+        replica.step(new Event.ReadIndex(1, true));
         long sent = replica.now;
         List<Long> millis = new ArrayList<>();
         for (int roundTrip : new int[] {1, 1, 1, 1, 40, 1, 1, 1}) {

@@ -12,13 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.DiskFile;
 import synod.journal.JournalScan;
 import synod.journal.MemoryDisk;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.Note;
 import synod.multipaxos.JournalNote;
 import synod.replica.catchup.CatchUpNote;
 import synod.replica.log.OrderedLog;
-import synod.replica.log.UpgradeSettings;
 import synod.replica.snapshot.SnapshotNote;
 import synod.wire.zookeeper.OpCode;
 
@@ -31,11 +28,10 @@ final class CatchUpTest {
     private static final int MANY = 160;
 
     private Ensemble ensemble = Ensemble.of(1, 2, 3);
-    private UpgradeSettings upgrade = UpgradeSettings.DEFAULTS;
     private int written;
 
     private TestClient start() {
-        RealSizes.restart(ensemble, 128 << 20, settings -> settings.withUpgrade(upgrade));
+        RealSizes.restart(ensemble, 128 << 20, settings -> settings);
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), 8_000);
         writer.create("/n", "", 0);
         return writer;
@@ -240,13 +236,5 @@ final class CatchUpTest {
             }
         }
         return copy;
-    }
-
-    @Test
-    void anEnsembleThatMayReturnToAnEarlierReleaseKeepsItsLogShort() {
-        upgrade = new UpgradeSettings(new LevelRange(FeatureLevel.FIRST, FeatureLevel.SECOND), UpgradeSettings.NEVER);
-        write(start(), 2 * MANY);
-
-        assertThat(count(SnapshotNote.SnapshotSaved.class)).isEqualTo(3);
     }
 }

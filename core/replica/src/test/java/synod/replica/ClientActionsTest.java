@@ -44,7 +44,7 @@ final class ClientActionsTest {
 
     @Test
     void revokedSessionGetsNoConnectionAndEndsAfterItsTimeout() {
-        assertThat(at(ensemble.leader()).revoke(holder.session)).isTrue();
+        at(ensemble.leader()).revoke(holder.session);
         ensemble.run(100);
         assertThat(holder.reason).isEqualTo(CloseReason.SESSION_REVOKED);
         for (int second = 0; second < TIMEOUT / 1_000 - 1; second++) {

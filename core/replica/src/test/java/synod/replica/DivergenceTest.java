@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
 import synod.multipaxos.LeaderTerm;
@@ -18,7 +15,6 @@ import synod.multipaxos.Message;
 import synod.paxos.Ballot;
 import synod.replica.log.LogNote;
 import synod.replica.log.LogSettings;
-import synod.replica.log.UpgradeSettings;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.locks.master.LockService;
 import synod.service.locks.state.LockCommand;
@@ -56,16 +52,11 @@ class DivergenceTest {
         assertThat(locks(victim).sessions()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.FOURTH, FeatureLevel.FIFTH})
-    void idleEnsembleFindsWrongStateWithinSeconds(int level) throws MalformedBytesException {
-        Ensemble ensemble = Levels.serveAt(level, Ensemble.of(1, 2, 3));
-        Ensemble.Node victim = ensemble.follower();
-        victim.crash();
-        victim.settings =
-                victim.settings.withUpgrade(new UpgradeSettings(FeatureLevel.SUPPORTED, UpgradeSettings.NEVER));
-        victim.start();
+    @Test
+    void idleEnsembleFindsWrongStateWithinSeconds() throws MalformedBytesException {
+        Ensemble ensemble = Ensemble.of(1, 2, 3);
         ensemble.runUntilServing();
+        Ensemble.Node victim = ensemble.follower();
         ensemble.run(1_000);
         damage(victim);
         ensemble.run(5_500);

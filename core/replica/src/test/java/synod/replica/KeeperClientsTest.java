@@ -11,11 +11,9 @@ import org.junit.jupiter.api.Test;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
-import synod.replica.log.UpgradeSettings;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.ProtocolOptions;
@@ -143,23 +141,6 @@ final class KeeperClientsTest {
         assertThat(flags(client)).isEqualTo("fffc");
         assertThat(client.create(FLAGS, "mine", 0).error()).isZero();
         assertThat(TestClient.data(client.get(FLAGS, false))).isEqualTo("mine");
-    }
-
-    @Test
-    void writesWaitForTheSecondLevel() {
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            node.settings = node.settings.withUpgrade(new UpgradeSettings(new LevelRange(1, 1), UpgradeSettings.NEVER));
-            node.start();
-        }
-        TestClient client = connect(1);
-        assertThat(flags(client)).isEqualTo("c530");
-        assertThat(client.call(500, body("/", false, (byte) 0)).error()).isZero();
-        assertThat(client.call(14, multi(part(501, "/a", -1))).error()).isEqualTo(ErrorCode.MARSHALLING_ERROR.code());
-        for (int type : new int[] {502, 503, 505}) {
-            ByteWriter request = type == 502 ? TestClient.createBody("/a", "", 0) : body("/a", 1);
-            assertThat(connect(2).call(type, request).error()).isEqualTo(ErrorCode.UNIMPLEMENTED.code());
-        }
     }
 
     @Test

@@ -7,17 +7,13 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
 import synod.replica.log.UpgradeSettings;
 
-/** The feature levels at which the limits of memory are tested. An ensemble keeps its level until its upgrade is finished. */
+/** The feature levels at which the limits of memory are tested. Stored commands must meet the limits of their level again. */
 final class Levels {
     private Levels() {}
 
+    /** The log of the first level has no limit, and the later ones have the rules of the third. */
     static IntStream all() {
-        return IntStream.rangeClosed(FeatureLevel.FIRST, FeatureLevel.SUPPORTED.highest());
-    }
-
-    /** At the first level, each server decides by its own memory. */
-    static IntStream withAgreedLimit() {
-        return all().filter(level -> level != FeatureLevel.FIRST);
+        return IntStream.of(FeatureLevel.SECOND, FeatureLevel.THIRD, FeatureLevel.SUPPORTED.highest());
     }
 
     /** The second level has no reserve for locks. */

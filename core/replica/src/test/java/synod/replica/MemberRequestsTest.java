@@ -15,15 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.Message;
 import synod.replica.log.UnusableStateException;
-import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberChanges.Outcome;
 import synod.replica.members.MemberPolicy;
@@ -174,34 +171,6 @@ final class MemberRequestsTest {
     }
 
     @Test
-    void earlierReleaseNeverGetsASecurePort() {
-        ServerList secure = ServerList.parse(list(1, 2, 3).text().replace("2181", "2181;2281"));
-        List<Bytes> sent = new ArrayList<>();
-        ensemble.lost = message -> {
-            if (message instanceof PeerMessage.ListedServers listed) {
-                sent.add(listed.text());
-            } else if (message instanceof PeerMessage.ChangeMembers change) {
-                sent.add(change.members().addresses());
-            }
-            return false;
-        };
-        LevelRange third = new LevelRange(FeatureLevel.FIRST, FeatureLevel.THIRD);
-        for (Ensemble.Node node : ensemble.all()) {
-            node.settings = node.settings.withUpgrade(new UpgradeSettings(third, UpgradeSettings.NEVER));
-        }
-        ensemble.all().forEach(node -> edit(node, secure));
-        ensemble.runUntilServing();
-        ensemble.run(3_000);
-
-        TestClient.Answer answer = root(ensemble.follower()).reconfig(line(3) + ";2282", null, null, -1);
-
-        assertThat(ErrorCode.of(answer.error())).isEqualTo(ErrorCode.BAD_ARGUMENTS);
-        assertThat(sent).isNotEmpty().containsOnly(list(1, 2, 3).addresses());
-        assertThat(leader().replica().membership().addresses())
-                .isEqualTo(list(1, 2, 3).addresses());
-    }
-
-    @Test
     void refusesInZooKeepersOrder() {
         ensemble.runUntilServing();
         TestClient nobody = TestClient.connect(ensemble, ensemble.follower(), TIMEOUT);
@@ -254,18 +223,6 @@ final class MemberRequestsTest {
                 ErrorCode.NEW_CONFIG_NO_QUORUM);
         assertThat(TestClient.data(root.get(CONFIG, false))).isEqualTo(before);
         assertThat(root.create("/still-works", "", 0).error()).isZero();
-    }
-
-    @Test
-    void absentServerIsRefusedAtTheFirstFeatureLevel() {
-        LevelRange first = new LevelRange(FeatureLevel.FIRST, FeatureLevel.FIRST);
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            node.settings = node.settings.withUpgrade(new UpgradeSettings(first, UpgradeSettings.NEVER));
-            node.start();
-        }
-        ensemble.runUntilServing();
-        assertRefused(root(leader()).reconfig(line(4), null, null, -1), ErrorCode.NEW_CONFIG_NO_QUORUM);
     }
 
     @Test

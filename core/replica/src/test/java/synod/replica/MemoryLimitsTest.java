@@ -98,7 +98,7 @@ final class MemoryLimitsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    @MethodSource("synod.replica.Levels#all")
     void allServersRefuseGrowthAtTheLimitOfTheSmallestVoter(int level) {
         Ensemble ensemble = ensemble(level, 100_000, 20_000, 100_000);
         assertThat(fill(connect(ensemble, 1), "/a")).isEqualTo(15);
@@ -163,7 +163,7 @@ final class MemoryLimitsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    @MethodSource("synod.replica.Levels#all")
     void theLimitStaysWhileItsVoterIsDownAndRisesWithItsHeap(int level) {
         Ensemble ensemble = ensemble(level, 40_000, 20_000, 40_000);
         fill(connect(ensemble, 1), "/a");
@@ -176,7 +176,7 @@ final class MemoryLimitsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    @MethodSource("synod.replica.Levels#all")
     void theLimitOfARemovedVoterEnds(int level) {
         Ensemble ensemble = ensemble(level, 40_000, 40_000, 20_000);
         ensemble.node(3).crash();
@@ -187,23 +187,6 @@ final class MemoryLimitsTest {
         leader.changeMembership(new Membership(leader.membership().voters().subList(0, 2), List.of(), two.quorums()));
         ensemble.run(3_000);
         assertThat(fill(connect(ensemble, 1), "/b")).isEqualTo(valuesInADoubledLimit(level));
-    }
-
-    @Test
-    void atTheFirstLevelAServerRefusesByItsOwnMemory() {
-        Ensemble ensemble = new Ensemble(Membership.ofVoters(1, 2, 3), settings -> settings.withLimits(SMALL));
-        for (Ensemble.Node node : ensemble.all()) {
-            node.crash();
-            node.settings = node.settings.withUpgrade(new UpgradeSettings(new LevelRange(1, 1), UpgradeSettings.NEVER));
-            node.start();
-        }
-        ensemble.runUntilServing();
-        TestClient client = connect(ensemble, 1);
-        assertThat(fill(client, "/a")).isEqualTo(15);
-        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(1);
-        assertThat(client.create("/a0", "", 0).error()).isEqualTo(ErrorCode.NODE_EXISTS.code());
-        assertThat(delete(client, "/a0")).isZero();
-        assertThat(client.create("/again", "", 0).error()).isZero();
     }
 
     /** Returns three voters with pools of 12 MiB. The last one has this layout, and the others need no more than the present count. */

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
+import synod.kernel.NodeId;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
@@ -75,7 +76,7 @@ final class MemoryPoolTest {
     }
 
     @ParameterizedTest
-    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    @MethodSource("synod.replica.Levels#all")
     void watchesOfAFailedServerFitNextToFullData(int level) {
         Ensemble ensemble = ensemble(level, 1, 2, 3);
         List<TestClient> clients = List.of(connect(ensemble, 1), connect(ensemble, 2), connect(ensemble, 3));
@@ -123,7 +124,7 @@ final class MemoryPoolTest {
     }
 
     @ParameterizedTest
-    @MethodSource("synod.replica.Levels#withAgreedLimit")
+    @MethodSource("synod.replica.Levels#all")
     void theDataGetsTheLoanBackWhenTheWatchesEnd(int level) {
         Ensemble ensemble = ensemble(level, 1, 2, 3);
         TestClient watcher = connect(ensemble, 1);
@@ -148,11 +149,17 @@ final class MemoryPoolTest {
         assertThat(fillData(client)).isGreaterThanOrEqualTo(20);
     }
 
+    /** Only voters announce their memory, so the log knows nothing of the loans of an observer. */
     @Test
     void watchesGiveWayToDataThatTheLogDoesNotLimit() {
-        Ensemble ensemble = ensemble(1, 1, 2, 3);
-        TestClient watcher = connect(ensemble, 1);
-        TestClient modest = connect(ensemble, 1);
+        Membership voters = Membership.ofVoters(1, 2, 3);
+        Ensemble ensemble = Levels.serveAt(
+                FeatureLevel.SUPPORTED.highest(),
+                new Ensemble(
+                        new Membership(voters.voters(), List.of(NodeId.of(4)), voters.quorums()),
+                        settings -> settings.withLimits(LIMITS)));
+        TestClient watcher = connect(ensemble, 4);
+        TestClient modest = connect(ensemble, 4);
         modest.get("/", true);
         fillWatches(ensemble, watcher, "/a");
         fillData(connect(ensemble, 2));

@@ -21,26 +21,26 @@ final class OlderReleaseTest {
 
     @Test
     void refusesTheDataAlthoughNoOtherServerAnswers() {
-        ensemble.all().forEach(node -> install(node, 1));
+        ensemble.all().forEach(node -> install(node, 6));
         ensemble.runUntilServing();
-        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(1);
+        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(6);
         for (Ensemble.Node node : ensemble.all()) {
-            install(node, 2);
+            install(node, 7);
             ensemble.runUntilServing();
         }
         ensemble.runUntil("the level has risen everywhere", () -> {
             ensemble.node(1).replica().finishUpgrade();
-            return ensemble.all().stream().allMatch(node -> node.replica().featureLevel() == 2);
+            return ensemble.all().stream().allMatch(node -> node.replica().featureLevel() == 7);
         });
         ensemble.run(10);
         Ensemble.Node last = ensemble.node(3);
         last.cut = true;
         assertThatThrownBy(() -> {
-                    install(last, 1);
+                    install(last, 6);
                     ensemble.run(100);
                 })
                 .isInstanceOf(UnusableStateException.class)
-                .hasMessageContaining("feature level 2");
-        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(2);
+                .hasMessageContaining("feature level 7");
+        assertThat(ensemble.node(1).replica().featureLevel()).isEqualTo(7);
     }
 }

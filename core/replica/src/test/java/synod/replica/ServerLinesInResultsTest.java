@@ -84,22 +84,14 @@ final class ServerLinesInResultsTest {
     }
 
     @Test
-    void checkOfTheLengthIsRefusedUntilTheUpgradeIsFinished() {
-        TestClient client = start(FeatureLevel.SECOND, OTHER_SPELLING);
-        assertThat(client.write(createIf(checkOfLength())).error()).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
-        assertAllHave("/x", false);
-    }
-
-    @Test
     void versionIsTheSameWithoutLines() {
         start(FeatureLevel.THIRD, NO_LINES).write(createIf(new Request.Check(Paths.CONFIG, 0)));
         assertAllHave("/x", false);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.SECOND, FeatureLevel.THIRD})
-    void noQuotaCountsTheLines(int level) {
-        TestClient client = start(level, OTHER_SPELLING);
+    @Test
+    void noQuotaCountsTheLines() {
+        TestClient client = start(FeatureLevel.THIRD, OTHER_SPELLING);
         client.create("/zookeeper/quota/zookeeper", "", 0);
         client.create("/zookeeper/quota" + CONFIG, "", 0);
         assertThat(client.create("/zookeeper/quota" + CONFIG + "/zookeeper_stats", "", 0)
@@ -135,18 +127,9 @@ final class ServerLinesInResultsTest {
     }
 
     /** The second level reads the version, so each replay of this journal gives the wrong state again. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void serverWhoseJournalLeadsToAWrongStateServesOnlyACopy(boolean isUpgraded) {
-        start(FeatureLevel.SECOND, NO_LINES);
-        for (Ensemble.Node node : isUpgraded ? ensemble.all() : List.<Ensemble.Node>of()) {
-            node.crash();
-            node.settings =
-                    node.settings.withUpgrade(new UpgradeSettings(FeatureLevel.SUPPORTED, UpgradeSettings.NEVER));
-            node.start();
-        }
-        ensemble.runUntilServing();
-        TestClient client = connect(ensemble.node(1));
+    @Test
+    void serverWhoseJournalLeadsToAWrongStateServesOnlyACopy() {
+        TestClient client = start(FeatureLevel.SECOND, NO_LINES);
         odd.hasWrongState = true;
         client.write(createIf(new Request.Check(Paths.CONFIG, 0)));
         for (int i = 0; i < LogSettings.TINY.digestSlots(); i++) {
@@ -155,15 +138,6 @@ final class ServerLinesInResultsTest {
         ensemble.runUntil("the server discards its state", () -> !odd.hasWrongState);
         odd.crash();
         odd.start();
-        if (!isUpgraded) {
-            // Earlier releases answer no question for their digest.
-            ensemble.run(5_000);
-            assertThat(odd.status().serving()).isFalse();
-            client = connect(ensemble.node(1));
-            for (int i = 0; i < LogSettings.TINY.digestSlots(); i++) {
-                client.create("/m" + i, "", 0);
-            }
-        }
         ensemble.runUntil("it serves again", () -> odd.status().serving());
 
         assertThat(has(odd, "/x")).isFalse();

@@ -127,11 +127,6 @@ class ServicesTest {
     }
 
     @Test
-    void firstLevelWritesTheBytesOfTheFirstRelease() throws Exception {
-        assertThat(new Server(FeatureLevel.FIRST).useRegistry().snapshot()).isEqualTo(ofFirstRelease());
-    }
-
-    @Test
     void secondLevelListsOnlyTheUsedServices() throws MalformedBytesException {
         Server server = new Server(FeatureLevel.SECOND).useLocks().useCapacities();
         List<Bytes> blocks = server.snapshot();

@@ -106,26 +106,6 @@ final class SessionOwnerTest {
     }
 
     @Test
-    void sessionsContinueWhenTheFeatureLevelRises() {
-        formAgain(1);
-        TestClient shared = connect(1);
-        for (Ensemble.Node node : ensemble.all()) {
-            restart(node, 2);
-            ensemble.runUntilServing();
-        }
-        TestClient local = connect(3);
-        ensemble.runUntil("the level has risen everywhere", () -> {
-            ensemble.node(1).replica().finishUpgrade();
-            return ensemble.all().stream().allMatch(node -> node.replica().featureLevel() == 2);
-        });
-
-        assertThat(opens(2, shared.session, shared.password)).isTrue();
-        assertThat(local.create("/e", "", EPHEMERAL).error()).isZero();
-        assertThat(opens(1, local.session, local.password)).isTrue();
-        assertSecret(2, connect(1));
-    }
-
-    @Test
     void noFileHasAPasswordAndEveryServerAcceptsItAfterARestart() {
         ensemble.keepsJournals = true;
         ensemble.runUntilServing();

@@ -10,7 +10,8 @@ package synod.kernel;
  *
  * <p>These changes need a new level: another result of a request, a new kind of command, a new service, and another layout
  * of the journal, of snapshots or of the messages between servers. All changes of one release share one level. The old
- * behaviour stays in the code, because journals of earlier releases must have the same result as before.
+ * behaviour stays in the state machines, because journals of earlier releases must have the same result as before. All other code
+ * can rely on {@link #LOWEST_SERVED}.
  */
 public final class FeatureLevel {
     /** The state before the first leader has chosen a level. Only commands from data folders of format 1 are applied at this level. */
@@ -53,8 +54,17 @@ public final class FeatureLevel {
      */
     public static final int SIXTH = 6;
 
-    /** The levels that this release supports. */
-    public static final LevelRange SUPPORTED = new LevelRange(FIRST, SIXTH);
+    /** The level of version 0.5.0. Its results are those of the sixth level. */
+    public static final int SEVENTH = 7;
+
+    /** The levels whose commands this release can apply. */
+    public static final LevelRange SUPPORTED = new LevelRange(FIRST, SEVENTH);
+
+    /**
+     * The level that every peer must support. With Multi-Paxos, a leader raises older data to it before any request, and no server takes
+     * clients below it.
+     */
+    public static final int LOWEST_SERVED = SIXTH;
 
     private FeatureLevel() {}
 }

@@ -327,7 +327,6 @@ final class MirrorLinkTest extends ShippingTestCase {
         login(token("1", AdminRole.MIRROR));
         Callable<String> preview = () -> getAsSuper(source, "/api/v1/recovery").replaceAll("\\s", "");
         Await.text(preview, "\"unexplainedMirrorTokens\":[\"mirror\"]");
-        Await.text(preview, "\"finishesUpgrade\":false");
 
         add(single("b", ""), "", ports(source).adminPort());
         Await.text(preview, "\"unexplainedMirrorTokens\":[]");

@@ -3,8 +3,6 @@ package synod.replica.identity;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -42,12 +40,10 @@ final class OldCopyRules {
                 .toList();
         for (NodeId voter : others) {
             PeerMessage.CopyReport copy = loss.of(now, voter);
-            LevelRange levels = node.linkedLevels().get(voter);
             if (copy == null
                     || !hasData(copy)
                     || copy.hasQuorum()
-                    || levels == null
-                    || !levels.supports(FeatureLevel.SIXTH)) {
+                    || !node.linkedLevels().containsKey(voter)) {
                 return false;
             }
         }

@@ -6,7 +6,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.replica.identity.IdentityFacts.Quorum;
 import synod.replica.identity.links.LinkTable;
@@ -93,10 +92,8 @@ final class QuorumLoss {
         if (!hadQuorum && now - Math.max(ownQuorumAt, reportedAt) >= SECOND) {
             reportedAt = now;
             links.forEachLinked((peer, levels) -> {
-                if (levels.supports(FeatureLevel.FIFTH)) {
-                    previewers.add(peer);
-                    links.sendNow(peer, reportOf(now, node));
-                }
+                previewers.add(peer);
+                links.sendNow(peer, reportOf(now, node));
             });
         }
     }

@@ -28,7 +28,6 @@ import synod.replica.wire.peer.PeerMessage;
  * @param keptSlot the last slot that the new timeline keeps
  * @param highestSlot the highest slot on a reachable server. If it is above {@code keptSlot}, values after a gap or damage are dropped
  * @param mirrors the ids of the mirrors that must connect before the new timeline serves clients
- * @param finishesUpgrade true if the recovery raises the feature level, which rules out a downgrade to a release before 0.3.0
  * @param waitMillis the recovery must not begin before this time has passed. It counts from the first consent, and lasts until the
  *     snapshot which that consent begins is saved
  * @param awaitsSnapshot true if that wait is only for the snapshot
@@ -41,7 +40,6 @@ public record RecoveryPreview(
         long keptSlot,
         long highestSlot,
         List<String> mirrors,
-        boolean finishesUpgrade,
         long waitMillis,
         boolean awaitsSnapshot,
         @Nullable String obstacle,
@@ -64,7 +62,7 @@ public record RecoveryPreview(
         AHEAD,
         EMPTY,
         DIVERGED,
-        /** The server is connected, and loads its data or has an earlier release. */
+        /** The server is connected, and loads its data. */
         UNREPORTED,
         UNREACHABLE
     }
@@ -100,7 +98,6 @@ public record RecoveryPreview(
                 node.log().intactUpTo(),
                 highest,
                 node.front().state().shipping().mirrorsToAwait(),
-                node.featureLevel() < FeatureLevel.FIFTH,
                 awaitsSnapshot ? SNAPSHOT_POLL_MILLIS : sessionMillis,
                 awaitsSnapshot,
                 obstacleOf(facts, members, copies),
@@ -176,7 +173,7 @@ public record RecoveryPreview(
                 && node.featureLevel() < FeatureLevel.FIFTH
                 && copies.stream()
                         .anyMatch(copy -> copy.condition != Condition.KEPT && copy.lastSlot > node.appliedSlot())) {
-            return "another server may have later writes, and the copies cannot be compared before the upgrade is finished. Try that server. If it refuses too, use synod recover inspect";
+            return "another server may have later writes, and the copies cannot be compared below feature level 5. Try that server. If it refuses too, use synod recover inspect";
         }
         Copy best = Collections.max(
                 copies, Comparator.comparingLong(copy -> copy.condition == Condition.AHEAD ? copy.lastSlot : 0));
@@ -187,7 +184,7 @@ public record RecoveryPreview(
         for (Copy copy : copies) {
             if (copy.condition == Condition.UNREPORTED) {
                 return "server " + copy.server.value()
-                        + " has not described its copy. Wait until it has loaded its data, or upgrade it";
+                        + " has not described its copy. Wait until it has loaded its data";
             }
         }
         if (node.ensembleId() == 0 || node.log().intactUpTo() == 0) {

@@ -3,7 +3,6 @@ package synod.replica.identity;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.replica.identity.links.LinkTable;
 import synod.replica.members.list.ServerLine;
@@ -60,11 +59,7 @@ final class ReportedVoters {
     void send(long now, List<PeerMessage.ForeignVoter> reached, LinkTable links) {
         if (!reached.isEmpty() && now - sentAt >= REPORT_NANOS) {
             sentAt = now;
-            links.forEachLinked((peer, levels) -> {
-                if (levels.supports(FeatureLevel.SIXTH)) {
-                    reached.forEach(report -> links.sendNow(peer, report));
-                }
-            });
+            links.forEachLinked((peer, levels) -> reached.forEach(report -> links.sendNow(peer, report)));
         }
     }
 }

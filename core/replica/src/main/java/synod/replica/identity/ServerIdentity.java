@@ -481,8 +481,7 @@ public final class ServerIdentity implements LinkOwner, StartHistory.Owner {
 
     @Override
     public boolean isMatched() {
-        return test(node ->
-                node.featureLevel() >= FeatureLevel.FIFTH && node.status().serving());
+        return test(node -> node.status().serving());
     }
 
     @Override

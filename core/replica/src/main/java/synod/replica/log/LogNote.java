@@ -46,6 +46,19 @@ public sealed interface LogNote extends Note {
         }
     }
 
+    /** This server has caught up with a leader, and waits for {@link FeatureLevel#LOWEST_SERVED}. */
+    record LevelAwaited(int level) implements LogNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                            "the data has feature level {}, and this server takes clients only from level {}. A leader"
+                                    + " of this release raises the level at once. If 0.4.0 leads, run synod upgrade finish",
+                            level,
+                            FeatureLevel.LOWEST_SERVED)
+                    .limited();
+        }
+    }
+
     /**
      * The memory for the log or for a running snapshot is full. This server takes no commands until its disk has made room.
      *

@@ -3,13 +3,10 @@ package synod.replica.log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.LongMap;
 import synod.kernel.NodeId;
 import synod.replica.wire.peer.PeerMessage;
@@ -34,7 +31,6 @@ public final class ReadBarriers {
     private final PeerPort ports;
     private final OrderedLog log;
     private final LongSupplier appliedSlot;
-    private final Map<NodeId, LevelRange> linked;
     private final List<ReadBarrier> unconfirmed = new ArrayList<>();
     /** Questions of other servers that arrived in this batch of inputs. */
     private final List<Long> arrived = new ArrayList<>();
@@ -45,18 +41,8 @@ public final class ReadBarriers {
     private @Nullable ReadBarrier open;
     private long lastToken;
 
-    /**
-     * @param linked shows the feature levels that the linked peers support
-     * @param coin 64 random bits, so that a late answer to an earlier start of this server fits no question
-     */
-    public ReadBarriers(
-            NodeId self,
-            PeerPort ports,
-            OrderedLog log,
-            LongSupplier appliedSlot,
-            Map<NodeId, LevelRange> linked,
-            long coin) {
-        this.linked = linked;
+    /** @param coin 64 random bits, so that a late answer to an earlier start of this server fits no question */
+    public ReadBarriers(NodeId self, PeerPort ports, OrderedLog log, LongSupplier appliedSlot, long coin) {
         this.lastToken = coin >>> 2;
         this.self = self;
         this.ports = ports;
@@ -156,19 +142,12 @@ public final class ReadBarriers {
         if (log.isLeading()) {
             log.readIndex(token, confirmation);
         } else if (leader != null && !leader.equals(self)) {
-            LevelRange levels = linked.get(leader);
-            if (confirmation != Confirmation.LEASE && (levels == null || levels.supports(FeatureLevel.FOURTH))) {
-                boolean mayWait = confirmation == Confirmation.NEXT_ROUND
-                        && levels != null
-                        && levels.supports(FeatureLevel.SIXTH);
-                ports.send(leader, new PeerMessage.QuorumBarrier(token, new PeerMessage.Touches(sessions), mayWait));
-                return;
-            }
-            // An earlier release has two messages. The second one arrives alone only if a full buffer drops the first.
-            if (sessions.length > 0) {
-                ports.send(leader, new PeerMessage.Touches(sessions));
-            }
-            ports.send(leader, new PeerMessage.Barrier(token));
+            ports.send(
+                    leader,
+                    confirmation == Confirmation.LEASE
+                            ? new PeerMessage.Barrier(token)
+                            : new PeerMessage.QuorumBarrier(
+                                    token, new PeerMessage.Touches(sessions), confirmation == Confirmation.NEXT_ROUND));
         }
     }
 

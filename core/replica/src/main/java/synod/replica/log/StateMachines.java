@@ -133,11 +133,9 @@ public final class StateMachines implements StateMachine {
                 .toList();
     }
 
-    /** Freezes all services up to the last used one, so that the position of a section identifies its service. */
     @Override
     public SnapshotSection snapshot() {
-        int last = Collections.max(usedIds());
-        return snapshot(services.keySet().stream().filter(id -> id <= last).toList());
+        return snapshot(usedIds());
     }
 
     /** Freezes these services. */

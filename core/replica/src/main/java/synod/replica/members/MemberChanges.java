@@ -2,17 +2,14 @@ package synod.replica.members;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Health;
-import synod.kernel.LevelRange;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -53,8 +50,6 @@ public final class MemberChanges {
 
         /** No quorum of the wanted voters is connected, or one of them did not catch up in time. */
         NO_QUORUM,
-        /** A line has a port for TLS, and the feature level still allows servers that cannot read it. */
-        LEVEL_TOO_LOW,
         /** The leader did not answer. The change may still happen. */
         UNKNOWN
     }
@@ -94,8 +89,7 @@ public final class MemberChanges {
     private final PeerPort peers;
     private final OrderedLog log;
     private final ParsedServers parsed = new ParsedServers();
-    private final SortedMap<NodeId, LevelRange> linked;
-    private final IntSupplier featureLevel;
+    private final Set<NodeId> linked;
     private final Consumer<Note> notes;
     private final long pauseNanos;
     private final ListedServers listed = new ListedServers();
@@ -129,8 +123,7 @@ public final class MemberChanges {
             MemberSettings settings,
             PeerPort peers,
             OrderedLog log,
-            SortedMap<NodeId, LevelRange> linked,
-            IntSupplier featureLevel,
+            Set<NodeId> linked,
             Consumer<Note> notes,
             long pauseNanos,
             long now) {
@@ -139,7 +132,6 @@ public final class MemberChanges {
         this.peers = peers;
         this.log = log;
         this.linked = linked;
-        this.featureLevel = featureLevel;
         this.notes = notes;
         this.pauseNanos = pauseNanos;
         this.fileNotes = new FileNotes(notes, now);
@@ -190,7 +182,7 @@ public final class MemberChanges {
     /** Returns the oldest change that is open on this server or on a connected one, or null. */
     public @Nullable OpenChange openChange(long now) {
         PeerMessage.Progress oldest = progress(now, log.isVoting(), null);
-        for (NodeId peer : linked.keySet()) {
+        for (NodeId peer : linked) {
             Report report = reports.get(peer);
             if (report != null && report.progress.requestNanos() > oldest.requestNanos()) {
                 oldest = report.progress;
@@ -258,7 +250,7 @@ public final class MemberChanges {
     }
 
     /**
-     * Begins a client's change that needs only a quorum of the wanted voters, as in ZooKeeper. Only from feature level 2 on.
+     * Begins a client's change that needs only a quorum of the wanted voters, as in ZooKeeper.
      *
      * @param then receives the outcome, possibly during this call
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
@@ -286,7 +278,7 @@ public final class MemberChanges {
 
     private void start(long now, ServerList wanted, MemberRequest.Limits limits, Consumer<Outcome> then) {
         open(now, wanted, limits, then).start(log.deliveredMembership());
-        joining.begin(now, log.deliveredMembership(), wanted, linked.keySet());
+        joining.begin(now, log.deliveredMembership(), wanted, linked);
         run(now);
     }
 
@@ -296,17 +288,9 @@ public final class MemberChanges {
         }
         ServerList moved = withMoves(wanted);
         MemberRequest opened = new MemberRequest(servers(), version(), moved, limits, now, then);
-        if (!isReadableByAll(servers()) || !isReadableByAll(moved)) {
-            opened.refuse(Outcome.LEVEL_TOO_LOW);
-        }
         request = opened;
         askAt = now;
         return opened;
-    }
-
-    /** Returns false if a list must not reach the log or a leader, because the feature level allows releases that cannot read it. */
-    private boolean isReadableByAll(ServerList list) {
-        return featureLevel.getAsInt() >= FeatureLevel.FOURTH || !list.hasSecureAddresses();
     }
 
     /**
@@ -469,7 +453,7 @@ public final class MemberChanges {
     }
 
     private boolean isHere(NodeId node) {
-        return node.equals(self) || linked.containsKey(node);
+        return node.equals(self) || linked.contains(node);
     }
 
     private static Verdict verdict(@Nullable ChangeRefusal refusal) {
@@ -488,16 +472,8 @@ public final class MemberChanges {
     public void onLinkUp(NodeId peer) {
         tokens.forget(peer);
         if (settings.listed().length() > 0) {
-            peers.send(peer, new PeerMessage.ListedServers(listedFor(linked.get(peer))));
+            peers.send(peer, new PeerMessage.ListedServers(settings.listed()));
         }
-    }
-
-    private Bytes listedFor(@Nullable LevelRange peer) {
-        return peer != null && peer.highest() >= FeatureLevel.FOURTH
-                ? settings.listed()
-                : ServerList.parse(text(settings.listed()))
-                        .withoutSecureAddresses()
-                        .addresses();
     }
 
     /** The connection to a server was lost. */
@@ -531,8 +507,8 @@ public final class MemberChanges {
             if (isHeld) {
                 return;
             }
-            if (settings.isLenient() && log.isLeading() && isReadableByAll(servers())) {
-                UnlistedObservers.admit(now, log, linked.keySet(), notes);
+            if (settings.isLenient() && log.isLeading()) {
+                UnlistedObservers.admit(now, log, linked, notes);
             }
             if (request == null && log.leader() != null && !isRemoved()) {
                 reviewFile(now);
@@ -555,9 +531,7 @@ public final class MemberChanges {
         }
         Health health = log.health(now);
         PeerMessage.Progress report = progress(now, log.isVoting(), health.own());
-        // An earlier release at least stops counting on the vote of a server that cannot write.
-        PeerMessage.Progress plain = progress(now, log.isVoting() && health.canWrite(), null);
-        linked.forEach((peer, levels) -> peers.send(peer, levels.supports(FeatureLevel.FOURTH) ? report : plain));
+        linked.forEach(peer -> peers.send(peer, report));
     }
 
     private PeerMessage.Progress progress(long now, boolean isVoting, Health.@Nullable Report health) {
@@ -726,7 +700,7 @@ public final class MemberChanges {
 
     /** Returns true if voters of an ensemble are connected, and none of them has this server in its file. */
     public boolean isUnlisted() {
-        List<ServerList> files = linked.keySet().stream()
+        List<ServerList> files = linked.stream()
                 .filter(peer ->
                         reports.containsKey(peer) && reports.get(peer).progress.isVoting())
                 .flatMap(peer -> Stream.ofNullable(listed.of(peer)))

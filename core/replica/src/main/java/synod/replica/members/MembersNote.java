@@ -24,7 +24,6 @@ public sealed interface MembersNote extends Note {
                 case DONE, POSSIBLE -> "no reason";
                 case IN_PROGRESS -> "an earlier change is not complete";
                 case NO_QUORUM -> "no quorum of the new voters is connected, or one of them did not catch up in time";
-                case LEVEL_TOO_LOW -> "a port for TLS in a server line needs synod upgrade finish";
                 case CONFLICT -> "another change was faster";
                 case UNKNOWN -> "the leader did not answer";
             };

@@ -1,10 +1,8 @@
 package synod.replica.paxos;
 
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 import synod.replica.ReplicaSettings;
@@ -26,8 +24,8 @@ final class Divergence {
     private final LogApplier applier;
     private final ServingState serving;
     private final LeaderContact contact;
-    private final SortedMap<NodeId, LevelRange> linked;
-    private long probeAt;
+    private final Set<NodeId> linked;
+    private long probeAt = Long.MIN_VALUE;
     private boolean isFound;
     private @Nullable StateRepair repair;
 
@@ -41,10 +39,8 @@ final class Divergence {
             LogApplier applier,
             ServingState serving,
             LeaderContact contact,
-            SortedMap<NodeId, LevelRange> linked) {
+            Set<NodeId> linked) {
         this.linked = linked;
-        // A replica with the levels of an earlier release behaves as that release.
-        this.probeAt = settings.upgrade().levels().supports(FeatureLevel.FIFTH) ? Long.MIN_VALUE : Long.MAX_VALUE;
         this.digests = new DigestComparison(settings.self(), settings.log(), ports, ports::note);
         this.ports = ports;
         this.log = log;
@@ -146,8 +142,8 @@ final class Divergence {
 
     private void probe() {
         digests().beginProbe(applier.appliedSlot(), applier.digest());
-        linked.forEach((peer, levels) -> {
-            if (log.membership().indexOf(peer) >= 0 && levels.supports(FeatureLevel.THIRD)) {
+        linked.forEach(peer -> {
+            if (log.membership().indexOf(peer) >= 0) {
                 ports.send(peer, new PeerMessage.DigestRequest());
             }
         });

@@ -2,9 +2,8 @@ package synod.replica.paxos;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.replica.log.PeerPort;
@@ -23,7 +22,7 @@ final class LeaderAbsence {
     private final NodeId self;
     private final PeerPort peers;
     private final PaxosLog log;
-    private final Map<NodeId, LevelRange> linked;
+    private final Set<NodeId> linked;
     private final LeaseTimes times;
 
     /** The time at which each voter has last said that it misses the leader. */
@@ -32,9 +31,8 @@ final class LeaderAbsence {
     private long inTouchAt;
     private long sentAt;
 
-    /** @param linked shows the feature levels that the linked peers support */
-    LeaderAbsence(
-            NodeId self, PeerPort peers, PaxosLog log, Map<NodeId, LevelRange> linked, LeaseTimes times, long now) {
+    /** @param linked a view of the linked peers */
+    LeaderAbsence(NodeId self, PeerPort peers, PaxosLog log, Set<NodeId> linked, LeaseTimes times, long now) {
         this.self = self;
         this.peers = peers;
         this.log = log;
@@ -63,11 +61,7 @@ final class LeaderAbsence {
         }
         if (isVoter(self) && now - sentAt >= times.reportNanos()) {
             sentAt = now;
-            linked.forEach((peer, levels) -> {
-                if (levels.supports(FeatureLevel.FOURTH)) {
-                    peers.send(peer, new PeerMessage.LeaderMissed());
-                }
-            });
+            linked.forEach(peer -> peers.send(peer, new PeerMessage.LeaderMissed()));
         }
         missedAt.values().removeIf(at -> now - at > VALID_INTERVALS * times.reportNanos());
         List<Member> voters = log.membership().voters();

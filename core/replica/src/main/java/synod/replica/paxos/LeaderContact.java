@@ -1,11 +1,12 @@
 package synod.replica.paxos;
 
 import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.LogApplier;
+import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
-import synod.replica.log.PeerPort;
 import synod.replica.log.ReadBarrier;
 import synod.replica.log.ReadBarriers;
 import synod.replica.wire.peer.PeerMessage;
@@ -14,7 +15,8 @@ import synod.replica.wire.peer.PeerMessage;
 final class LeaderContact {
     private final NodeId self;
     private final long retransmitNanos;
-    private final PeerPort peers;
+    private final LevelRange levels;
+    private final Ports peers;
     private final OrderedLog log;
     private final LogApplier applier;
     private final BatchRouter batches;
@@ -26,7 +28,7 @@ final class LeaderContact {
 
     LeaderContact(
             ReplicaSettings settings,
-            PeerPort peers,
+            Ports peers,
             OrderedLog log,
             LogApplier applier,
             BatchRouter batches,
@@ -44,7 +46,18 @@ final class LeaderContact {
         this.reports = reports;
         this.serving = serving;
         this.readable = (service, waiter) -> sides.of(service).onReadable(waiter);
-        this.beginServing = () -> serving.begin(log.leader());
+        this.levels = settings.upgrade().levels();
+        this.beginServing = this::beginServing;
+    }
+
+    /** The state is as new as the ensemble's was. Below the served level, {@link LogDelivery} asks again after the raise. */
+    private void beginServing() {
+        if (applier.featureLevel() >= levels.lowestServed()) {
+            serving.begin(log.leader());
+        } else {
+            serving.postpone();
+            peers.note(new LogNote.LevelAwaited(applier.featureLevel()));
+        }
     }
 
     /** Answers the reads whose barriers the applied state has passed. Due after each input of the log. */

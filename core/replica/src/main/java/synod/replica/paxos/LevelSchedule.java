@@ -14,7 +14,8 @@ import synod.replica.members.MemberPolicy;
 /**
  * Decides when the leader raises the feature level.
  *
- * <p>The first leader of a new ensemble chooses a level before it proposes anything else. Later the leader raises the level
+ * <p>The first leader of a new ensemble chooses a level before it proposes anything else. A leader that finds older data raises them to
+ * {@link FeatureLevel#LOWEST_SERVED} first, whichever members are absent. Later the leader raises the level
  * when it has links to all members, all of them support a higher level, and either an operator has asked for it or this has
  * been possible for {@link UpgradeSettings#autoFinishNanos}. Until then every server can go back to the earlier release.
  */
@@ -57,6 +58,16 @@ public final class LevelSchedule {
         return Collections.unmodifiableSortedMap(linked);
     }
 
+    /** Returns the levels that this server supports. */
+    public LevelRange supported() {
+        return settings.levels();
+    }
+
+    /** Returns true if requests may enter the log at this level. */
+    public boolean isServed(int level) {
+        return level >= settings.levels().lowestServed();
+    }
+
     /** An operator has finished the upgrade: the level rises as soon as all members support a higher one. */
     public void request() {
         isRequested = true;
@@ -92,6 +103,9 @@ public final class LevelSchedule {
         if (current == FeatureLevel.NONE) {
             return firstLevel(membership);
         }
+        if (!isServed(current)) {
+            return settings.levels().lowestServed();
+        }
         int common = commonLevel(membership);
         if (common != FeatureLevel.NONE && common != possibleLevel) {
             possibleLevel = common;
@@ -126,7 +140,7 @@ public final class LevelSchedule {
                     level,
                     met.getOrDefault(member, isOtherVoter ? settings.levels().lowest() : level));
         }
-        return level;
+        return Math.max(level, settings.levels().lowestServed());
     }
 
     /** Returns the highest level that all members support; {@link FeatureLevel#NONE} while a member is not linked. */

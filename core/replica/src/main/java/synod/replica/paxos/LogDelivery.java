@@ -3,7 +3,6 @@ package synod.replica.paxos;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ZooKeeperFront;
@@ -93,7 +92,7 @@ final class LogDelivery {
     private void onLevel(int before) {
         proposer.onLevelRaised();
         ports.note(new LogNote.LevelRaised(before, applier.featureLevel()));
-        if (before == FeatureLevel.NONE && log.leader() != null) {
+        if (!proposer.levels().isServed(before) && log.leader() != null) {
             contact.onLeaderReachable(now.getAsLong());
         }
     }

@@ -61,6 +61,7 @@ public final class PaxosReplica implements Node {
     private final Admission admission;
     private final PeerRouter peers;
     private final FollowUpTick followUp;
+    private final LevelRange levels;
     private final long idleHeartbeatNanos;
     private long now;
     private long wallMillis;
@@ -84,10 +85,12 @@ public final class PaxosReplica implements Node {
         this.members = parts.members();
         this.reports = parts.reports();
         this.divergence = parts.divergence();
-        this.split = new SplitBrain(self, log, members, proposer.levels().linked(), parts.ports());
+        this.split =
+                new SplitBrain(self, log, members, proposer.levels().linked().keySet(), parts.ports());
         this.admission = front.admission();
         this.peers = new PeerRouter(parts, split, start.now());
         this.followUp = new FollowUpTick(settings.heartbeatNanos(), start.now());
+        this.levels = proposer.levels().supported();
         this.idleHeartbeatNanos = settings.idleHeartbeatNanos();
         this.now = start.now();
         this.wallMillis = start.wallMillis();
@@ -415,7 +418,7 @@ public final class PaxosReplica implements Node {
 
     /** Returns true if a server that supports these feature levels can work with this one. A link to any other is refused. */
     public boolean accepts(LevelRange supported) {
-        return supported.supports(applier.featureLevel());
+        return levels.objectionTo(supported) == null && supported.supports(applier.featureLevel());
     }
 
     @Override

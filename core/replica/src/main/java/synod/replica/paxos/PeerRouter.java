@@ -150,8 +150,7 @@ final class PeerRouter {
 
     /**
      * Shows the peers that this server runs, during a step that cannot be divided, such as the end of a session with many ephemerals.
-     * The core may be in the middle of a step too, so it cannot send a heartbeat. The sign is an empty list of sessions, which all
-     * releases can read.
+     * The core may be in the middle of a step too, so it cannot send a heartbeat. The sign is an empty list of sessions.
      */
     private void showLife() {
         levels.linked().keySet().forEach(peer -> ports.send(peer, new PeerMessage.Touches(new long[0])));
@@ -165,7 +164,6 @@ final class PeerRouter {
             }
             log.step(now, new Event.Receiving(from));
         } else {
-            // A release that uses this message for leases cannot work in an ensemble with revoked sessions.
             handover.onTouched(sessions);
             front.clients().onTouchedWithoutLease(sessions);
         }

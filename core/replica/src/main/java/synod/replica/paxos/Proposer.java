@@ -94,8 +94,8 @@ final class Proposer {
         checkedAt = now;
         switcher.endOfBatch(now, inFlight.isEmpty());
         log.holdCommands(now, isHeld);
-        if (applier.featureLevel() >= FeatureLevel.THIRD) {
-            log.core().allowShortLeases(applier.featureLevel() >= FeatureLevel.SIXTH);
+        if (applier.featureLevel() >= FeatureLevel.SIXTH) {
+            log.core().allowShortLeases();
         }
         if (applier.featureLevel() >= FeatureLevel.FIFTH) {
             log.core().matching().allow();
@@ -128,7 +128,7 @@ final class Proposer {
             propose(now, LogApplier.raise(level));
         }
         ProposalQueue queue = batches.proposals();
-        while (applier.featureLevel() != FeatureLevel.NONE
+        while (levels.isServed(applier.featureLevel())
                 && batches.leads()
                 && !queue.isEmpty()
                 && now >= inFlight.opensAt()

@@ -1,5 +1,6 @@
 package synod.replica.paxos;
 
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -243,6 +244,7 @@ public final class ReplicaStart implements DiskReader {
         private final ClientSides sides = new ClientSides();
         private final LevelSchedule levels =
                 new LevelSchedule(self, settings.upgrade(), settings.members().policy());
+        private final Set<NodeId> linked = levels.linked().keySet();
         private final Ports ports;
         private final PaxosLog log;
         private final LogApplier applier;
@@ -260,7 +262,7 @@ public final class ReplicaStart implements DiskReader {
                     new OutgoingBatches(self, start.coin(), settings.log().requestBatchBytes());
             this.batches =
                     new BatchRouter(self, settings.log(), ports, ports::note, log, outgoing, applier.appliedBatches());
-            this.barriers = new ReadBarriers(self, ports, log, applier::appliedSlot, levels.linked(), start.coin());
+            this.barriers = new ReadBarriers(self, ports, log, applier::appliedSlot, start.coin());
         }
 
         ReplicaParts parts(long diskId) {
@@ -269,7 +271,7 @@ public final class ReplicaStart implements DiskReader {
             ServingState serving =
                     new ServingState(settings, clients, ports, ports::note, sides::onServing, start.now());
             LeaseTimes times = new LeaseTimes(settings.zookeeper().tickNanos());
-            LeaderAbsence absence = new LeaderAbsence(self, ports, log, levels.linked(), times, start.now());
+            LeaderAbsence absence = new LeaderAbsence(self, ports, log, linked, times, start.now());
             SessionReports reports = new SessionReports(
                     self, ports, ports::note, log, applier, barriers, clients, absence, outgoing, batches.pacer());
             clients.leases().reportTo(reports::send);
@@ -286,11 +288,11 @@ public final class ReplicaStart implements DiskReader {
             LogSwitcher switcher = new LogSwitcher(self, diskId, wayBack, ports, log, applier, host);
             EarlyCommands early = new EarlyCommands(durability, new PlainWrites(front.state()));
             SnapshotFetch fetch = new SnapshotFetch(settings.snapshots(), ports, ports, ports::note);
-            Divergence divergence = new Divergence(settings, ports, log, applier, serving, contact, levels.linked());
+            Divergence divergence = new Divergence(settings, ports, log, applier, serving, contact, linked);
             if (wrongSlot > 0) {
                 fetch.refuseBefore(wrongSlot);
-                divergence.repairWith(new StateRepair(
-                        settings, ports, log, applier, levels.linked(), state.hasSnapshot() ? null : fetch));
+                divergence.repairWith(
+                        new StateRepair(settings, ports, log, applier, linked, state.hasSnapshot() ? null : fetch));
             }
             return new ReplicaParts(
                     self,
@@ -348,8 +350,7 @@ public final class ReplicaStart implements DiskReader {
                     settings.members(),
                     ports,
                     log,
-                    levels.linked(),
-                    applier::featureLevel,
+                    linked,
                     ports::note,
                     settings.log().retransmitNanos(),
                     start.now());

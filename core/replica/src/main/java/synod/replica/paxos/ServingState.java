@@ -143,6 +143,11 @@ final class ServingState {
         notes.accept(new ReplicaNote.Serving(leader));
     }
 
+    /** The leader has answered, but clients must wait. The next {@link #onLeaderReachable} asks it again. */
+    void postpone() {
+        isAsked = false;
+    }
+
     /**
      * Time has passed.
      *

@@ -3,7 +3,6 @@ package synod.replica.paxos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
@@ -41,10 +40,6 @@ final class SessionHandover {
 
     /** Sends the silent sessions to the voters, one of which will lead next. */
     void offer() {
-        // Servers of older releases do not repeat their reports.
-        if (applier.featureLevel() < FeatureLevel.THIRD) {
-            return;
-        }
         List<SilentSessions.Silence> entries = new ArrayList<>();
         timers.eachSilent((session, attachment, silentMillis) -> {
             if (entries.size() < SilentSessions.MAX_ENTRIES) {

@@ -7,8 +7,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.multipaxos.LogMatching;
 import synod.replica.log.PeerPort;
@@ -37,7 +35,7 @@ final class SplitBrain {
     private final NodeId self;
     private final PaxosLog log;
     private final MemberChanges members;
-    private final SortedMap<NodeId, LevelRange> linked;
+    private final Set<NodeId> linked;
     private final PeerPort peers;
     private final SortedMap<NodeId, Seen> seen = new TreeMap<>();
     private long stoppedUntil = Long.MIN_VALUE;
@@ -49,7 +47,7 @@ final class SplitBrain {
     private long reviewAt = Long.MAX_VALUE;
 
     /** @param linked a view of the linked peers */
-    SplitBrain(NodeId self, PaxosLog log, MemberChanges members, SortedMap<NodeId, LevelRange> linked, PeerPort peers) {
+    SplitBrain(NodeId self, PaxosLog log, MemberChanges members, Set<NodeId> linked, PeerPort peers) {
         this.linked = linked;
         this.peers = peers;
         this.self = self;
@@ -92,8 +90,8 @@ final class SplitBrain {
     private void report(LogMatching.OtherQuorum other) {
         PeerMessage report = new PeerMessage.Overtaken(
                 other.voter(), members.newestVersion(), other.lacksChange(), haveCommonList(other.voter()));
-        linked.forEach((peer, levels) -> {
-            if (levels.supports(FeatureLevel.SIXTH) && log.core().matching().isMatched(peer)) {
+        linked.forEach(peer -> {
+            if (log.core().matching().isMatched(peer)) {
                 peers.send(peer, report);
             }
         });
@@ -103,7 +101,7 @@ final class SplitBrain {
     void onReport(long now, NodeId from, PeerMessage.Overtaken report) {
         NodeId voter = report.voter();
         // With a link of its own, this server knows better. The sender may have reached a copy of that voter.
-        if (voter.equals(self) || linked.containsKey(voter) || !comparesAlike(from, report)) {
+        if (voter.equals(self) || linked.contains(voter) || !comparesAlike(from, report)) {
             return;
         }
         boolean hasSameList = listAlike(from, voter);

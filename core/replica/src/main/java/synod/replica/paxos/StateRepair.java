@@ -3,11 +3,9 @@ package synod.replica.paxos;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.LogApplier;
@@ -35,7 +33,7 @@ final class StateRepair {
     private final long pauseNanos;
     private final PeerPort peers;
     private final OrderedLog log;
-    private final SortedMap<NodeId, LevelRange> linked;
+    private final Set<NodeId> linked;
     private final @Nullable SnapshotFetch fetch;
     private final TreeMap<Long, Long> ownDigests = new TreeMap<>();
 
@@ -55,7 +53,7 @@ final class StateRepair {
             PeerPort peers,
             OrderedLog log,
             LogApplier applier,
-            SortedMap<NodeId, LevelRange> linked,
+            Set<NodeId> linked,
             @Nullable SnapshotFetch fetch) {
         this.self = settings.self();
         this.pauseNanos = settings.log().retransmitNanos();
@@ -79,7 +77,7 @@ final class StateRepair {
             return;
         }
         askAt = now + pauseNanos;
-        List<NodeId> voters = linked.keySet().stream().filter(this::isVoter).toList();
+        List<NodeId> voters = linked.stream().filter(this::isVoter).toList();
         if (voters.isEmpty()) {
             return;
         }
@@ -91,12 +89,7 @@ final class StateRepair {
             fetch.begin(voters.get(Math.floorMod(attempts++ / 2, voters.size())), now);
             return;
         }
-        // Earlier releases report their digests only at regular slots.
-        linked.forEach((peer, levels) -> {
-            if (isVoter(peer) && levels.supports(FeatureLevel.THIRD)) {
-                peers.send(peer, new PeerMessage.DigestRequest());
-            }
-        });
+        voters.forEach(voter -> peers.send(voter, new PeerMessage.DigestRequest()));
     }
 
     private boolean isVoter(NodeId server) {

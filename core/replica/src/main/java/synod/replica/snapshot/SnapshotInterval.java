@@ -19,11 +19,6 @@ public final class SnapshotInterval {
     /** A snapshot slows the writes, so a pause of this many times its duration follows it. */
     private static final int PAUSE_TO_SNAPSHOT = 4;
 
-    /** An earlier release takes a snapshot when its log has about this many times the memory of the present one. */
-    private static final int EARLIER_LOG = 5;
-
-    private static final long MIN_EARLIER_LOG_BYTES = 4L << 20;
-
     /** A running snapshot saves this many bytes for each one that the log gains, which bounds the log of a restart. */
     private static final int SAVED_PER_LOGGED = 4;
 
@@ -39,7 +34,6 @@ public final class SnapshotInterval {
     private long requestsAtLast;
     private long logBytes;
     private long snapshotBytes;
-    private long deliveredAtLast;
     private long begunAt;
     private long notBefore = Long.MIN_VALUE;
 
@@ -101,20 +95,6 @@ public final class SnapshotInterval {
         boolean hasManyRequests = requests - requestsAtLast >= requestsBetween;
         return (hasManyRequests && isWorthIt && !isDelayed)
                 || logBytes >= Math.max(settings.logBytes(), snapshotBytes / 2);
-    }
-
-    /** Notes the heap of all delivered values at the start of a snapshot. */
-    void onDelivered(long bytes) {
-        deliveredAtLast = bytes;
-    }
-
-    /**
-     * Returns true if an earlier release could soon not start from this disk. It loads all values after the snapshot into its memory.
-     *
-     * @param logMemory the memory that this release has for its log
-     */
-    boolean isBeyondMemory(long deliveredBytes, long logMemory) {
-        return deliveredBytes - deliveredAtLast >= Math.max(MIN_EARLIER_LOG_BYTES, EARLIER_LOG * logMemory);
     }
 
     long begunAt() {

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -199,26 +198,19 @@ public final class SnapshotSchedule {
 
     private boolean isDue(long now, boolean isDelayed) {
         boolean isNeeded = retryAt == Long.MAX_VALUE && log.memory().needsSnapshot();
-        boolean mayGoBack = applier.featureLevel() < FeatureLevel.THIRD;
-        boolean isTooLong = mayGoBack
-                && interval.isBeyondMemory(
-                        log.memory().deliveredBytes(), log.memory().maxBytes());
-        return !log.isReplaying()
-                && (wanted || isNeeded || isTooLong || interval.isOver(now, applier.requests(), isDelayed));
+        return !log.isReplaying() && (wanted || isNeeded || interval.isOver(now, applier.requests(), isDelayed));
     }
 
     private void begin(long now) {
         interval.onBegun(now, applier.requests());
-        interval.onDelivered(log.memory().deliveredBytes());
         wanted = false;
         snapshotSlot = applier.appliedSlot();
         long neededPosition = log.beginSnapshot(now);
         notes.accept(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid.getAsLong()));
-        long ensembleId = applier.featureLevel() >= FeatureLevel.THIRD ? log.ensembleId() : 0;
         disk.beginSnapshot(SnapshotInfo.of(
                 snapshotSlot,
                 neededPosition,
-                new SnapshotHeader(log.membership(), log.snapshotState(), ensembleId, log.cluster()).encode()));
+                new SnapshotHeader(log.membership(), log.snapshotState(), log.ensembleId(), log.cluster()).encode()));
         snapshot = new StateSnapshot(applier);
         earlierBlocks = pendingBlocks.size();
     }

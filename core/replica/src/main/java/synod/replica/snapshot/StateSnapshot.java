@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.SnapshotSection;
 import synod.replica.log.AppliedBatches;
@@ -26,10 +25,10 @@ import synod.replica.wire.peer.NodeIdCodec;
  * <p>Later releases may change everything after the feature level. A release that does not support the level stops there.
  */
 public final class StateSnapshot {
-    /** The format of the first feature level. The position of a section identifies its service. */
+    /** The format of old snapshots of the first feature level. The position of a section identifies its service. */
     public static final int BY_POSITION = 3;
 
-    /** The format from the second feature level on. The first block lists the services of the sections. */
+    /** The format that this release writes. The first block lists the services of the sections. */
     static final int BY_ID = 4;
 
     private final SnapshotSection services;
@@ -39,18 +38,11 @@ public final class StateSnapshot {
     /** Freezes the present state. */
     public StateSnapshot(LogApplier applier) {
         StateMachines machines = applier.machines();
-        ByteWriter head;
-        if (applier.featureLevel() >= FeatureLevel.SECOND) {
-            List<Integer> ids = machines.usedIds();
-            head = head(BY_ID, applier);
-            head.writeByte(ids.size());
-            ids.forEach(head::writeByte);
-            services = machines.snapshot(ids);
-        } else {
-            // Servers of the first release may fetch this snapshot, or start from it after a downgrade.
-            head = head(BY_POSITION, applier);
-            services = machines.snapshot();
-        }
+        List<Integer> ids = machines.usedIds();
+        ByteWriter head = head(applier);
+        head.writeByte(ids.size());
+        ids.forEach(head::writeByte);
+        services = machines.snapshot(ids);
         first = head.toBytes();
     }
 
@@ -83,9 +75,9 @@ public final class StateSnapshot {
         isFirstReleased = true;
     }
 
-    private static ByteWriter head(int format, LogApplier applier) {
+    private static ByteWriter head(LogApplier applier) {
         ByteWriter out = new ByteWriter(256);
-        out.writeByte(format);
+        out.writeByte(BY_ID);
         out.writeInt(applier.featureLevel());
         out.writeLong(applier.appliedSlot());
         out.writeLong(applier.leadership());

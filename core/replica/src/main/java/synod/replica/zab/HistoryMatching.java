@@ -10,8 +10,6 @@ import java.util.function.Consumer;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -27,8 +25,8 @@ import synod.zab.ZabSettings;
  * Compares the history of a learner with that of its leader, before the synchronization changes anything. A leader that has finished its
  * discovery has all committed transactions, and no zxid names two transactions. Only a rollback of disks breaks these rules.
  *
- * <p>The leader puts a flag for "established" and its {@link EpochLineage} into the data of DIFF, TRUNC and SNAP. Older releases neither
- * send nor read this data, and servers of Apache ZooKeeper do not get it.
+ * <p>The leader puts a flag for "established" and its {@link EpochLineage} into the data of DIFF, TRUNC and SNAP. Servers of Apache ZooKeeper
+ * neither send nor get this data.
  */
 final class HistoryMatching {
     /** The others need time for an election without the refused leader. Later it gets another try, because its data may have changed. */
@@ -37,7 +35,6 @@ final class HistoryMatching {
     private final Zab core;
     private final Consumer<Note> notes;
     private final long refusalNanos;
-    private final boolean isSupported;
 
     /** The leaders that this server has refused since it last served, and the time until which it ignores votes for them. */
     private final Map<NodeId, Long> refusedUntil = new TreeMap<>();
@@ -47,13 +44,11 @@ final class HistoryMatching {
     /** The lineage of the state that the leader is sending. */
     private EpochLineage offered = new EpochLineage();
 
-    /** @param levels with those of an earlier release, this server behaves as that release, and keeps no lineage */
-    HistoryMatching(Zab core, ZabSettings settings, LevelRange levels, EpochLineage ofSnapshot, Consumer<Note> notes) {
-        this.isSupported = levels.supports(FeatureLevel.FIFTH);
+    HistoryMatching(Zab core, ZabSettings settings, EpochLineage ofSnapshot, Consumer<Note> notes) {
         this.core = core;
         this.notes = notes;
         this.refusalNanos = REFUSED_INIT_LIMITS * settings.initNanos();
-        this.applied = isSupported ? ofSnapshot : new EpochLineage();
+        this.applied = ofSnapshot;
     }
 
     static boolean beginsSync(Message message) {
@@ -61,9 +56,7 @@ final class HistoryMatching {
     }
 
     void onApplied(Transaction transaction) {
-        if (isSupported) {
-            applied.add(transaction);
-        }
+        applied.add(transaction);
     }
 
     EpochLineage applied() {
@@ -81,9 +74,6 @@ final class HistoryMatching {
 
     /** Adds the history of this leader to the first packet of a synchronization. */
     QuorumPacket withLineage(QuorumPacket first) {
-        if (!isSupported) {
-            return first;
-        }
         ByteWriter out = new ByteWriter(64);
         out.writeBoolean(core.isEstablished());
         applied.with(core.undelivered()).write(out);
@@ -100,7 +90,7 @@ final class HistoryMatching {
             throws MalformedBytesException {
         ByteReader in = new ByteReader(Objects.requireNonNullElse(first.data(), Bytes.EMPTY));
         boolean isEstablished = in.remaining() > 0 && in.readByte() != 0;
-        EpochLineage theirs = isSupported ? EpochLineage.read(in) : new EpochLineage();
+        EpochLineage theirs = EpochLineage.read(in);
         OptionalLong repeated = theirs.repeatedEpoch(applied.with(core.undelivered()));
         if (repeated.isEmpty() && !theirs.lacksEndOf(applied)) {
             offered = theirs.upTo(first.zxid());

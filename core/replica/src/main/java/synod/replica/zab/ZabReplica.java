@@ -120,7 +120,7 @@ public final class ZabReplica implements Node {
         this.front = service.front();
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
-        this.matching = new HistoryMatching(core, settings.zab(), levels, stored.lineage, ports::note);
+        this.matching = new HistoryMatching(core, settings.zab(), stored.lineage, ports::note);
         this.join = new FuzzyJoin(core, storage);
         join.onLoaded(stored.commands.state().tree());
         this.founding = stored.founding;

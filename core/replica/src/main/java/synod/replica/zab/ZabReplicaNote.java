@@ -6,6 +6,15 @@ import synod.kernel.Note;
 
 /** Facts about the connections and the disk of a server that uses ZAB. */
 public sealed interface ZabReplicaNote extends Note {
+    /** @param reason the end of the log line */
+    record PeerRefused(NodeId peer, String reason) implements ZabReplicaNote {
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn("exchanging no messages with server {}: it {}", peer.value(), reason)
+                    .limitedPer(peer.value() + reason);
+        }
+    }
+
     /** Another server has sent bytes that do not follow the protocol. The connection is closed. */
     record Malformed(String problem) implements ZabReplicaNote {
         @Override

@@ -17,6 +17,7 @@ import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.kernel.Note;
 import synod.multipaxos.NodeNumbers;
 import synod.replica.members.ListedServers;
 import synod.replica.members.list.ServerList;
@@ -45,6 +46,7 @@ final class ZabSwitcher implements Switcher {
     private final @Nullable ProtocolSwitch since;
     private final LevelRange levels;
     private final SwitchPort port;
+    private final Consumer<Note> notes;
     private final Supplier<Zab> core;
     private final LearnerConnections learners;
     private final SwitchOrigin origin;
@@ -71,9 +73,10 @@ final class ZabSwitcher implements Switcher {
         this.since = since;
         this.levels = levels;
         this.port = port;
+        this.notes = port::note;
         this.core = core;
         this.learners = learners;
-        this.origin = new SwitchOrigin(self, diskId, port::note);
+        this.origin = new SwitchOrigin(self, diskId, notes);
     }
 
     ServerTag tag() {
@@ -105,13 +108,12 @@ final class ZabSwitcher implements Switcher {
     /** Returns the level after a switch. An ensemble that never had one begins as a new one does: with the highest of all members. */
     private int nextLevel() {
         if (since != null) {
-            return since.featureLevel();
+            return Math.max(since.featureLevel(), levels.lowestServed());
         }
         int level = levels.highest();
         for (NodeId member : core.get().members().membership().all()) {
-            ServerTag tag = tagOf(member);
             level = Math.min(
-                    level, tag == null ? FeatureLevel.FIRST : tag.levels().highest());
+                    level, Objects.requireNonNull(tagOf(member)).levels().highest());
         }
         return level;
     }
@@ -143,9 +145,7 @@ final class ZabSwitcher implements Switcher {
                         + ": install the release of the leader";
             }
         }
-        return clusterOfMembers().isKnown() && nextLevel() < FeatureLevel.FIFTH
-                ? "this cluster has used feature level 5, which a server does not support: upgrade it"
-                : null;
+        return null;
     }
 
     private @Nullable ServerTag tagOf(NodeId member) {
@@ -222,8 +222,16 @@ final class ZabSwitcher implements Switcher {
                         new Membership(members.voters(), members.observers(), members.quorums(), named.addresses()));
     }
 
-    /** Returns false for a server of another cluster or one that has missed the last switch, and tells it. Its epoch may be the highest one. */
+    /**
+     * Returns false for a server of too old a release. So it does for a server of another cluster or one that has missed the last switch,
+     * and tells it. Its epoch may be the highest one.
+     */
     boolean admitsVote(NodeId from, @Nullable ServerTag tag) {
+        String tooOld = tag == null ? null : levels.objectionTo(tag.levels());
+        if (tooOld != null) {
+            notes.accept(new ZabReplicaNote.PeerRefused(from, tooOld));
+            return false;
+        }
         if (since != null
                 && tag != null
                 && (origin.isForeign(from, tag.cluster(), cluster()) || tag.position() < since.zxid())) {
@@ -244,11 +252,11 @@ final class ZabSwitcher implements Switcher {
 
     /**
      * Returns the answer to a Multi-Paxos handshake, or null. An empty server that hears nothing could take this one for absent, and bootstrap
-     * a second cluster. The answer has no voters, which older releases would report as a wrong member list.
+     * a second cluster. The answer has no voters, which marks it as one of ZAB.
      */
     @Nullable
     PeerHello answer(PeerHello hello) {
-        if (hello.ensembleId() != 0 || hello.supported().highest() < FeatureLevel.FIFTH) {
+        if (hello.ensembleId() != 0) {
             return null;
         }
         return new PeerHello(

@@ -3,7 +3,6 @@ package synod.service.capacity;
 import java.util.List;
 import java.util.function.Supplier;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.log.ClientSide;
@@ -64,7 +63,7 @@ public final class CapacityAnnouncer implements ClientSide {
     private void announce() {
         Membership membership = members.get();
         loans.onMembers(membership.hasOneMember());
-        if (!isServing || isPending || log.turn().featureLevel() < FeatureLevel.SECOND) {
+        if (!isServing || isPending) {
             return;
         }
         memory.reportTo(loans);

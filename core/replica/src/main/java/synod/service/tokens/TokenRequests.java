@@ -5,7 +5,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
@@ -49,8 +48,6 @@ public final class TokenRequests implements ClientSide {
     public void submit(TokenCommand command, Consumer<TokenResult> then) {
         if (!isServing || commands.size() >= MAX_WAITING) {
             then.accept(TokenResult.UNAVAILABLE);
-        } else if (log.turn().featureLevel() < FeatureLevel.SIXTH) {
-            then.accept(TokenResult.OLD_LEVEL);
         } else {
             commands.put(++lastWaiter, then);
             TokenTable.write(log.begin(), cluster.getAsLong(), command);
@@ -60,7 +57,7 @@ public final class TokenRequests implements ClientSide {
 
     /** Runs an action when this server has all commands that were chosen before now, or as soon as it cannot get them. */
     public void catchUp(Runnable then) {
-        if (!isServing || reads.size() >= MAX_WAITING || log.turn().featureLevel() < FeatureLevel.SIXTH) {
+        if (!isServing || reads.size() >= MAX_WAITING) {
             then.run();
         } else {
             reads.put(++lastWaiter, then);

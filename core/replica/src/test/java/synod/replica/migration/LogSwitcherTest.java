@@ -77,7 +77,8 @@ class LogSwitcherTest {
 
     private boolean attaches(long session, PasswordHash password) throws MalformedBytesException {
         long before = state.attachments();
-        RequestWriter.attachSession(submitted, session, 4_000, password);
+        RequestWriter.moveSession(
+                submitted, session, 4_000, password, state.sessions().attachment(session));
         apply();
         return state.attachments() > before;
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
@@ -13,8 +15,8 @@ import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberPolicy;
 
 class LevelScheduleTest {
-    private static final LevelRange OLDER = new LevelRange(1, 1);
-    private static final LevelRange NEWER = new LevelRange(1, 2);
+    private static final LevelRange OLDER = new LevelRange(1, 6);
+    private static final LevelRange NEWER = new LevelRange(1, 7);
     private static final long DAY = 1_000;
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
@@ -43,42 +45,50 @@ class LevelScheduleTest {
     @Test
     void newEnsembleBeginsWithHighestCommonLevel() {
         link(NEWER, NEWER, NEWER);
-        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(2);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(7);
     }
 
     @Test
     void newEnsembleWithAnOlderMemberBeginsWithItsLevel() {
         link(NEWER, OLDER, NEWER);
-        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(1);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(6);
     }
 
     @Test
-    void newEnsembleWithAnUnknownVoterBeginsWithLowestLevel() {
+    void newEnsembleWithAnUnknownVoterBeginsWithLowestServedLevel() {
         schedule.onLinkUp(TWO, NEWER);
-        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(1);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(6);
     }
 
     @Test
     void newEnsembleNeedsNeitherItsObserversNorThePresentLinksOfItsFounders() {
         schedule.onLinkUp(TWO, NEWER);
         schedule.onLinkUp(THREE, NEWER);
-        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(2);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(7);
         schedule.onLinkDown(THREE);
-        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(2);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(7);
         schedule.onLinkUp(OBSERVER, OLDER);
         schedule.onLinkDown(OBSERVER);
-        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(1);
+        assertThat(due(0, FeatureLevel.NONE)).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void oldDataRisesToTheServedLevelWithoutRequestOrMembers(int level) {
+        assertThat(due(0, level)).isEqualTo(6);
+        link(NEWER, NEWER, NEWER);
+        assertThat(due(0, level)).isEqualTo(6);
     }
 
     @Test
     void requestRaisesTheLevelWhenAllMembersSupportIt() {
         link(NEWER, NEWER, OLDER);
         schedule.request();
-        assertThat(due(0, 1)).isEqualTo(FeatureLevel.NONE);
+        assertThat(due(0, 6)).isEqualTo(FeatureLevel.NONE);
         schedule.onLinkUp(OBSERVER, NEWER);
-        assertThat(due(0, 1)).isEqualTo(2);
+        assertThat(due(0, 6)).isEqualTo(7);
         schedule.onProposed();
-        assertThat(due(0, 1)).isEqualTo(FeatureLevel.NONE);
+        assertThat(due(0, 6)).isEqualTo(FeatureLevel.NONE);
     }
 
     @Test
@@ -86,27 +96,27 @@ class LevelScheduleTest {
         link(NEWER, NEWER, NEWER);
         schedule.request();
         schedule.onLinkDown(THREE);
-        assertThat(due(0, 1)).isEqualTo(FeatureLevel.NONE);
+        assertThat(due(0, 6)).isEqualTo(FeatureLevel.NONE);
     }
 
     @Test
     void levelRisesWithoutRequestAfterTheConfiguredTime() {
         link(NEWER, NEWER, NEWER);
-        assertThat(due(5, 1)).isEqualTo(FeatureLevel.NONE);
-        assertThat(schedule.deadline(1, 5)).isEqualTo(5 + DAY);
-        assertThat(due(5 + DAY - 1, 1)).isEqualTo(FeatureLevel.NONE);
-        assertThat(due(5 + DAY, 1)).isEqualTo(2);
+        assertThat(due(5, 6)).isEqualTo(FeatureLevel.NONE);
+        assertThat(schedule.deadline(6, 5)).isEqualTo(5 + DAY);
+        assertThat(due(5 + DAY - 1, 6)).isEqualTo(FeatureLevel.NONE);
+        assertThat(due(5 + DAY, 6)).isEqualTo(7);
     }
 
     @Test
     void deadlineEndsIfAMemberIsDownAtTheConfiguredTime() {
         link(NEWER, NEWER, NEWER);
-        assertThat(due(5, 1)).isEqualTo(FeatureLevel.NONE);
+        assertThat(due(5, 6)).isEqualTo(FeatureLevel.NONE);
         schedule.onLinkDown(THREE);
-        assertThat(due(5 + DAY, 1)).isEqualTo(FeatureLevel.NONE);
-        assertThat(schedule.deadline(1, 5 + DAY)).isEqualTo(Long.MAX_VALUE);
+        assertThat(due(5 + DAY, 6)).isEqualTo(FeatureLevel.NONE);
+        assertThat(schedule.deadline(6, 5 + DAY)).isEqualTo(Long.MAX_VALUE);
         schedule.onLinkUp(THREE, NEWER);
-        assertThat(due(6 + DAY, 1)).isEqualTo(2);
+        assertThat(due(6 + DAY, 6)).isEqualTo(7);
     }
 
     @Test
@@ -114,14 +124,14 @@ class LevelScheduleTest {
         link(NEWER, NEWER, NEWER);
         schedule.request();
         schedule.onLeading();
-        assertThat(due(0, 1)).isEqualTo(FeatureLevel.NONE);
+        assertThat(due(0, 6)).isEqualTo(FeatureLevel.NONE);
     }
 
     @Test
     void nothingIsDueAtTheHighestLevel() {
         link(NEWER, NEWER, NEWER);
         schedule.request();
-        assertThat(due(2 * DAY, 2)).isEqualTo(FeatureLevel.NONE);
-        assertThat(schedule.deadline(2, 0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(due(2 * DAY, 7)).isEqualTo(FeatureLevel.NONE);
+        assertThat(schedule.deadline(7, 0)).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -39,11 +38,7 @@ final class HistoryMatchingTest {
     private static HistoryMatching server(EpochLineage applied) {
         RestoredHistory empty = new RestoredHistory(new ZabMembers(0, Membership.ofVoters(1, 2, 3)), 0, List.of(), 0);
         return new HistoryMatching(
-                new Zab(NodeId.of(1), ZabSettings.tiny(), empty),
-                ZabSettings.tiny(),
-                FeatureLevel.SUPPORTED,
-                applied,
-                note -> {});
+                new Zab(NodeId.of(1), ZabSettings.tiny(), empty), ZabSettings.tiny(), applied, note -> {});
     }
 
     private static boolean follows(EpochLineage learner, EpochLineage leader) throws MalformedBytesException {

@@ -235,7 +235,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             if (number % 2 == 0) {
                 // As in an upgrade, some leaders ask for the full lease in each round, and others only for what their
                 // reads need.
-                core().allowShortLeases(true);
+                core().allowShortLeases();
             }
         } catch (DiskReplacedException e) {
             if (!mayBeDamaged) {

@@ -8,11 +8,8 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
-import synod.replica.paxos.PaxosReplica;
-import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.host.SimConnection;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
@@ -100,11 +97,6 @@ public final class ClientConnection implements SimConnection {
     private long lastReceivedAt;
 
     private long lastSentAt;
-    /** True if the server had a feature level below 4 when this connection began. */
-    private boolean isBelowFourthLevel;
-
-    /** True if such a server has accepted or refused the session. */
-    private boolean hasMetEarlierLevel;
 
     private long session;
     private Bytes password = Bytes.EMPTY;
@@ -151,11 +143,6 @@ public final class ClientConnection implements SimConnection {
 
     public long lastZxid() {
         return lastZxid;
-    }
-
-    /** Below feature level 4, the guarantees let the write of a local session follow its end. */
-    boolean mayWriteAfterItsEnd() {
-        return hasMetEarlierLevel && LocalSessions.isLocalId(session) && world.hasLocalSessions();
     }
 
     /** Returns the number of requests and pings without a reply. */
@@ -266,8 +253,6 @@ public final class ClientConnection implements SimConnection {
         server = to;
         isAccepted = false;
         grant = null;
-        PaxosReplica replica = to.replica();
-        isBelowFourthLevel = replica != null && replica.featureLevel() < FeatureLevel.FOURTH;
         lastReceivedAt = world.now();
         ByteWriter out = new ByteWriter(64);
         RequestEncoder.connect(
@@ -279,7 +264,6 @@ public final class ClientConnection implements SimConnection {
     /** Lets the next connection ask for a new session. */
     public void forgetSession() {
         session = 0;
-        hasMetEarlierLevel = false;
         password = Bytes.EMPTY;
         lastZxid = 0;
     }
@@ -413,7 +397,6 @@ public final class ClientConnection implements SimConnection {
     }
 
     private void onConnectReply(ConnectReply reply) {
-        hasMetEarlierLevel |= isBelowFourthLevel;
         if (!reply.isGranted()) {
             world.count("session ended");
             world.trace(null, "session " + Long.toHexString(session) + " has ended");

@@ -4,10 +4,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.multipaxos.ConsensusNote;
-import synod.replica.Status;
 import synod.replica.paxos.PaxosReplica;
 import synod.service.zookeeper.ClientNote;
 import synod.sim.host.SimServer;
@@ -18,7 +16,7 @@ final class ExpiryChecker {
     private static final long MILLISECOND = 1_000_000L;
 
     /** The last bytes to a client, and the timeout that it was granted. */
-    private record Answer(long at, int timeoutMillis, boolean isOfEarlierRelease) {}
+    private record Answer(long at, int timeoutMillis) {}
 
     private final World world;
     private final Map<Long, Answer> answers = new HashMap<>();
@@ -29,9 +27,6 @@ final class ExpiryChecker {
     private final Map<Long, Integer> timeoutMillis = new HashMap<>();
     private final Set<Long> silentAtLeader = new HashSet<>();
 
-    /** The last time at which a server of an earlier release was the leader. */
-    private long earlierReleaseLedAt = -1;
-
     private boolean isHandedOver;
 
     /** The servers whose last election followed a hand-over. */
@@ -39,16 +34,6 @@ final class ExpiryChecker {
 
     ExpiryChecker(World world) {
         this.world = world;
-    }
-
-    private static boolean isEarlierRelease(SimServer server) {
-        return !server.levels().supports(FeatureLevel.FOURTH);
-    }
-
-    void onTurn(SimServer server, PaxosReplica replica) {
-        if (isEarlierRelease(server) && (server.isLeading() || replica.status().role() == Status.Role.STANDALONE)) {
-            earlierReleaseLedAt = world.now();
-        }
     }
 
     void onSteppedDown(ConsensusNote.SteppedDown note) {
@@ -72,13 +57,8 @@ final class ExpiryChecker {
         PaxosReplica replica = server.replica();
         // A mirror and a fenced source serve the sessions of the writable site without keeping them.
         if (replica == null || !replica.front().state().shipping().isFrozen()) {
-            answers.put(session, new Answer(world.now(), grantedMillis, isEarlierRelease(server)));
+            answers.put(session, new Answer(world.now(), grantedMillis));
         }
-    }
-
-    /** The guarantees except the clients of an earlier release, and the time in which it leads. */
-    private boolean isExcepted(Answer last) {
-        return last.isOfEarlierRelease || earlierReleaseLedAt >= last.at;
     }
 
     /** A server has submitted the end of a session. */
@@ -94,9 +74,9 @@ final class ExpiryChecker {
     /** Returns true if the server of the session has ended it. Otherwise a leader has. */
     boolean onExpired(long session) {
         Answer last = answers.get(session);
-        // The server of a session knows its last answer, with any release. So it must wait for the whole timeout.
+        // The server of a session knows its last answer. So it must wait for the whole timeout.
         boolean isByOwnServer = !silentAtLeader.contains(session) && abandoned.contains(session);
-        if (last != null && (isByOwnServer || !isExcepted(last))) {
+        if (last != null) {
             world.judge(Check.EXPIRY_AFTER_SILENCE);
             if (world.now() - last.at < last.timeoutMillis * MILLISECOND * (isByOwnServer ? 3 : 2) / 3) {
                 throw new ViolationException("session " + Long.toHexString(session) + " ends "

@@ -59,11 +59,6 @@ public final class SimClient implements ClientConnection.User {
         return connection.session();
     }
 
-    /** Returns true if a write of the present session may still happen after a server has refused that session. */
-    public boolean mayWriteAfterItsEnd() {
-        return connection.mayWriteAfterItsEnd();
-    }
-
     /** Returns the password of the last connect reply. */
     public Bytes password() {
         return connection.password();

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.paxos.PaxosReplica;
@@ -31,10 +30,6 @@ public final class ToleranceClaim {
      * @param faults the faults that stay, for the message
      */
     public static void check(World world, SplittableRandom random, String faults) {
-        // An earlier release does not report its disk and its links, so the others can only count its connection.
-        if (!world.nodes().stream().allMatch(node -> node.levels().supports(FeatureLevel.FOURTH))) {
-            return;
-        }
         Map<NodeId, Integer> claims = lastingClaims(world);
         if (claims.isEmpty()) {
             return;

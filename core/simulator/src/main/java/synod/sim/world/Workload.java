@@ -174,6 +174,9 @@ public interface Workload {
     /** The nodes have started for the first time, and no client has. The workload may run the world. */
     default void onStarted(World world) {}
 
+    /** The ensemble has formed, and only its first clients have begun. The workload may run the world. */
+    default void beforeFaults(World world) {}
+
     /** The ensemble has formed, and faults begin. */
     default void onFormed(World world) {}
 

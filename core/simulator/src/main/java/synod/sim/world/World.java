@@ -151,11 +151,6 @@ public final class World {
         return node.value() <= voters();
     }
 
-    /** Returns true if the servers of any site give local sessions. */
-    boolean hasLocalSessions() {
-        return sites.stream().anyMatch(site -> site.countOf("local sessions") > 0);
-    }
-
     /** Returns the first members. */
     public Membership membership() {
         return membership;
@@ -380,6 +375,7 @@ public final class World {
         workloads.forEach(workload -> workload.onStarted(this));
         clients.forEach(SimClient::start);
         form();
+        workloads.forEach(workload -> workload.beforeFaults(this));
         workloads.forEach(workload -> workload.onFormed(this));
         planFaults();
         runUntil(now() + settings.safetyNanos());

@@ -255,7 +255,6 @@ final class WorldOwner implements ServerOwner {
     @Override
     public void onTurn(SimServer node, Node running) {
         if (running instanceof PaxosReplica replica) {
-            expiries.onTurn(node, replica);
             checker(node).onTurn(node, replica);
         } else {
             zabChecker.onTurn(node, running);

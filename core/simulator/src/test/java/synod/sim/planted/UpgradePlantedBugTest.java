@@ -31,11 +31,17 @@ final class UpgradePlantedBugTest {
                         "            common = Math.min(common, highestOf(voter.id()));\n",
                         ""),
                 PlantedBug.of(
+                        "a server takes clients before the level of old data has risen",
+                        "takes clients at feature level",
+                        "LeaderContact",
+                        "        if (applier.featureLevel() >= levels.lowestServed()) {\n",
+                        "        if (applier.featureLevel() != FeatureLevel.NONE) {\n"),
+                PlantedBug.of(
                         "a snapshot is without the feature level",
                         "operation of a later level",
                         "StateSnapshot",
                         "        out.writeInt(applier.featureLevel());\n",
-                        "        out.writeInt(FeatureLevel.FIRST);\n"));
+                        "        out.writeInt(Math.min(applier.featureLevel(), 6));\n"));
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import java.util.Set;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
@@ -22,7 +23,7 @@ import synod.replica.log.ServingMode;
 import synod.tree.Identity;
 
 /**
- * A replicated counter: the smallest service beside ZooKeeper. Feature level 2 changes the meaning of {@link #ADD} and
+ * A replicated counter: the smallest service beside ZooKeeper. The newest feature level changes the meaning of {@link #ADD} and
  * brings {@link #CLEAR}.
  *
  * <pre>
@@ -34,13 +35,13 @@ import synod.tree.Identity;
 public final class CounterService implements Service<CounterService.Counter> {
     static final int ID = 200;
 
-    /** Adds 1; from level 2 on it adds 2. */
+    /** Adds 1; from the newest level on it adds 2. */
     static final int ADD = 1;
 
     /** Sets the sum to 0. */
     static final int CLEAR = 2;
 
-    static final int SECOND_LEVEL = 2;
+    static final int NEWEST_LEVEL = FeatureLevel.SUPPORTED.highest();
 
     private static final int REPLY_BYTES = Integer.BYTES + Long.BYTES;
 
@@ -56,12 +57,12 @@ public final class CounterService implements Service<CounterService.Counter> {
         @Override
         public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
             int operation = command.readByte();
-            boolean isSecond = turn.featureLevel() >= SECOND_LEVEL;
-            if (operation == CLEAR && !isSecond) {
+            boolean isNewest = turn.featureLevel() >= NEWEST_LEVEL;
+            if (operation == CLEAR && !isNewest) {
                 throw new InvariantViolationException("slot " + turn.slot() + " has an operation of a later level");
             }
             count++;
-            sum = operation == CLEAR ? 0 : sum + (isSecond ? 2 : 1);
+            sum = operation == CLEAR ? 0 : sum + (isNewest ? 2 : 1);
         }
 
         /** The counter belongs to one ensemble: no mirror continues it. */
@@ -137,7 +138,7 @@ public final class CounterService implements Service<CounterService.Counter> {
 
         @Override
         public void onRequest(long connection, Bytes request) {
-            if (request.at(0) == CLEAR && log.turn().featureLevel() < SECOND_LEVEL) {
+            if (request.at(0) == CLEAR && log.turn().featureLevel() < NEWEST_LEVEL) {
                 port.close(connection, CloseReason.UNKNOWN_OPERATION);
                 return;
             }

@@ -131,9 +131,6 @@ final class RecoverQuorumVerb implements Callable<Integer> {
         }
         printSessionsAndZxids(preview, out);
         out.print(CONSEQUENCES);
-        if (preview.flag("finishesUpgrade")) {
-            out.println("An unfinished upgrade to 0.3.0 becomes final.");
-        }
         out.println();
         List<String> tokens = preview.at("unexplainedMirrorTokens").texts();
         if (!tokens.isEmpty()) {

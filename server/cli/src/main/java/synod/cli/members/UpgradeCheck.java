@@ -9,10 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import synod.kernel.HostPort;
-import synod.kernel.NodeId;
-import synod.replica.members.list.ServerLine;
-import synod.replica.members.list.ServerList;
+import synod.kernel.FeatureLevel;
 import synod.server.config.Collector;
 import synod.server.gateway.GatewaySettings;
 import synod.server.state.EnsembleUse;
@@ -254,20 +251,28 @@ final class UpgradeCheck {
         return some.stream().map(server -> server.info("member")).collect(Collectors.joining(", "));
     }
 
-    /** Notes the members whose own file has another address. Before feature level 3, such a member was accepted from anywhere. */
-    void checkAddresses(MemberStatus members) {
-        for (MemberStatus.Server server : members.servers()) {
-            NodeId id = NodeId.of((int) server.id());
-            ServerLine own = ServerList.parse(String.join("\n", server.file())).find(id);
-            String line = server.line();
-            HostPort shared = line == null ? null : ServerLine.parse(id, line).peerAddress();
-            if (own != null
-                    && shared != null
-                    && !ServerLine.isEverywhere(shared.host())
-                    && !shared.equals(own.peerAddress())) {
-                notes.add("Server " + id.value() + " listens at " + own.peerAddress() + ", and the others expect it at "
-                        + shared + ". They will refuse it unless it answers there: correct the server lines first.");
-            }
+    /**
+     * Reports what must happen before this release can join the ensemble.
+     *
+     * @param reports the answer of each server
+     * @param hasZab true if the level does not matter, because the log of ZAB has none
+     */
+    void checkLevels(List<UpgradeStatus> reports, boolean hasZab) {
+        String tooOld = reports.stream()
+                .flatMap(report -> report.servers().stream())
+                .filter(server -> server.supported() != null && server.highest() < FeatureLevel.LOWEST_SERVED)
+                .map(server -> Long.toString(server.id()))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        long level = reports.stream().mapToLong(UpgradeStatus::level).max().orElseThrow();
+        if (!tooOld.isEmpty()) {
+            problems.add(
+                    "server " + tooOld + " runs a release older than 0.4.0, which this release refuses: upgrade to"
+                            + " 0.4.0 and finish that upgrade first, or stop all servers and start this release on all of them");
+        }
+        if (!hasZab && level != FeatureLevel.NONE && level < FeatureLevel.LOWEST_SERVED) {
+            problems.add("the ensemble has feature level " + level + ", and this release takes clients only from level "
+                    + FeatureLevel.LOWEST_SERVED + ": run synod upgrade finish once all servers run 0.4.0 or later");
         }
     }
 }

@@ -142,18 +142,18 @@ public final class UpgradeVerb {
         if (clients.isEmpty()) {
             return AdminException.NOT_CONNECTED;
         }
-        UpgradeStatus status = UpgradeStatus.of(clients.get(0).run("upgrade"));
+        List<UpgradeStatus> reports = new ArrayList<>();
+        for (AdminClient client : clients) {
+            reports.add(UpgradeStatus.of(client.run("upgrade")));
+        }
+        UpgradeStatus status = reports.getFirst();
         UpgradeCheck check = new UpgradeCheck(
                 metrics,
                 status.servers().stream().map(UpgradeStatus.Server::id).toList(),
                 Release.current().build());
-        if (status.level() < FeatureLevel.THIRD) {
-            try {
-                check.checkAddresses(MemberStatus.of(clients.get(0).run("members")));
-            } catch (AdminException e) {
-                spec.commandLine().getErr().println("synod: the addresses were not compared: " + e.getMessage());
-            }
-        }
+        boolean hasZab = status.level() < FeatureLevel.LOWEST_SERVED
+                && clients.getFirst().run("migration").is("protocol", "zab");
+        check.checkLevels(reports, hasZab);
         check.lines().forEach(out()::println);
         if (status.isPossible()) {
             out().println(status.summary());

@@ -66,12 +66,6 @@ final class RecoverQuorumVerbTest {
     }
 
     @Test
-    void previewMentionsTheUpgradeOnlyIfTheRecoveryFinishesIt() {
-        assertThat(run("", STUCK + ",\"finishesUpgrade\":false")).doesNotContain("upgrade");
-        assertThat(run("", STUCK + ",\"finishesUpgrade\":true")).contains("unfinished upgrade");
-    }
-
-    @Test
     void previewOfReadOnlyDataPromisesOnlyWhatHoldsForIt() {
         assertThat(run("", STUCK)).contains("Every session expires", "jump ahead, but");
         assertThat(run("", STUCK + ",\"isWholeMirror\":true,\"leapsWhenWritable\":true"))

@@ -136,10 +136,10 @@ class UpgradeCheckTest {
         assertThat(String.join("\n", check.lines())).contains("needs -Xmx64m", "gives it more of the same heap");
     }
 
-    /** Gives all servers a collector and znodes of one length, as a release of this level counts them. */
-    private UpgradeCheck checkWith(String collector, int level, long znodes, long length, int dataMiB, int limitMiB) {
-        return checkWith("jvm_gc_collection_seconds_count{gc=\"" + collector + "\"} 3, synod_feature_level " + level
-                + ", znode_count " + znodes + ", approximate_data_size " + znodes * length
+    /** Gives all servers a collector and znodes of one length. */
+    private UpgradeCheck checkWith(String collector, long znodes, long length, int dataMiB, int limitMiB) {
+        return checkWith("jvm_gc_collection_seconds_count{gc=\"" + collector + "\"} 3, znode_count " + znodes
+                + ", approximate_data_size " + znodes * length
                 + ", synod_memory_data_bytes "
                 + (dataMiB << 20) + ", synod_memory_data_limit_bytes " + (limitMiB << 20));
     }
@@ -150,15 +150,14 @@ class UpgradeCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Shenandoah Pauses, 3, 700, 135000, 101, 147",
-        "Shenandoah Cycles, 3, 300, 265000, 100, 147",
-        "Shenandoah Pauses, 2, 610, 135000, 79, 80",
-        "ZGC Cycles, 3, 294, 350000, 148, 147",
-        "Copy, 3, 900000, 100, 148, 147"
+        "Shenandoah Pauses, 700, 135000, 101, 147",
+        "Shenandoah Cycles, 300, 265000, 100, 147",
+        "ZGC Cycles, 294, 350000, 148, 147",
+        "Copy, 900000, 100, 148, 147"
     })
     void dataAboveTheLimitOfItsCollectorIsAProblem(
-            String collector, int level, long znodes, long length, int dataMiB, int limitMiB) {
-        UpgradeCheck check = checkWith(collector, level, znodes, length, dataMiB, limitMiB);
+            String collector, long znodes, long length, int dataMiB, int limitMiB) {
+        UpgradeCheck check = checkWith(collector, znodes, length, dataMiB, limitMiB);
 
         assertThat(check.problems()).hasSize(4).allMatch(problem -> problem.contains("refuses data"));
         long advised = advisedMiB(check);
@@ -167,21 +166,10 @@ class UpgradeCheckTest {
         assertThat(new UpgradeCheck(metrics, MEMBERS, NEW).problems()).isEmpty();
     }
 
-    /** The last column is the least heap in which a server holds these znodes and can add some. */
-    @ParameterizedTest
-    @CsvSource({"G1 Young Generation, 242, 350000, 81, 223", "ZGC Cycles, 100, 270000, 26, 128"})
-    void adviceCountsLargeValuesThatTheSecondLevelUnderrates(
-            String collector, long znodes, long length, int dataMiB, long leastMiB) {
-        UpgradeCheck check = checkWith(collector, 2, znodes, length, dataMiB, 82);
-
-        assertThat(check.problems()).isEmpty();
-        assertThat(advisedMiB(check)).isBetween(leastMiB, 256L);
-    }
-
     @ParameterizedTest
     @CsvSource({"Shenandoah Pauses, 100, true", "Shenandoah Pauses, 60, false", "G1 Young Generation, 100, false"})
     void largeValuesThatAnAverageCanHideGetANote(String collector, int dataMiB, boolean isNoted) {
-        UpgradeCheck check = checkWith(collector, 3, 100_000, 500, dataMiB, 147);
+        UpgradeCheck check = checkWith(collector, 100_000, 500, dataMiB, 147);
 
         assertThat(check.problems()).isEmpty();
         assertThat(check.lines().stream().anyMatch(line -> line.startsWith("With Shenandoah, large values")))
@@ -192,7 +180,7 @@ class UpgradeCheckTest {
     @ParameterizedTest
     @CsvSource({"925, true", "1020, true", "1300, true", "9000, true", "100000, false"})
     void namedHeapHoldsLargeValuesAmongSmallOnes(long znodes, boolean isProblem) {
-        UpgradeCheck check = checkWith("Shenandoah Pauses", 3, znodes, 925L * 135_000 / znodes, 133, 147);
+        UpgradeCheck check = checkWith("Shenandoah Pauses", znodes, 925L * 135_000 / znodes, 133, 147);
 
         assertThat(!check.problems().isEmpty()).isEqualTo(isProblem);
         assertThat(check.lines())
@@ -206,7 +194,7 @@ class UpgradeCheckTest {
     void upgradedServerKnowsItsLimitBetterThanTheAverageTells() {
         metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
 
-        assertThat(checkWith("Shenandoah Pauses", 3, 700, 135_000, 101, 140).problems())
+        assertThat(checkWith("Shenandoah Pauses", 700, 135_000, 101, 140).problems())
                 .isEmpty();
     }
 
@@ -214,7 +202,7 @@ class UpgradeCheckTest {
     void upgradedServerWithFullDataIsPromisedNothing() {
         metrics.replaceAll((address, page) -> page.replace("1.0", NEW));
 
-        assertThat(checkWith("G1 Young Generation", 3, 1000, 100, 21, 20).lines())
+        assertThat(checkWith("G1 Young Generation", 1000, 100, 21, 20).lines())
                 .contains("The memory limit is reached at server 1. Run synod doctor for the cause.");
     }
 
@@ -239,17 +227,25 @@ class UpgradeCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"b:2888, false", "b:2999, true", "c:2888, true"})
-    void memberAtAnotherAddressIsNoted(String own, boolean isNoted) {
+    @CsvSource({
+        "6, 6, false, ''",
+        "1, 6, true, ''",
+        "5, 6, false, 'the ensemble has feature level 5, and this release takes clients only from level 6'",
+        "1, 7, false, 'the ensemble has feature level 1, and this release takes clients only from level 6'",
+        "1, 5, true, server 2 runs a release older than 0.4.0"
+    })
+    void oldLevelsAndReleasesAreProblems(long level, long highestOfSecond, boolean hasZab, String problem) {
         UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
-        List<String> file = List.of("server.1=a:2888:3888", "server.2=" + own + ":3888");
-        var server =
-                new MemberStatus.Server(2, "voter", "b:2888:3888", true, false, 0L, "1.0", 0L, true, null, true, file);
+        UpgradeStatus.Server first = new UpgradeStatus.Server(1, "1 to 6", 6);
+        UpgradeStatus.Server second = new UpgradeStatus.Server(2, "1 to " + highestOfSecond, highestOfSecond);
 
-        check.checkAddresses(new MemberStatus(1L, 0L, null, null, null, null, List.of(server)));
+        check.checkLevels(
+                List.of(
+                        new UpgradeStatus(level, null, List.of(first, new UpgradeStatus.Server(2, null, 0))),
+                        new UpgradeStatus(level, null, List.of(second))),
+                hasZab);
 
-        assertThat(check.lines().stream().anyMatch(line -> line.startsWith("Server 2 listens at " + own)))
-                .isEqualTo(isNoted);
-        assertThat(check.problems()).isEmpty();
+        assertThat(check.problems()).hasSize(problem.isEmpty() ? 0 : 1).allMatch(text -> text.startsWith(problem));
+        assertThat(check.lines().getLast().startsWith("Upgrade the servers")).isEqualTo(problem.isEmpty());
     }
 }

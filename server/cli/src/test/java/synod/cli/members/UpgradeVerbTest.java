@@ -146,7 +146,7 @@ class UpgradeVerbTest {
             exchange.getResponseBody().write(page);
             exchange.close();
         });
-        level = 3;
+        level = FeatureLevel.LOWEST_SERVED;
         HttpServer down = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         down.start();
         down.stop(0);

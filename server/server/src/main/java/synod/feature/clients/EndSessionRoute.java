@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.server.api.ApiCall;
@@ -148,9 +147,6 @@ final class EndSessionRoute {
 
     /** Returns the reason why this ensemble can end no session, or null. */
     private static @Nullable String refusal(Node node) {
-        if (node.featureLevel() < FeatureLevel.FOURTH) {
-            return "ending a session needs feature level 4: upgrade all servers, and run synod upgrade finish";
-        }
         return node.front().state().shipping().isReadOnly()
                 ? "this ensemble is a mirror or fenced: end the session at the ensemble that takes the writes"
                 : null;

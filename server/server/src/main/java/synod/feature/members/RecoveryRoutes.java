@@ -111,7 +111,6 @@ final class RecoveryRoutes {
             fields.put("consent", preview.code());
             fields.put("mirrors", preview.mirrors());
             fields.put("consentWithoutMirrors", preview.codeWithoutMirrors());
-            fields.put("finishesUpgrade", preview.finishesUpgrade());
         }
         Node replica = node.replica();
         if (replica != null) {

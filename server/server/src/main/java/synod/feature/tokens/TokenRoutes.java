@@ -227,12 +227,6 @@ final class TokenRoutes {
                         (isRevocation ? "the token in the file of this server stays valid, because " : "")
                                 + "the ensemble has its maximum of " + TokenTable.MAX_ENTRIES
                                 + " tokens and revocations: make room with synod token forget");
-            case OLD_LEVEL ->
-                throw new ApiException(
-                        ApiException.UNSUPPORTED,
-                        "unsupported",
-                        "replicated tokens need feature level 6: upgrade all servers, and run synod upgrade finish."
-                                + " Until then, run synod token create or delete on each server");
             case UNAVAILABLE ->
                 throw ApiException.unavailable(
                         "nothing was changed, because this server has no quorum or is busy: ask"

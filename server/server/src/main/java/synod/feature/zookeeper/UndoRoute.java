@@ -3,7 +3,6 @@ package synod.feature.zookeeper;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
 import synod.server.api.ApiCall;
 import synod.server.api.JsonObject;
 import synod.server.http.AdminAnswer;
@@ -21,10 +20,8 @@ import synod.service.zookeeper.tree.TreeRows;
 record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
     void answer(ApiCall call) {
         ChangeSelection.Query query = query(call);
-        Revert.Settings settings = new Revert.Settings(
-                call.arguments().number("limit", 100, 0, RestoreRoute.MAX_LISTED),
-                maxFrameBytes,
-                history.work().node().featureLevel() >= FeatureLevel.SECOND);
+        Revert.Settings settings =
+                new Revert.Settings(call.arguments().number("limit", 100, 0, RestoreRoute.MAX_LISTED), maxFrameBytes);
         runs.start(call, (run, view, answer) -> {
             RestoreRuns.requireReached(Math.max(query.firstZxid(), query.lastZxid()), view);
             SelectedAuthors authors = new SelectedAuthors();

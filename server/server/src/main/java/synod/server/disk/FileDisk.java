@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.DiskFailureException;
@@ -46,11 +45,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileLock lock;
     private volatile @Nullable FileStore store;
     private final Runnable afterFsync;
-    private final Predicate<Path> keeper;
 
-    private FileDisk(Path folder, FileChannel lockFile, FileLock lock, Runnable afterFsync, Predicate<Path> keeper) {
+    private FileDisk(Path folder, FileChannel lockFile, FileLock lock, Runnable afterFsync) {
         this.afterFsync = afterFsync;
-        this.keeper = keeper;
         this.folder = folder;
         this.lockFile = lockFile;
         this.lock = lock;
@@ -63,7 +60,7 @@ public final class FileDisk implements Disk, AutoCloseable {
      * @throws DiskFailureException if it cannot be created or written
      */
     public static FileDisk open(Path folder) {
-        return open(folder, false, file -> false);
+        return open(folder, false);
     }
 
     /**
@@ -71,9 +68,8 @@ public final class FileDisk implements Disk, AutoCloseable {
      *
      * @param failsOnceRemoved true if each fsync must fail after the folder was deleted, moved or hidden by a mount. The system reports
      *     success for an open file that no later start can find
-     * @param keeper is offered each retired file, and returns true if it has moved the file away
      */
-    public static FileDisk open(Path folder, boolean failsOnceRemoved, Predicate<Path> keeper) {
+    public static FileDisk open(Path folder, boolean failsOnceRemoved) {
         FileChannel lockFile = null;
         try {
             if (!Files.isDirectory(folder)) {
@@ -87,7 +83,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             FileLock lock = lockFile.tryLock();
             if (lock != null) {
                 Runnable afterFsync = failsOnceRemoved ? checkOf(folder.resolve(LOCK)) : () -> {};
-                return new FileDisk(folder, lockFile, lock, afterFsync, keeper);
+                return new FileDisk(folder, lockFile, lock, afterFsync);
             }
         } catch (OverlappingFileLockException heldHere) {
             closeQuietly(lockFile, heldHere);
@@ -199,11 +195,6 @@ public final class FileDisk implements Disk, AutoCloseable {
         } catch (IOException e) {
             throw failure("delete", path(name), e);
         }
-    }
-
-    @Override
-    public boolean retire(String name, @Nullable String reusable) {
-        return !keeper.test(path(name)) && Disk.super.retire(name, reusable);
     }
 
     /** Returns a check that a file is still the same one. */

@@ -7,8 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,7 +58,6 @@ public final class HistoryFiles implements AutoCloseable {
     private final LongSupplier spareBytes;
     private final LongSupplier wallMillis;
     private volatile @Nullable Open open;
-    private volatile @Nullable EarlierFiles earlier;
     private volatile long floorZxid;
     private boolean isConverted;
 
@@ -132,8 +129,7 @@ public final class HistoryFiles implements AutoCloseable {
             }
             long share = Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE;
             int queueBytes = (int) Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
-            HistoryThread thread = new HistoryThread(
-                    files, queueBytes, this::limitBytes, wallMillis, () -> withEarlier(EarlierFiles::prune));
+            HistoryThread thread = new HistoryThread(files, queueBytes, this::limitBytes, wallMillis);
             thread.start();
             open = new Open(disk, folder, thread);
         } catch (DiskFailureException e) {
@@ -157,15 +153,13 @@ public final class HistoryFiles implements AutoCloseable {
      * Binds the history to the open journal, and deletes that of any other.
      *
      * @param journalIdentity the identity of the journal; null if its protocol has no history
-     * @param featureLevel returns the level of the loaded state, for any thread
      */
-    public void begin(@Nullable Long journalIdentity, IntSupplier featureLevel) {
+    public void begin(@Nullable Long journalIdentity) {
         Open now = open;
-        earlier = null;
-        boolean isPurged = false;
         if (journalIdentity == null) {
             close();
             delete(rootOf(snapshots).resolve(CHANGES).toFile());
+            earlierFolders().forEach(HistoryFiles::delete);
         } else if (now != null) {
             boolean adopts = isConverted;
             isConverted = false;
@@ -180,36 +174,32 @@ public final class HistoryFiles implements AutoCloseable {
                     }
                     return files.reach();
                 }));
+                deleteEarlierFiles(now);
                 floorZxid = reach.zxid();
-                isPurged = reach.limit() == Reach.Limit.PURGE;
             } catch (DiskFailureException e) {
                 warnUnusable(e);
                 close();
             }
         }
-        // The segments in use can still have the values that a purge has deleted.
-        if (journalIdentity == null || settings.isOff() || isPurged) {
-            EarlierFiles.deleteAll(journal, snapshots);
-        } else {
-            EarlierFiles.Limits limits = new EarlierFiles.Limits(settings.keepMillis, this::limitBytes, wallMillis);
-            earlier = new EarlierFiles(journal, snapshots, journalIdentity, limits, featureLevel);
+    }
+
+    /** The converted history must be durable first, because a crash would otherwise lose both. */
+    private void deleteEarlierFiles(Open now) {
+        List<File> folders = earlierFolders();
+        if (!folders.isEmpty()) {
+            HistoryThread.await(now.thread.submit(HistoryLog::fsync)).run();
+            folders.forEach(HistoryFiles::delete);
         }
     }
 
-    /** Moves a segment or a snapshot that the server gives up into the history of an earlier release, or returns false. For any thread. */
-    public boolean keep(Path file) {
-        EarlierFiles now = earlier;
-        return now != null && now.keep(file);
+    private List<File> earlierFolders() {
+        return Stream.of(journal, snapshots)
+                .flatMap(HistoryFiles::earlierFoldersNextTo)
+                .distinct()
+                .toList();
     }
 
-    private void withEarlier(Consumer<EarlierFiles> work) {
-        EarlierFiles now = earlier;
-        if (now != null) {
-            work.accept(now);
-        }
-    }
-
-    static void delete(File file) {
+    private static void delete(File file) {
         filesIn(file).forEach(HistoryFiles::deleteOne);
         deleteOne(file);
     }
@@ -276,10 +266,7 @@ public final class HistoryFiles implements AutoCloseable {
             recorder.dropUpTo(zxid);
         }
         CompletableFuture<Boolean> done = now.thread.restartNow(reach);
-        return () -> {
-            withEarlier(EarlierFiles::end);
-            HistoryThread.await(done);
-        };
+        return () -> HistoryThread.await(done);
     }
 
     /** Returns the place for the files of a restore. Only one may run at a time. */

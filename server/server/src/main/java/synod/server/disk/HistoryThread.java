@@ -46,7 +46,6 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private final LongSupplier limitBytes;
     private final LongSupplier wallMillis;
     private final int queueBytes;
-    private final Runnable upkeep;
     private final Semaphore room;
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
     private final Thread thread = new Thread(this::run, "synod-history-log");
@@ -61,12 +60,8 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
     private boolean isClosing;
 
-    /**
-     * @param limitBytes returns the present limit for all files
-     * @param upkeep further work for each pruning
-     */
-    HistoryThread(HistoryLog files, int queueBytes, LongSupplier limitBytes, LongSupplier wallMillis, Runnable upkeep) {
-        this.upkeep = upkeep;
+    /** @param limitBytes returns the present limit for all files */
+    HistoryThread(HistoryLog files, int queueBytes, LongSupplier limitBytes, LongSupplier wallMillis) {
         this.files = files;
         this.limitBytes = limitBytes;
         this.wallMillis = wallMillis;
@@ -215,7 +210,6 @@ final class HistoryThread implements HistorySink, AutoCloseable {
                     files.prune(limitBytes.getAsLong(), wallMillis.getAsLong());
                     files.flush();
                 });
-                upkeep.run();
             }
             reach = files.reach();
             bytes = files.bytes();

@@ -6,7 +6,6 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.server.loop.NodeView;
@@ -42,10 +41,9 @@ public final class ReplicatedTokens {
         return entries;
     }
 
-    /** Returns true if the protocol and the feature level have the token service. */
+    /** Returns true if the protocol has the token service. */
     public boolean isAvailable() {
-        Node replica = node.replica();
-        return replica != null && requests() != null && replica.featureLevel() >= FeatureLevel.SIXTH;
+        return requests() != null;
     }
 
     /** Returns true while the state may lack revocations that this server has on its disk. */

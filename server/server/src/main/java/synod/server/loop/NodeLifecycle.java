@@ -2,7 +2,6 @@ package synod.server.loop;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -237,14 +236,14 @@ public final class NodeLifecycle {
         if (recorder != null) {
             recorder.prepare(settings.replica().membership().addresses());
         }
-        ReplicaFiles files = protocol.open(
-                members.lines(), settings.journal().withIdentity(random.nextLong()), this::keep, loaded -> {
+        ReplicaFiles files =
+                protocol.open(members.lines(), settings.journal().withIdentity(random.nextLong()), loaded -> {
                     if (recorder != null) {
                         recorder.record(loaded);
                     }
                 });
         if (history != null) {
-            history.begin(hasHistory ? Long.valueOf(files.journal().identity()) : null, protocol.loop()::featureLevel);
+            history.begin(hasHistory ? Long.valueOf(files.journal().identity()) : null);
         }
         JournalThread journal = new JournalThread(
                 files.journal(),
@@ -444,11 +443,6 @@ public final class NodeLifecycle {
         state.protocol().stopLinks();
         names.close();
         background.closeAndWait();
-    }
-
-    private boolean keep(Path retired) {
-        HistoryFiles port = history;
-        return port != null && port.keep(retired);
     }
 
     private void syncHistory() {

@@ -1,11 +1,9 @@
 package synod.server.loop;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.Health;
@@ -49,11 +47,9 @@ interface NodeProtocol {
      * Opens the files and reads the data. Not for the event loop.
      *
      * @param lines the server lines of the configuration
-     * @param keeper is offered the files that are retired
      * @param whenLoaded sees the state before the journal is replayed, if the protocol keeps a history
      */
-    ReplicaFiles open(
-            MemberSettings lines, JournalSettings journal, Predicate<Path> keeper, Consumer<ZooKeeperState> whenLoaded);
+    ReplicaFiles open(MemberSettings lines, JournalSettings journal, Consumer<ZooKeeperState> whenLoaded);
 
     /** Creates the node from the data that {@link #open} has read. For the event loop only. */
     void install(ReplicaFiles files, JournalThread journal, SnapshotThread snapshots);

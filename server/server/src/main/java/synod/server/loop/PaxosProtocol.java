@@ -1,14 +1,12 @@
 package synod.server.loop;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -145,11 +143,7 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
-    public ReplicaFiles open(
-            MemberSettings lines,
-            JournalSettings journal,
-            Predicate<Path> keeper,
-            Consumer<ZooKeeperState> whenLoaded) {
+    public ReplicaFiles open(MemberSettings lines, JournalSettings journal, Consumer<ZooKeeperState> whenLoaded) {
         Services empty =
                 settings.environment().services().apply(settings.replica().zookeeper());
         services = empty;
@@ -165,7 +159,7 @@ final class PaxosProtocol implements NodeProtocol {
             hasNewFiles = false;
             loader.skipFirstWait();
         }
-        ReplicaFiles files = ReplicaFiles.open(settings, journal, keeper, loader);
+        ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
         try {
             MachineBoot boot = new MachineBoot(settings.journalFolder());
             Durability.Mode mode = settings.durability();

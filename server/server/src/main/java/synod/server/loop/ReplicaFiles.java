@@ -1,7 +1,5 @@
 package synod.server.loop;
 
-import java.nio.file.Path;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,17 +52,15 @@ final class ReplicaFiles implements AutoCloseable {
     /**
      * Opens both folders and reads the data.
      *
-     * @param keeper is offered the files that are retired
      * @param loader receives the data
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws synod.journal.UnusableFormatException if a newer release wrote the files
      * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
      */
-    static ReplicaFiles open(
-            NodeSettings settings, JournalSettings journal, Predicate<Path> keeper, DiskReader loader) {
-        FileDisk journalDisk = FileDisk.open(settings.journalFolder(), true, keeper);
+    static ReplicaFiles open(NodeSettings settings, JournalSettings journal, DiskReader loader) {
+        FileDisk journalDisk = FileDisk.open(settings.journalFolder(), true);
         try {
-            FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder(), false, keeper);
+            FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder(), false);
             try {
 
                 UnaryOperator<Disk> disks = settings.environment().disks();

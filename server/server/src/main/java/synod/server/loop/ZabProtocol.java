@@ -1,11 +1,9 @@
 package synod.server.loop;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.Health;
@@ -79,13 +77,9 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
     }
 
     @Override
-    public ReplicaFiles open(
-            MemberSettings lines,
-            JournalSettings journal,
-            Predicate<Path> keeper,
-            Consumer<ZooKeeperState> whenLoaded) {
+    public ReplicaFiles open(MemberSettings lines, JournalSettings journal, Consumer<ZooKeeperState> whenLoaded) {
         ZabStart loader = new ZabStart(replica, since);
-        ReplicaFiles files = ReplicaFiles.open(settings, journal, keeper, loader);
+        ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
         start = loader;
         return files;
     }

@@ -7,7 +7,6 @@ import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.FeatureLevel;
 import synod.kernel.MemoryBudget;
 import synod.server.config.Collector;
 import synod.server.net.ConnectionBudget;
@@ -104,10 +103,8 @@ public final class EnsembleUse {
     /** Returns the memory of the data, as a server counts it. */
     public long dataBytes() {
         long counted = most("synod_memory_data_bytes");
-        // Releases that end below the third level count too little for large values.
-        boolean isTooLow = most("synod_feature_level") < FeatureLevel.THIRD && znodeBytes() >= LARGE_ZNODE_BYTES;
         long estimated = HeapUse.ofZnodes(most("znode_count"), most("ephemerals_count"), most("approximate_data_size"));
-        return counted == 0 || isTooLow ? Math.max(counted, estimated) : counted;
+        return counted == 0 ? estimated : counted;
     }
 
     /** Returns the count for a znode of the average size. The figures of a server do not tell the single sizes. */

@@ -27,7 +27,7 @@ final class HistoryThreadTest {
 
     @Test
     void diskThatHangsCostsTheHistoryAndNeitherTheLoopNorTheHeap() {
-        try (HistoryThread thread = new HistoryThread(log, 6_500, () -> 1 << 20, () -> 0, () -> {})) {
+        try (HistoryThread thread = new HistoryThread(log, 6_500, () -> 1 << 20, () -> 0)) {
             thread.start();
             thread.resume(0, 0, 0);
             CompletableFuture<Boolean> hang = new CompletableFuture<>();

@@ -458,6 +458,14 @@ final class PeerLinksTest {
     }
 
     @Test
+    void refusesAnOldReleaseAlthoughItSupportsTheLevelOfTheData() throws Exception {
+        assertRefused(
+                ofRelease(new LevelRange(1, 5), LEVEL),
+                "supports only feature level 1 to 5, so its release is older than 0.4.0: upgrade it to 0.4.0 first, or"
+                        + " stop all servers and start this release on all of them");
+    }
+
+    @Test
     void refusesEnsembleWithUnsupportedLevel() throws Exception {
         assertRefused(
                 ofRelease(new LevelRange(1, 9), 9),

@@ -195,7 +195,10 @@ final class PeerAdmission {
     /** Returns the reason to refuse a peer, as the end of a log line, or null. */
     @Nullable
     String objection(PeerHello said, PeerChannel connection) {
-
+        String tooOld = FeatureLevel.SUPPORTED.objectionTo(said.supported());
+        if (tooOld != null) {
+            return tooOld;
+        }
         NodeId expected = connection.peer();
         int level = owner.featureLevel();
         if (!said.supported().supports(level)) {

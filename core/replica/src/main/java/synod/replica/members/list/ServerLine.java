@@ -150,10 +150,6 @@ public record ServerLine(
         return new ServerLine(id, other, electionPort, isObserver, clientAddress, secureAddress);
     }
 
-    ServerLine withoutSecureAddress() {
-        return new ServerLine(id, peerAddress, electionPort, isObserver, clientAddress, null);
-    }
-
     /** Returns the part of the line after the equals sign. It always has the role. */
     public String value() {
         String role = isObserver ? ":observer" : ":participant";

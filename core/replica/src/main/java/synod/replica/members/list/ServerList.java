@@ -135,15 +135,9 @@ public record ServerList(
                 .toList());
     }
 
-    /** Returns true if a line has a {@linkplain ServerLine#secureAddress secure address}, which earlier releases cannot read. */
+    /** Returns true if a line has a {@linkplain ServerLine#secureAddress secure address}. */
     public boolean hasSecureAddresses() {
         return servers.stream().anyMatch(server -> server.secureAddress() != null);
-    }
-
-    /** Returns the list that earlier releases can read. */
-    public ServerList withoutSecureAddresses() {
-        return withServers(
-                servers.stream().map(ServerLine::withoutSecureAddress).toList());
     }
 
     /** Returns this list with other servers. Groups and weights stay. */

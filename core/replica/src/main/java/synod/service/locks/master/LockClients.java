@@ -267,8 +267,6 @@ final class LockClients implements ClientSide, LockObserver {
             answers.send(caller, LockStatus.TAKING_OVER, 0);
         } else if (!LockRights.maySubmit(table, command)) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
-        } else if (command instanceof LockCommand.Create create && log.turn().featureLevel() < FeatureLevel.SECOND) {
-            change(caller.master(), LockCall.of(caller), create.atFirstLevel());
         } else {
             if (command instanceof LockCommand.Release release) {
                 lease.closeHandle(release.handle());
@@ -367,13 +365,9 @@ final class LockClients implements ClientSide, LockObserver {
     }
 
     /** See {@link LockService#revoke}. */
-    boolean revoke(long session) {
-        if (log.turn().featureLevel() < FeatureLevel.FOURTH) {
-            return false;
-        }
+    void revoke(long session) {
         LockCommandCodec.write(log.begin(), log.turn().leadership(), new LockCommand.Revoke(session));
         log.submit(0);
-        return true;
     }
 
     @Override

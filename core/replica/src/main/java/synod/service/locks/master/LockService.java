@@ -2,7 +2,6 @@ package synod.service.locks.master;
 
 import java.util.List;
 import java.util.Set;
-import synod.kernel.FeatureLevel;
 import synod.kernel.SectionLoader;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CommandLog;
@@ -70,9 +69,7 @@ public final class LockService implements Service<LockTable> {
                 context.port(),
                 settings.limits().lockBytes(),
                 settings.rules().requiredSchemes(),
-                () -> log.turn().featureLevel() >= FeatureLevel.SECOND
-                        ? context.ensembleId().getAsLong()
-                        : 0);
+                context.ensembleId());
         context.flowControl().accept(clients.limited);
 
         return clients;
@@ -100,11 +97,9 @@ public final class LockService implements Service<LockTable> {
     /**
      * Submits {@code LockCommand.Revoke}, given the client side of any server. A change of the leader makes it void, so the caller must
      * check the result.
-     *
-     * @return false if the feature level is too low
      */
-    public static boolean revoke(ClientSide side, long session) {
-        return ((LockClients) side).revoke(session);
+    public static void revoke(ClientSide side, long session) {
+        ((LockClients) side).revoke(session);
     }
 
     /** Returns the state of a server's lock service, given its client side. Only the thread of the replica may read it. */

@@ -9,7 +9,7 @@ import synod.service.locks.state.LockHandover;
 final class Succession {
     private final LockHandover handover;
 
-    /** The id of this ensemble; 0 while the log must not record it. */
+    /** The id of this ensemble; 0 before it is formed. */
     private final LongSupplier ensemble;
 
     private boolean isAdopting;

@@ -91,11 +91,6 @@ public sealed interface LockCommand {
             return lifetime == Lifetime.EPHEMERAL;
         }
 
-        /** Returns the same command with a lifetime that feature level 1 knows. */
-        public Create atFirstLevel() {
-            return new Create(session, path, isDirectory, isEphemeral(), content, acl);
-        }
-
         @Override
         public Kind kind() {
             return Kind.CREATE;

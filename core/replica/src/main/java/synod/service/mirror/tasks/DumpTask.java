@@ -8,7 +8,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.service.locks.state.LockHandover;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.MirrorState;
@@ -475,15 +474,13 @@ final class DumpTask implements MirrorLink {
 
     private @Nullable String registryObstacle(MirrorMessage.Fence request) {
         RegistryHandover registry = registryFor(request);
-        return registry == null ? null : registry.obstacle(context.featureLevel());
+        return registry == null ? null : registry.obstacle();
     }
 
-    /** Returns the copy for the mirror. Only from feature level 2 on does a pause stop the decisions. */
+    /** Returns the copy for the mirror. */
     private Bytes registryCopy(MirrorMessage.Fence request) {
         RegistryHandover registry = registryFor(request);
-        return registry != null && context.state.isReadOnly() && context.featureLevel() >= FeatureLevel.SECOND
-                ? registry.copy(context.log.ensembleId())
-                : Bytes.EMPTY;
+        return registry != null && context.state.isReadOnly() ? registry.copy(context.log.ensembleId()) : Bytes.EMPTY;
     }
 
     private void answerFence(MirrorMessage.Fence request, @Nullable String refusal) {

@@ -2,7 +2,6 @@ package synod.service.mirror.tasks;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.Position;
@@ -121,7 +120,7 @@ final class PromotionTask {
                 && (answer.state() == SourceFence.State.FENCED || !next.isWritable())) {
             String refusal = answer.registry().length() == 0 || context.registry == null
                     ? null
-                    : context.registry.check(answer.registry(), context.featureLevel());
+                    : context.registry.check(answer.registry());
             if (refusal != null) {
                 cancel(refusal);
             } else if (!next.isWritable()) {
@@ -150,8 +149,7 @@ final class PromotionTask {
     private void advance(MirrorPhase next, long zxid, int lockDelayMillis, Bytes registry) {
         ShippingCommand.Advance step =
                 new ShippingCommand.Advance(mirror.config().name(), attempt, phase, next, zxid, "");
-        boolean isReported =
-                (lockDelayMillis >= 0 || registry.length() > 0) && context.featureLevel() >= FeatureLevel.SECOND;
+        boolean isReported = lockDelayMillis >= 0 || registry.length() > 0;
         submit(
                 step,
                 isReported

@@ -90,11 +90,6 @@ final class TaskContext {
         return state.position(zookeeper.zxid());
     }
 
-    /** Returns the feature level of the applied state. */
-    int featureLevel() {
-        return commands.turn().featureLevel();
-    }
-
     /** Asks for a step within this time. */
     void wake(long nanos) {
         due = Math.min(due, now + nanos);

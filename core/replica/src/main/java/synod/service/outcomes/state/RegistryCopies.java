@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.registry.OutcomeEntry;
@@ -35,11 +34,7 @@ final class RegistryCopies implements RegistryHandover {
     }
 
     @Override
-    public @Nullable String obstacle(int featureLevel) {
-        if (featureLevel < FeatureLevel.SECOND && registry.inUse() > 0) {
-            return "at feature level 1, the source cannot hand over its outcome registry: run synod upgrade finish at both"
-                    + " sites, or let synod tx list become empty and stop the transaction managers";
-        }
+    public @Nullable String obstacle() {
         int items = registry.realms().stream().mapToInt(RealmState::items).sum();
         return items <= MAX_ITEMS
                 ? null
@@ -68,10 +63,7 @@ final class RegistryCopies implements RegistryHandover {
     }
 
     @Override
-    public @Nullable String check(Bytes copy, int featureLevel) {
-        if (featureLevel < FeatureLevel.SECOND) {
-            return "at feature level 1, this mirror cannot take the outcome registry of its source: run synod upgrade finish here";
-        }
+    public @Nullable String check(Bytes copy) {
         try {
             read(copy, 0, 0);
             return null;

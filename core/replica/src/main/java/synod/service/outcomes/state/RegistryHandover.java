@@ -10,7 +10,7 @@ import synod.kernel.Bytes;
 public interface RegistryHandover {
     /** Returns the reason why the registry of this source cannot move now, or null. */
     @Nullable
-    String obstacle(int featureLevel);
+    String obstacle();
 
     /**
      * Returns the copy for a successor; empty if the registry was never used. The ensemble must take no writes.
@@ -21,7 +21,7 @@ public interface RegistryHandover {
 
     /** Returns the reason why this ensemble cannot take a copy, or null. */
     @Nullable
-    String check(Bytes copy, int featureLevel);
+    String check(Bytes copy);
 
     /**
      * Replaces the registry by a copy that {@link #check} has accepted.

@@ -10,8 +10,6 @@ public enum TokenResult {
     REVOKED,
     /** A new entry would exceed {@link TokenTable#MAX_ENTRIES}. A revocation has still ended the replicated tokens. */
     FULL,
-    /** Nothing was submitted, because the ensemble has an older feature level. */
-    OLD_LEVEL,
     /** Nothing was submitted, because this server has no quorum, or too many commands wait. */
     UNAVAILABLE,
     /** The command was submitted, and may still take effect. */

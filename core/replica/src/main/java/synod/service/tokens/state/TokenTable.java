@@ -66,8 +66,8 @@ public final class TokenTable implements StateMachine {
             if (!turn.followsLostSlot()) {
                 throw new MalformedBytesException("a token command at feature level " + turn.featureLevel());
             }
-            // A recovery has lost the raise of the level, and an older release could not load a snapshot with tokens.
-            lastResult = TokenResult.OLD_LEVEL;
+            // A recovery has lost the raise of the level, and a state below it has no tokens.
+            lastResult = TokenResult.UNKNOWN;
             return;
         }
         long now = turn.timeMillis();

@@ -1,6 +1,5 @@
 package synod.service.zookeeper.clients;
 
-import synod.kernel.FeatureLevel;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.commands.RequestWriter;
 
@@ -25,16 +24,10 @@ public final class ClientActions {
     /**
      * Asks the log to revoke a session of the ensemble. Each server then closes and refuses its connections. The session is not cut short,
      * because a server that lags may still renew its lease, and a close can be lost.
-     *
-     * @return false if the feature level is too low
      */
-    public boolean revoke(long session) {
-        if (server.log.turn().featureLevel() < FeatureLevel.FOURTH) {
-            return false;
-        }
+    public void revoke(long session) {
         RequestWriter.revokeSession(server.log.begin(), session);
         server.log.submit(0);
-        return true;
     }
 
     /** Returns true if the client of a connection can continue its session at another server. ClickHouse never does. */

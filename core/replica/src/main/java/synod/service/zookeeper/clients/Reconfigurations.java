@@ -5,7 +5,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.replica.log.CloseReason;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.InvalidServersException;
@@ -78,10 +77,8 @@ final class Reconfigurations {
         boolean isAllowed = tree.find(Paths.CONFIG, config)
                 && AccessControl.allows(config.acl(), Acl.WRITE, connection.identities());
         Consumer<MemberChanges.Outcome> then = outcome -> onOutcome(connection, xid, request, outcome);
-        if (isAllowed && server.log.turn().featureLevel() >= FeatureLevel.SECOND) {
+        if (isAllowed) {
             members.beginWithQuorum(server.now, wanted, then);
-        } else if (isAllowed) {
-            members.begin(server.now, wanted, then);
         } else {
             // ZooKeeper checks permissions last, so the caller learns first whether the change is possible.
             members.check(server.now, wanted, then);
@@ -144,12 +141,6 @@ final class Reconfigurations {
                         xid,
                         request.currentConfiguration() == -1 ? ErrorCode.RECONFIG_IN_PROGRESS : ErrorCode.BAD_VERSION);
             case NO_QUORUM -> refuse(connection, xid, ErrorCode.NEW_CONFIG_NO_QUORUM);
-            case LEVEL_TOO_LOW ->
-                refuse(
-                        connection,
-                        xid,
-                        ErrorCode.BAD_ARGUMENTS,
-                        "a port for TLS in a server line needs synod upgrade finish");
             // The members may still change. A lost connection tells the client that it does not know.
             case UNKNOWN -> clients.close(connection, CloseReason.NOT_SERVING);
         }

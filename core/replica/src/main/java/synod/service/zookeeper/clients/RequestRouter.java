@@ -7,7 +7,6 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReadBarrier;
@@ -364,7 +363,7 @@ final class RequestRouter {
     }
 
     private @Nullable LocalWrites localWrites(ClientState connection) {
-        return server.log.turn().featureLevel() >= FeatureLevel.FOURTH ? connection.localWrites : null;
+        return hasZab() ? null : connection.localWrites;
     }
 
     /** With ZAB, a server recognizes the result of a write by its session, also by a local one. */

@@ -62,7 +62,7 @@ final class ServerContext {
         this.locals = locals;
         this.log = log;
         this.loans = loans;
-        this.keeper = new KeeperZnodes(settings, log);
+        this.keeper = new KeeperZnodes(settings, () -> state.sessions().isZooKeeper());
         this.leased = new LeasedPort(port, settings.limits().replyBytes() / 8, now);
         this.unread = new UnreadReplies(settings.limits().replyBytes(), leased, connections);
         this.held = new HeldReplies(leased, settings.limits().replyBytes() / 8, unread::onWritten);

@@ -3,7 +3,6 @@ package synod.service.zookeeper.clients;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
@@ -142,7 +141,7 @@ final class SessionHandshake {
         }
         // From here on, the request has the password of the session that it will get.
         ConnectRequest request =
-                received.sessionId() == 0 && hasHashes() ? received.withPassword(secrets.nextPassword()) : received;
+                received.sessionId() == 0 && !hasZab() ? received.withPassword(secrets.nextPassword()) : received;
         boolean isReadOnly = request.readOnly() && server.isReadOnly();
         if (!isReadOnly && !server.isServing()) {
             refuseForLag(connection, request, CloseReason.NOT_SERVING);
@@ -166,7 +165,7 @@ final class SessionHandshake {
         }
         long session = request.sessionId();
         boolean isLocal = session == 0
-                ? isReadOnly || givesLocalSessions() || state.shipping().isReadOnly()
+                ? isReadOnly || settings.sessions().local() || state.shipping().isReadOnly()
                 : locals.contains(session);
         if (session == 0 && !router.dataLimit().admitsSession(isLocal)) {
             refuseForMemory(connection);
@@ -202,11 +201,6 @@ final class SessionHandshake {
                 Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));
     }
 
-    /** At feature level 1, an upgraded session cannot have the password that it needs after a switch back to ZAB. */
-    private boolean givesLocalSessions() {
-        return settings.sessions().local() && (hasZab() || hasHashes() || !state.isMigrating());
-    }
-
     private boolean hasZab() {
         return state.sessions().isZooKeeper();
     }
@@ -230,17 +224,15 @@ final class SessionHandshake {
 
     private void attach(ConnectRequest request, int timeoutMillis) {
         long session = request.sessionId();
-        if (hasZab() && hasPassword(request)) {
+        if (!hasZab()) {
+            RequestWriter.moveSession(log.begin(), session, timeoutMillis, hashOf(request), attachmentOf(session));
+            return;
+        }
+        if (hasPassword(request)) {
             // The leader cannot tell two connections of one server apart, so the older one must send no further write.
             clients.closeOlder(session);
         }
-        if (log.turn().featureLevel() >= FeatureLevel.FOURTH) {
-            RequestWriter.moveSession(log.begin(), session, timeoutMillis, hashOf(request), attachmentOf(session));
-        } else if (hasHashes()) {
-            RequestWriter.attachSession(log.begin(), session, timeoutMillis, hashOf(request));
-        } else {
-            RequestWriter.attachSession(log.begin(), session, timeoutMillis, passwordOf(request));
-        }
+        RequestWriter.attachSession(log.begin(), session, timeoutMillis, passwordOf(request));
     }
 
     private long attachmentOf(long session) {
@@ -264,22 +256,11 @@ final class SessionHandshake {
     }
 
     private void create(ConnectRequest request, int timeoutMillis) {
-        if (hasHashes()) {
-            RequestWriter.createSession(log.begin(), timeoutMillis, secrets.range(), hashOf(request));
-        } else if (hasZab()
-                || state.isMigrating()
-                || state.shipping().acceptsApachePasswords(log.turn().timeMillis())) {
-            // The rules of Apache ZooKeeper apply, and would take a random id for one of its sessions.
+        if (hasZab()) {
             RequestWriter.createSession(log.begin(), timeoutMillis);
         } else {
-            // At feature level 1 only this command takes an id. Counted ids would be the same after a restore.
-            RequestWriter.upgradeSession(log.begin(), secrets.nextAdoptableId(), timeoutMillis, PasswordHash.NONE);
+            RequestWriter.createSession(log.begin(), timeoutMillis, secrets.range(), hashOf(request));
         }
-    }
-
-    /** Returns true if all servers can store the hash of a password. */
-    private boolean hasHashes() {
-        return log.turn().featureLevel() >= FeatureLevel.SECOND;
     }
 
     private static PasswordHash hashOf(ConnectRequest request) {
@@ -318,7 +299,7 @@ final class SessionHandshake {
         long session = request.sessionId();
         if (session == 0) {
             session = locals.create(
-                    timeoutMillis, isReadOnly, server.now, hasHashes() ? hashOf(request) : PasswordHash.NONE);
+                    timeoutMillis, isReadOnly, server.now, hasZab() ? PasswordHash.NONE : hashOf(request));
             if (state.isReturning()) {
                 // After an upgrade, the switch to ZAB would have to wait for this session.
                 request = request.withPassword(ZooKeeperPassword.of(session));
@@ -452,13 +433,11 @@ final class SessionHandshake {
         clients.close(connection, CloseReason.SESSION_REFUSED);
     }
 
-    /** The log has made a local session one of the ensemble, or has created a session with the id of {@link #create}. */
+    /** The log has made a local session one of the ensemble. */
     void onUpgraded(@Nullable ClientState connection, long session, int timeoutMillis, long attachment) {
         locals.endUpgrade(session);
         PendingRequests.Paused paused = connection == null ? null : connection.paused;
-        if (paused != null && paused.request() != null) {
-            onJoined(connection, session, timeoutMillis, attachment);
-        } else if (connection != null && paused != null) {
+        if (connection != null && paused != null) {
             connection.isLocal = false;
             connection.localWrites = null;
             connection.attachment = attachment;

@@ -74,13 +74,6 @@ public final class RequestWriter {
         out.writeSized(password);
     }
 
-    public static void attachSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
-        RequestKind.ATTACH_WITH_HASH.write(out);
-        out.writeLong(session);
-        out.writeInt(timeoutMillis);
-        hash.write(out);
-    }
-
     public static void moveSession(
             ByteWriter out, long session, int timeoutMillis, PasswordHash hash, long knownAttachment) {
         RequestKind.MOVE_SESSION.write(out);

@@ -1,10 +1,9 @@
 package synod.service.zookeeper.keeper;
 
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
-import synod.replica.log.CommandLog;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.tree.ConfigZnode;
 import synod.tree.Paths;
@@ -23,22 +22,22 @@ public final class KeeperZnodes {
     private static final Bytes MAX_REQUEST_SIZE = Paths.of("/keeper/max_request_size");
     private static final Bytes PAGED_LISTING = Paths.of(PagedListing.PATH);
 
-    private final CommandLog log;
+    private final BooleanSupplier hasZab;
     private final ZooKeeperSettings settings;
 
-    public KeeperZnodes(ZooKeeperSettings settings, CommandLog log) {
+    public KeeperZnodes(ZooKeeperSettings settings, BooleanSupplier hasZab) {
         this.settings = settings;
-        this.log = log;
+        this.hasZab = hasZab;
     }
 
-    /** Returns true if all servers can apply Keeper's writes. The log of ZAB always has the first level. */
+    /** Returns true if all servers can apply Keeper's writes. ZAB has no transactions for them. */
     public boolean hasWrites() {
-        return log.turn().featureLevel() >= FeatureLevel.SECOND;
+        return !hasZab.getAsBoolean();
     }
 
-    /** Returns true if the servers could compute different results for a write, because an upgrade is not finished. */
+    /** Returns true if the servers could compute different results for a write, because ZAB has the rules of the first feature level. */
     public boolean couldDiverge(Request write) {
-        return log.turn().featureLevel() < FeatureLevel.THIRD && ConfigZnode.readsLength(write);
+        return hasZab.getAsBoolean() && ConfigZnode.readsLength(write);
     }
 
     /** Returns the features that work now. */

@@ -21,14 +21,12 @@ final class LateConflicts implements RestoreWrites.Binding {
     private static final int MAX_CHANGED = 10_000;
 
     private final RestoreSummary summary;
-    private final boolean checksStats;
 
     /** The znodes that have changed during the plan. Their stamps can be newer than the changes that the plan has seen. */
     private final Set<Bytes> changed = new TreeSet<>(Paths::compare);
 
-    LateConflicts(RestoreSummary summary, boolean checksStats) {
+    LateConflicts(RestoreSummary summary) {
         this.summary = summary;
-        this.checksStats = checksStats;
     }
 
     void onChangeDuringPlan(Bytes path) {
@@ -160,6 +158,6 @@ final class LateConflicts implements RestoreWrites.Binding {
 
     @Override
     public boolean checksStats() {
-        return checksStats;
+        return true;
     }
 }

@@ -141,6 +141,6 @@ public final class RestorePlan {
     public static String tooFar(RestoreStep step) {
         return "cannot raise the counter for sequential names below " + step.path() + " to "
                 + step.znode().sequence()
-                + ": that needs the permission admin there, and Multi-Paxos with feature level 2 (see synod upgrade)";
+                + ": that needs the permission admin there, and Multi-Paxos";
     }
 }

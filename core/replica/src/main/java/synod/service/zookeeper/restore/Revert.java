@@ -23,9 +23,8 @@ public final class Revert implements AutoCloseable {
      *
      * @param listed the number of changes, and of conflicts, in the summary
      * @param maxFrameBytes the length of the longest request
-     * @param checksStats true if the servers know the operation that compares a Stat
      */
-    public record Settings(int listed, int maxFrameBytes, boolean checksStats) {}
+    public record Settings(int listed, int maxFrameBytes) {}
 
     /** Each pass reads the history again. Only long chains of dependent multis, or ever new conflicts, need more than a few. */
     private static final int MAX_PASSES = 30;
@@ -54,7 +53,7 @@ public final class Revert implements AutoCloseable {
 
     private void beginPass() {
         summary = new RestoreSummary(settings.listed, settings.listed);
-        late = new LateConflicts(summary, settings.checksStats);
+        late = new LateConflicts(summary);
         writes = new RestoreWrites(scratch, tree, late, settings.maxFrameBytes);
     }
 

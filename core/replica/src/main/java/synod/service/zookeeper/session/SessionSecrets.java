@@ -15,7 +15,6 @@ public final class SessionSecrets {
     private static final int BLOCK_SIZE = 64;
     private static final int PASSWORD = 1;
     private static final int RANGE = 2;
-    private static final int ID = 3;
     private static final int ENSEMBLE_KEY = 4;
 
     private final byte[] innerPad;
@@ -56,11 +55,6 @@ public final class SessionSecrets {
     /** Returns a new password. */
     public Bytes nextPassword() {
         return Bytes.wrap(Arrays.copyOf(next(PASSWORD), Sessions.PASSWORD_SIZE));
-    }
-
-    /** Returns an id with 56 random bits that {@link Sessions#adopt} accepts. */
-    public long nextAdoptableId() {
-        return LocalSessions.idOf(ByteBuffer.wrap(next(ID)).getLong());
     }
 
     /** Returns a new value for {@link Sessions#useKey}. */

@@ -25,7 +25,7 @@ final class RevocationTest {
     void clientIsRefusedAtOnceAndKeepsItsLease(boolean failsOver) {
         long session = open(FeatureLevel.FOURTH);
         server.keepAlive(session, 0);
-        assertThat(LockService.revoke(server.clients, session)).isTrue();
+        LockService.revoke(server.clients, session);
         server.settle();
         assertThat(server.reply().status()).isEqualTo(LockStatus.NO_SESSION);
         if (failsOver) {
@@ -39,14 +39,6 @@ final class RevocationTest {
         }
         server.tick(2 * SECOND);
         assertThat(server.table.session(session)).isNull();
-    }
-
-    @Test
-    void needsTheFourthLevel() {
-        long session = open(FeatureLevel.THIRD);
-        long commands = server.commands();
-        assertThat(LockService.revoke(server.clients, session)).isFalse();
-        assertThat(server.commands()).isEqualTo(commands);
     }
 
     @Test

@@ -95,11 +95,8 @@ class UnusedNodesTest {
         server.command(session, new LockCommand.SetAcl(session, listed, AclNames.OPEN, LockCommand.ANY_GENERATION));
         long open = create("/open", Lifetime.FOR_LOCK);
         server.read(session, "/open", LockRequest.USE);
-        server.level = FeatureLevel.FIRST;
-        long old = create("/old", Lifetime.FOR_LOCK);
         pass(130);
-        assertThat(List.of(permanent, held, written, listed, open, old))
-                .allMatch(node -> server.table.node(node) != null);
+        assertThat(List.of(permanent, held, written, listed, open)).allMatch(node -> server.table.node(node) != null);
     }
 
     @Test

@@ -61,7 +61,7 @@ final class RegistryHandoverTest {
 
         Site switchTo(Site next) {
             Bytes copy = handover.copy(id);
-            assertThat(next.handover.check(copy, FeatureLevel.SECOND)).isNull();
+            assertThat(next.handover.check(copy)).isNull();
             next.handover.adopt(copy, next.id, 7);
             return next;
         }
@@ -164,26 +164,22 @@ final class RegistryHandoverTest {
 
     @Test
     void eachRefusalNamesTheNextStep() {
-        assertThat(east.handover.obstacle(FeatureLevel.FIRST)).contains("synod upgrade finish");
-        assertThat(west.handover.obstacle(FeatureLevel.FIRST)).isNull();
-        assertThat(west.handover.check(east.handover.copy(east.id), FeatureLevel.FIRST))
-                .contains("synod upgrade finish");
-        assertThat(east.handover.obstacle(FeatureLevel.SECOND)).isNull();
+        assertThat(east.handover.obstacle()).isNull();
         for (int i = 0; i < RegistryCopies.MAX_ITEMS / 2; i++) {
             east.decide(new GlobalId(epoch, 10 + i));
         }
-        assertThat(east.handover.obstacle(FeatureLevel.SECOND)).contains("synod tx list");
+        assertThat(east.handover.obstacle()).contains("synod tx list");
     }
 
     @Test
     void aDamagedCopyIsRefusedOrLeavesAUsableRegistry() throws MalformedBytesException {
         byte[] copy = east.handover.copy(east.id).toArray();
-        assertThat(west.handover.check(Bytes.wrap(Arrays.copyOf(copy, copy.length - 1)), FeatureLevel.SECOND))
+        assertThat(west.handover.check(Bytes.wrap(Arrays.copyOf(copy, copy.length - 1))))
                 .contains("cannot be read");
         for (int bit = 0; bit < Byte.SIZE * copy.length; bit++) {
             byte[] damaged = copy.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-            if (west.handover.check(Bytes.wrap(damaged), FeatureLevel.SECOND) == null) {
+            if (west.handover.check(Bytes.wrap(damaged)) == null) {
                 west.handover.adopt(Bytes.wrap(damaged), west.id, 7);
                 assertThat(west.restoredAs(west.id).resolve(committed, delegated))
                         .hasSize(2);

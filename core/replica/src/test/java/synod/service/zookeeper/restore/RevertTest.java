@@ -77,7 +77,7 @@ final class RevertTest implements LiveTree {
                 view,
                 this,
                 new Scratch(scratch, sortBytes),
-                new Revert.Settings(100, 1 << 20, true))) {
+                new Revert.Settings(100, 1 << 20))) {
             RestoreSummary summary = revert.plan();
             RestoreWrites writes = revert.writes(server.view());
             as(OTHER, afterPlan);

@@ -161,7 +161,7 @@ final class UndoPropertyTest implements LiveTree {
     /** Returns the number of conflicts that the preview has not shown. */
     private long undo(ChangeSelection.Query query, int maxFrameBytes, int maxRequests, Runnable check) {
         HistoryView view = server.view();
-        Revert.Settings settings = new Revert.Settings(100, maxFrameBytes, true);
+        Revert.Settings settings = new Revert.Settings(100, maxFrameBytes);
         Scratch files = new Scratch(scratch, anyOf(List.of(2_000, Scratch.SORT_BYTES)));
         try (Revert revert = new Revert(new ChangeSelection(query, view), view, this, files, settings)) {
             RestoreSummary summary = revert.plan();

@@ -137,8 +137,7 @@ public final class CombinedWorld {
             case MEMBERS -> new MemberWorkload(seed);
             case MEMBER_POLICY ->
                 new PolicyWorkload(seed, kinds.contains(WorkloadKind.UPGRADE), kinds.contains(WorkloadKind.MEMBERS));
-            case UPGRADE ->
-                new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L), !kinds.contains(WorkloadKind.GUARANTEES));
+            case UPGRADE -> new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L));
             case OVERLOAD -> new OverloadWorkload(seed, 2, hasManySessions(kinds) ? LOCK_SESSION_BYTES : 0);
             case LARGE_VALUES -> new LargeValueWorkload(seed, largeValueBytes(kinds));
             case MIRROR -> Objects.requireNonNull(mirror);

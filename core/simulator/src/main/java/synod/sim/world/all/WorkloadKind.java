@@ -23,7 +23,7 @@ public enum WorkloadKind {
     RECONFIG(4),
     /** The policy of ZooKeeper: a founding by a quorum, and guests. */
     MEMBER_POLICY(4),
-    /** A rolling upgrade from feature level 1. */
+    /** A rolling upgrade from the last release, sometimes with data of an older feature level. */
     UPGRADE(3),
     /** Little memory, and greedy clients. */
     OVERLOAD(3),

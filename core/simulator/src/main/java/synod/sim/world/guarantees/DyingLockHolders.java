@@ -66,11 +66,10 @@ final class DyingLockHolders {
 
     /** An admin ends the session of the holder. Then its link fails, so the news may not reach it. */
     void endHolder(Node node, long cutAfterNanos) {
-        if (holder != null
-                && !isDead
-                && LockService.revoke(
-                        node.clientSide(LockService.ID),
-                        Objects.requireNonNull(session).session().id().id())) {
+        if (holder != null && !isDead) {
+            LockService.revoke(
+                    node.clientSide(LockService.ID),
+                    Objects.requireNonNull(session).session().id().id());
             world.count("lock session ended by an admin");
             world.timeline().after(cutAfterNanos, this::cutOffHolder);
         }

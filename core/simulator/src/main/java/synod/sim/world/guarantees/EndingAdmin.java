@@ -50,10 +50,9 @@ final class EndingAdmin {
             lockHolders.endHolder(node, random.nextLong(20 * MILLISECOND));
         } else if (!holders.isEmpty()) {
             long session = holders.get(random.nextInt(holders.size()));
-            if (node.front().clients().actions().revoke(session)) {
-                all.history().revoking(session, world.now());
-                world.timeline().after(all.tickNanos() / 2, () -> confirm(server, session));
-            }
+            node.front().clients().actions().revoke(session);
+            all.history().revoking(session, world.now());
+            world.timeline().after(all.tickNanos() / 2, () -> confirm(server, session));
         }
     }
 

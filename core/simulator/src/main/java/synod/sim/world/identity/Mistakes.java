@@ -73,7 +73,7 @@ final class Mistakes {
                         .map(SimHost::replica)
                         .anyMatch(node -> node != null
                                 && node.ensembleId() == host.ensembleId()
-                                && node.featureLevel() >= FeatureLevel.FIFTH);
+                                && node.featureLevel() != FeatureLevel.NONE);
     }
 
     private SimDirectory backupOf(SimHost host) {

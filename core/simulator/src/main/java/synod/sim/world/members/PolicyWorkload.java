@@ -35,7 +35,7 @@ public final class PolicyWorkload implements Workload {
     private @Nullable World created;
 
     /**
-     * @param hasEarlierReleases true if servers begin with a release from before the policy. Such a voter cannot come late
+     * @param hasEarlierReleases true if a voter may have the last release, which cannot join an ensemble that began without it
      * @param dropsObservers true if a {@link MemberWorkload} brings the first members back at the end
      */
     public PolicyWorkload(long seed, boolean hasEarlierReleases, boolean dropsObservers) {

@@ -9,8 +9,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
-import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorControl;
 import synod.service.mirror.state.MirrorPhase;
@@ -122,10 +120,8 @@ final class MirrorOperator {
             hasFirstCopy = true;
             idleUntil = sites.now() + random.nextLong(plan.isShared() ? 4 * SECOND : 16 * SECOND);
             clients.onFirstCopy();
-            if (hasLevel(second, FeatureLevel.FIFTH)) {
-                latePromotion = new ShippingCommand.Advance(
-                        first.name, mirror.attempt(), MirrorPhase.FOLLOWING, MirrorPhase.COMPARING, 0, "");
-            }
+            latePromotion = new ShippingCommand.Advance(
+                    first.name, mirror.attempt(), MirrorPhase.FOLLOWING, MirrorPhase.COMPARING, 0, "");
         }
         if (plan.hasChain() && sites.all.get(2).mirrorOf(second) == null) {
             MirrorConfig chain = second.config(PathFilter.whole(filter.hasSessions()), "/", 0, false);
@@ -244,10 +240,7 @@ final class MirrorOperator {
 
     private void promote(MirrorTasks tasks, Consumer<@Nullable String> then) {
         List<MirrorStatus> all = tasks.status().mirrors();
-        if (!hasLevelForSwitch(first) || !hasLevelForSwitch(second)) {
-            // Also a new ensemble has level 1, if its first leader has not reached all servers.
-            sites.all.forEach(site -> site.servers().forEach(server -> server.node.input(PaxosReplica::finishUpgrade)));
-        } else if (plan.promotion() == MirrorPlan.Promotion.PLANNED || promotions > 0) {
+        if (plan.promotion() == MirrorPlan.Promotion.PLANNED || promotions > 0) {
             tasks.promote(source().name, then);
             if (isCareless && promotions == 0 && plan.switchesBack() && random.nextInt(3) == 0) {
                 reverseOnceFenced(sites.now() + 3 * SECOND);
@@ -285,16 +278,6 @@ final class MirrorOperator {
             sites.timeline.after(random.nextLong(SECOND), server.node::start);
         }
         submit(first, new ShippingCommand.Configure(second.config(filter, plan.under(), 0, isSemiSync, serve()), true));
-    }
-
-    /** At feature level 1, a source does not end the sessions of its lock service, and no registry can be handed over. */
-    private static boolean hasLevelForSwitch(Site site) {
-        return hasLevel(site, FeatureLevel.SECOND);
-    }
-
-    private static boolean hasLevel(Site site, int level) {
-        SiteServer server = site.newest();
-        return server != null && server.replica().featureLevel() >= level;
     }
 
     private void onPromoted() {

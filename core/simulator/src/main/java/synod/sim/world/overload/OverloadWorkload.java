@@ -66,7 +66,7 @@ public final class OverloadWorkload implements Workload {
     /** The nodes that were part of a mirror at the end of their last batch of inputs. */
     private final Set<NodeId> mirrors = new TreeSet<>();
 
-    /** The most data that could not be refused: at feature level 1, or with the registry that a source hands to its successor. */
+    /** The most data that could not be refused: from a seed, or with the registry that a source hands to its successor. */
     private long unlimitedBytes;
 
     /** The most data while the smallest voter had not announced its memory. */
@@ -167,7 +167,7 @@ public final class OverloadWorkload implements Workload {
     private boolean knowsTheLimit(SimServer node) {
         PaxosReplica replica = node.replica();
         return replica == null
-                || replica.featureLevel() < FeatureLevel.SECOND
+                || replica.featureLevel() == FeatureLevel.NONE
                 || replica.front().state().memory().limitBytes() == smallestBytes(replica);
     }
 
@@ -220,7 +220,7 @@ public final class OverloadWorkload implements Workload {
         } else {
             isPromoted = mirrors.remove(node.id);
         }
-        if (replica.featureLevel() < FeatureLevel.SECOND || isPromoted) {
+        if (replica.featureLevel() == FeatureLevel.NONE || isPromoted) {
             unlimitedBytes = Math.max(unlimitedBytes, memory.data().bytes());
         }
         long dataBytes = memory.data().bytes();

@@ -56,7 +56,6 @@ public final class TokenWorkload implements Workload {
     private final SplittableRandom random;
     private Life life = new Life(0, false);
     private int lives;
-    private boolean isHealed;
     private boolean isStopped;
 
     public TokenWorkload(long seed) {
@@ -116,12 +115,7 @@ public final class TokenWorkload implements Workload {
     }
 
     private void onResult(World world, PaxosReplica replica, TokenResult result) {
-        if (result == TokenResult.OLD_LEVEL && isHealed) {
-            // Also a new ensemble has level 1, if its first leader has not reached all servers.
-            world.timeline().after(1, () -> world.nodes().forEach(server -> server.input(PaxosReplica::finishUpgrade)));
-        }
-        if (List.of(TokenResult.OLD_LEVEL, TokenResult.UNAVAILABLE, TokenResult.UNKNOWN)
-                .contains(result)) {
+        if (List.of(TokenResult.UNAVAILABLE, TokenResult.UNKNOWN).contains(result)) {
             return;
         }
         if (life.next == Step.FORGET) {
@@ -183,7 +177,6 @@ public final class TokenWorkload implements Workload {
 
     @Override
     public void onHealed(World world) {
-        isHealed = true;
         int before = lives;
         world.await("a token is revoked and forgotten", 120 * SECOND, () -> lives > before);
         isStopped = true;

@@ -1,5 +1,6 @@
 package synod.sim.world.upgrade;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -11,16 +12,17 @@ import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.UpgradeSettings;
 import synod.replica.paxos.PaxosReplica;
-import synod.service.zookeeper.SessionRules;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 
 /**
- * A rolling upgrade under faults. Some nodes begin with a release that supports feature level 1, the others with one that
- * supports level 2 as well. At each restart a node may change its release, in both directions. An operator sometimes asks to
- * finish the upgrade. At the end all nodes get the newer release, and the level must rise.
+ * A rolling upgrade under faults. Some nodes run the last release, and the others this one. At each restart a node may change its release,
+ * in both directions. An operator sometimes asks to finish the upgrade. At the end all nodes get this release, and the level must rise.
+ *
+ * <p>In some worlds, an even older release has written the first data and was killed under load. No node may take clients before a leader
+ * has raised their level.
  */
 public final class UpgradeWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
@@ -31,10 +33,12 @@ public final class UpgradeWorkload implements Workload {
 
     private static final int NEWEST = FeatureLevel.SUPPORTED.highest();
 
+    private static final LevelRange LAST_RELEASE = new LevelRange(FeatureLevel.FIRST, NEWEST - 1);
+
     private final SplittableRandom random;
 
-    /** The levels of the release that is replaced. */
-    private final LevelRange older;
+    /** The levels of the release that writes the first data; null once it is replaced, or if there is none. */
+    private @Nullable LevelRange firstRelease;
 
     /** The nodes that refused to work with their release. Their operator installs the newer one. */
     private final TreeSet<NodeId> refused = new TreeSet<>();
@@ -42,22 +46,14 @@ public final class UpgradeWorkload implements Workload {
     private final TreeMap<NodeId, Long> startedAt = new TreeMap<>();
 
     private @Nullable World world;
-    private final boolean mixesReleases;
     private boolean isLastPhase;
 
     /** Creates an operator who takes these random decisions. */
     public UpgradeWorkload(SplittableRandom random) {
-        this(random, true);
-    }
-
-    /**
-     * @param mixesReleases false if the older release only forms the ensemble, and no session is local. All guarantees then hold while the
-     *     upgrade is not finished
-     */
-    public UpgradeWorkload(SplittableRandom random, boolean mixesReleases) {
-        this.mixesReleases = mixesReleases;
         this.random = random;
-        this.older = new LevelRange(FeatureLevel.FIRST, random.nextInt(FeatureLevel.FIRST, NEWEST));
+        // The services of this release announce their memory, which the first level cannot apply.
+        int level = random.nextInt(FeatureLevel.SECOND, FeatureLevel.LOWEST_SERVED);
+        this.firstRelease = random.nextInt(3) == 0 ? new LevelRange(FeatureLevel.FIRST, level) : null;
     }
 
     @Override
@@ -74,22 +70,17 @@ public final class UpgradeWorkload implements Workload {
         // A node with data refuses an older release by itself. Only without data does it get as far as the other nodes.
         boolean isReplaced = startedAt.put(node.id, world().now()) != null
                 && node.disk().list().isEmpty();
-        boolean isNewer =
-                isLastPhase || refused.remove(node.id) || (mixesReleases && random.nextInt(4) > 0 && !isReplaced);
-        return (mixesReleases ? settings : withGlobalSessions(settings))
-                .withUpgrade(new UpgradeSettings(
-                        isNewer ? FeatureLevel.SUPPORTED : older, 5 * SECOND + random.nextLong(20 * SECOND)));
+        boolean isNewer = isLastPhase || refused.remove(node.id) || (random.nextInt(4) > 0 && !isReplaced);
+        LevelRange levels = firstRelease != null ? firstRelease : isNewer ? FeatureLevel.SUPPORTED : LAST_RELEASE;
+        return settings.withUpgrade(new UpgradeSettings(levels, 5 * SECOND + random.nextLong(20 * SECOND)));
     }
 
-    private static ReplicaSettings withGlobalSessions(ReplicaSettings settings) {
-        SessionRules usual = settings.zookeeper().sessions();
-        return settings.withZooKeeper(settings.zookeeper()
-                .withSessions(new SessionRules(false, false, SessionRules.NEVER, usual.keptChanges())));
-    }
-
-    /** The leader need not know the release of a node that has left the ensemble. */
     @Override
     public void onTurn(SimServer node, PaxosReplica replica) {
+        if (firstRelease == null && replica.isServing() && replica.featureLevel() < FeatureLevel.LOWEST_SERVED) {
+            throw new ViolationException(node + " takes clients at feature level " + replica.featureLevel());
+        }
+        // The leader need not know the release of a node that has left the ensemble.
         if (world().workloads.changesMembers()) {
             startedAt.replaceAll((id, at) -> replica.membership().contains(id) ? at : world().now());
         }
@@ -111,14 +102,20 @@ public final class UpgradeWorkload implements Workload {
     }
 
     @Override
-    public void onFormed(World world) {
-        if (!mixesReleases) {
-            isLastPhase = true;
-            for (SimServer node : world.nodes()) {
-                node.crashHere();
-                node.start();
-            }
+    public void beforeFaults(World world) {
+        if (firstRelease != null) {
+            world.runUntil(world.now() + random.nextLong(2 * SECOND));
+            List<SimServer> running =
+                    world.nodes().stream().filter(SimServer::isUp).toList();
+            running.forEach(SimServer::crashHere);
+            firstRelease = null;
+            running.forEach(SimServer::start);
+            world.count("data of an old level");
         }
+    }
+
+    @Override
+    public void onFormed(World world) {
         askToFinish(world);
     }
 

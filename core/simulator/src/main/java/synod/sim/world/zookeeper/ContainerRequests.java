@@ -27,11 +27,6 @@ final class ContainerRequests {
         this.prefix = "/box" + number + "-";
     }
 
-    /** Uses another container from now on, because requests of an old session may still change the current one. */
-    void abandon() {
-        container++;
-    }
-
     void run() {
         String path = prefix + container;
         String child = path + "/child";

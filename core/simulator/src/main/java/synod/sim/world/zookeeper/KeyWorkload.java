@@ -52,7 +52,7 @@ public final class KeyWorkload implements Workload {
 
             @Override
             public void onSessionEnded(long session) {
-                if (session != 0 && !client.mayWriteAfterItsEnd()) {
+                if (session != 0) {
                     history.sessionEnded(session);
                 }
             }

@@ -77,9 +77,6 @@ public final class SessionWorkload implements Workload {
         @Override
         public void onSessionEnded(long session) {
             hasEphemeral = false;
-            if (client.mayWriteAfterItsEnd()) {
-                container.abandon();
-            }
         }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,11 +14,9 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
-import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.replica.log.UpgradeSettings;
 import synod.replica.migration.SwitchOrigin;
 import synod.replica.wire.peer.ClusterId;
 import synod.replica.wire.peer.PeerHello;
@@ -163,57 +160,27 @@ final class ClusterIdScriptsTest extends MigrationTestCase {
         assertRefusesAnotherCluster(9);
     }
 
-    /** The switch would drop the id, and a server that has it would then ignore its own cluster. */
     @Test
-    void leaderFromApacheZooKeeperRefusesASwitchBelowTheLevelOfTheClusterId() {
-        switchRepeatedly(servers, 2);
-        servers.forEach(SimServer::crashHere);
-        List<SimServer> imported = servers.subList(0, 2);
-        imported.forEach(this::passThroughApache);
-        ofRelease.put(NodeId.of(1), LEVEL_FOUR);
-        imported.forEach(SimServer::start);
-        repeat("a leader", () -> {}, () -> imported.stream().allMatch(SimServer::isServing));
-        servers.get(2).start();
-        awaitAll();
+    void serverOfAnOldReleaseGetsNoLeaderWithZab() {
+        SimServer old = servers.get(2);
+        old.crashHere();
+        ofRelease.put(old.id, OLD_RELEASE);
+        old.start();
 
-        SimServer leader =
-                imported.stream().filter(SimServer::isLeading).findFirst().orElseThrow();
-        assertThat(Objects.requireNonNull(leader.node()).switcher().obstacle(Set.of()))
-                .contains("has used feature level 5");
-    }
+        timeline.runUntil(timeline.now() + 20 * SECOND);
 
-    @Test
-    void upgradeMakesTheIdOfThePresentLogPermanent() {
-        release = LEVEL_FOUR;
-        servers.forEach(SimServer::crashHere);
-        servers.forEach(SimServer::start);
-        awaitAll();
-        switchRepeatedly(servers, 3);
-        ClusterId present = ClusterId.first(ensembles().get(0));
-
-        release = new UpgradeSettings(FeatureLevel.SUPPORTED, SECOND);
-        servers.forEach(SimServer::crashHere);
-        servers.forEach(SimServer::start);
-        repeat(
-                "the new level",
-                () -> {},
-                () -> servers.stream()
-                        .allMatch(server -> server.isServing()
-                                && Objects.requireNonNull(server.node()).featureLevel() >= FeatureLevel.FIFTH));
-        switchRepeatedly(servers, 2);
-
-        assertThat(servers).extracting(ClusterIdScriptsTest::clusterOf).containsOnly(present);
+        assertThat(servers).filteredOn(SimServer::isServing).containsExactlyElementsOf(servers.subList(0, 2));
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 0, true", "4, 0, false", "5, -9, false"})
-    void zabServerShowsItselfToAnEmptyServerWithMultiPaxos(int level, long ensembleId, boolean isAnswered)
+    @CsvSource({"0, true", "-9, false"})
+    void zabServerShowsItselfToAnEmptyServerWithMultiPaxos(long ensembleId, boolean isAnswered)
             throws MalformedBytesException {
         NodeId voter = servers.get(0).id;
         SimServer empty = servers.get(1);
         ByteWriter hello = new ByteWriter(PeerHello.LENGTH);
         new PeerHello(
-                        new LevelRange(1, level),
+                        FeatureLevel.SUPPORTED,
                         0,
                         ensembleId,
                         empty.id,

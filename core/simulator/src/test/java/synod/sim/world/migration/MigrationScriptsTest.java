@@ -254,10 +254,9 @@ class MigrationScriptsTest extends MigrationTestCase {
         network.isolate(servers.get(1).id);
         guest.start();
         timeline.runUntil(timeline.now() + 10 * SECOND);
-        boolean knowsCluster = isFolderOfPaxos && !release.equals(LEVEL_FOUR);
         assertThat(guest.lastSwitch() == single.lastSwitch())
                 .as("on the word of one server")
-                .isEqualTo(knowsCluster);
+                .isEqualTo(isFolderOfPaxos);
         network.heal();
 
         awaitLastSwitch(guest, single);

@@ -50,10 +50,9 @@ abstract class MigrationTestCase implements ServerOwner {
     static final long SECOND = 1_000 * MILLISECOND;
     static final String LINES = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=n3:1:2\n";
 
-    static final UpgradeSettings LEVEL_FOUR =
-            new UpgradeSettings(new LevelRange(FeatureLevel.FIRST, FeatureLevel.FOURTH), UpgradeSettings.NEVER);
+    static final UpgradeSettings OLD_RELEASE =
+            new UpgradeSettings(new LevelRange(FeatureLevel.FIRST, FeatureLevel.FIFTH), UpgradeSettings.NEVER);
 
-    UpgradeSettings release = UpgradeSettings.DEFAULTS;
     final Map<NodeId, UpgradeSettings> ofRelease = new TreeMap<>();
     String fileLines = LINES;
     long fileVersion;
@@ -123,7 +122,7 @@ abstract class MigrationTestCase implements ServerOwner {
     public ServerSetup setup(SimServer server) {
         ZabReplicaSettings zab = zabSettingsOf(server);
         ReplicaSettings replica = ReplicaSettings.tiny(server.id, zab.membership())
-                .withUpgrade(ofRelease.getOrDefault(server.id, release));
+                .withUpgrade(ofRelease.getOrDefault(server.id, UpgradeSettings.DEFAULTS));
         ServerSetup plain =
                 ServerSetup.of(replica.withMembers(replica.members().withPolicy(policy)), JournalSettings.tiny());
         return withoutZab.contains(server.id) ? plain : plain.with(ServerProtocols.fromZab(zab));

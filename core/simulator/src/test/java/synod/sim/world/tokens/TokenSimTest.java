@@ -20,7 +20,6 @@ final class TokenSimTest {
 
     @ParameterizedTest
     @CsvSource({
-        "UPGRADE, token answer OLD_LEVEL",
         "MEMBERS, member change requested",
         "SWITCH, switch to ZAB",
         "MIRROR, planned promotion",

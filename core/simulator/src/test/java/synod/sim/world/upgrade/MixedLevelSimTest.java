@@ -18,7 +18,11 @@ final class MixedLevelSimTest {
     private static final int MAX_WORLDS = 100;
 
     private static final List<String> EFFECTS = List.of(
-            "counter: unknown operation", "connection of another release refused", "older release refused", "upgraded");
+            "counter: unknown operation",
+            "connection of another release refused",
+            "older release refused",
+            "data of an old level",
+            "upgraded");
 
     @Test
     void keepsAcknowledgedCommandsAndRaisesTheLevelWhenAllNodesSupportIt() {

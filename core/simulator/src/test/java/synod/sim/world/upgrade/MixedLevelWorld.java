@@ -14,7 +14,7 @@ import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.zookeeper.WorldRun;
 
-/** A rolling upgrade with clients of the {@link CounterService}, whose commands change their meaning at level 2. */
+/** A rolling upgrade with clients of the {@link CounterService}, whose commands change their meaning at the newest level. */
 public final class MixedLevelWorld implements Workload {
 
     private static final long SECOND = 1_000_000_000L;
