@@ -251,28 +251,11 @@ final class UpgradeCheck {
         return some.stream().map(server -> server.info("member")).collect(Collectors.joining(", "));
     }
 
-    /**
-     * Reports what must happen before this release can join the ensemble.
-     *
-     * @param reports the answer of each server
-     * @param hasZab true if the level does not matter, because the log of ZAB has none
-     */
-    void checkLevels(List<UpgradeStatus> reports, boolean hasZab) {
-        String tooOld = reports.stream()
-                .flatMap(report -> report.servers().stream())
-                .filter(server -> server.supported() != null && server.highest() < FeatureLevel.LOWEST_SERVED)
-                .map(server -> Long.toString(server.id()))
-                .distinct()
-                .collect(Collectors.joining(", "));
-        long level = reports.stream().mapToLong(UpgradeStatus::level).max().orElseThrow();
-        if (!tooOld.isEmpty()) {
-            problems.add(
-                    "server " + tooOld + " runs a release older than 0.4.0, which this release refuses: upgrade to"
-                            + " 0.4.0 and finish that upgrade first, or stop all servers and start this release on all of them");
-        }
-        if (!hasZab && level != FeatureLevel.NONE && level < FeatureLevel.LOWEST_SERVED) {
+    /** Reports an ensemble with Multi-Paxos in which the servers of this release would take no clients. */
+    void checkLevel(long level) {
+        if (level != FeatureLevel.NONE && level < FeatureLevel.LOWEST_SERVED) {
             problems.add("the ensemble has feature level " + level + ", and this release takes clients only from level "
-                    + FeatureLevel.LOWEST_SERVED + ": run synod upgrade finish once all servers run 0.4.0 or later");
+                    + FeatureLevel.LOWEST_SERVED + ": run synod upgrade finish first");
         }
     }
 }

@@ -4,6 +4,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,18 +144,21 @@ public final class UpgradeVerb {
         if (clients.isEmpty()) {
             return AdminException.NOT_CONNECTED;
         }
+        // Each server is asked, so that its client checks its release.
         List<UpgradeStatus> reports = new ArrayList<>();
         for (AdminClient client : clients) {
             reports.add(UpgradeStatus.of(client.run("upgrade")));
         }
-        UpgradeStatus status = reports.getFirst();
+        UpgradeStatus status = Collections.max(reports, Comparator.comparingLong(UpgradeStatus::level));
         UpgradeCheck check = new UpgradeCheck(
                 metrics,
                 status.servers().stream().map(UpgradeStatus.Server::id).toList(),
                 Release.current().build());
-        boolean hasZab = status.level() < FeatureLevel.LOWEST_SERVED
-                && clients.getFirst().run("migration").is("protocol", "zab");
-        check.checkLevels(reports, hasZab);
+        // The log of ZAB has no level to raise.
+        if (status.level() < FeatureLevel.LOWEST_SERVED
+                && !clients.getFirst().run("migration").is("protocol", "zab")) {
+            check.checkLevel(status.level());
+        }
         check.lines().forEach(out()::println);
         if (status.isPossible()) {
             out().println(status.summary());

@@ -227,25 +227,13 @@ class UpgradeCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "6, 6, false, ''",
-        "1, 6, true, ''",
-        "5, 6, false, 'the ensemble has feature level 5, and this release takes clients only from level 6'",
-        "1, 7, false, 'the ensemble has feature level 1, and this release takes clients only from level 6'",
-        "1, 5, true, server 2 runs a release older than 0.4.0"
-    })
-    void oldLevelsAndReleasesAreProblems(long level, long highestOfSecond, boolean hasZab, String problem) {
+    @CsvSource({"1, true", "5, true", "6, false"})
+    void levelBelowTheServedOneIsAProblem(long level, boolean isProblem) {
         UpgradeCheck check = new UpgradeCheck(metrics, MEMBERS, NEW);
-        UpgradeStatus.Server first = new UpgradeStatus.Server(1, "1 to 6", 6);
-        UpgradeStatus.Server second = new UpgradeStatus.Server(2, "1 to " + highestOfSecond, highestOfSecond);
 
-        check.checkLevels(
-                List.of(
-                        new UpgradeStatus(level, null, List.of(first, new UpgradeStatus.Server(2, null, 0))),
-                        new UpgradeStatus(level, null, List.of(second))),
-                hasZab);
+        check.checkLevel(level);
 
-        assertThat(check.problems()).hasSize(problem.isEmpty() ? 0 : 1).allMatch(text -> text.startsWith(problem));
-        assertThat(check.lines().getLast().startsWith("Upgrade the servers")).isEqualTo(problem.isEmpty());
+        assertThat(check.lines().getLast())
+                .startsWith(isProblem ? "Problem: the ensemble has feature level " + level : "Upgrade the servers");
     }
 }
