@@ -18,7 +18,6 @@ import synod.testkit.Shape;
 /**
  * Sends SIGKILL to the leader, to a follower and to all servers in turn, under load: {@code -Dsynod.it.kills} times.
  * At least 100 writes must be acknowledged before each kill, and more after it.
- * The servers have the collector and the compilers of {@code bin/synod}.
  */
 @ParameterizedClass
 @MethodSource("synod.testkit.Shape#ensembles")
@@ -29,6 +28,7 @@ class KillLoopIT {
     private static final long SEED = Long.getLong("synod.it.seed", 1);
     private static final int WRITES_BEFORE = 100;
     private static final int WRITES_AFTER = 10;
+    private static final int WRITES_TO_COMPILE = 1_000;
 
     private final Shape shape;
 
@@ -38,7 +38,7 @@ class KillLoopIT {
 
     @Test
     void noAcknowledgedWriteIsLost() throws Exception {
-        try (Cluster cluster = Cluster.start(shape, 1_000, List.of(), JavaCommand.AS_LAUNCHED_SERVER);
+        try (Cluster cluster = Cluster.start(shape, 1_000, List.of());
                 Load load = Load.start(cluster, SEED)) {
             for (int kill = 0; kill < KILLS; kill++) {
                 load.awaitAcknowledged(WRITES_BEFORE);
@@ -53,6 +53,21 @@ class KillLoopIT {
                 load.assertIdleSessionsLive();
             }
             assertThat(load.acknowledgedWrites()).isGreaterThan(KILLS * (long) WRITES_BEFORE);
+            load.audit();
+        }
+    }
+
+    /** Such servers need much more processor time to start, so no session may depend on a restart. */
+    @Test
+    void noneIsLostWithTheCollectorAndTheCompilersOfTheLauncher() throws Exception {
+        try (Cluster cluster = Cluster.start(shape, 1_000, List.of(), JavaCommand.AS_LAUNCHED_SERVER);
+                Load load = Load.start(cluster, SEED)) {
+            load.awaitAcknowledged(WRITES_TO_COMPILE);
+            cluster.awaitLeader().kill();
+            load.awaitAcknowledged(WRITES_BEFORE);
+            cluster.startAll();
+            cluster.awaitServing();
+            load.awaitAcknowledged(WRITES_AFTER);
             load.audit();
         }
     }
