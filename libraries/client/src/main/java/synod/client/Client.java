@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -469,7 +470,7 @@ public final class Client implements AutoCloseable {
     }
 
     private @Nullable Connection open(Servers.Address server, InetAddress address, Attempts attempts) {
-        Socket socket = new Socket();
+        Socket socket = new Socket(Proxy.NO_PROXY);
         boolean isConnected = false;
         try {
             socket.connect(new InetSocketAddress(address, server.port()), Math.min(CONNECT_MILLIS, timeoutMillis));

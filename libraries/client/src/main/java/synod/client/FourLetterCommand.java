@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -45,7 +46,7 @@ public final class FourLetterCommand {
         if (address.isUnresolved()) {
             throw new IOException("cannot resolve the host name " + server.host());
         }
-        try (Socket plain = new Socket()) {
+        try (Socket plain = new Socket(Proxy.NO_PROXY)) {
             plain.connect(address, timeoutMillis);
             plain.setSoTimeout(timeoutMillis);
             Socket socket = transport.wrap(plain, server);

@@ -173,7 +173,9 @@ public final class AdminLogin {
             String usual = ConnectionOptions.defaultAuthFile();
             Path file = authFile == null && usual != null ? Path.of(usual) : authFile;
             authorization = file == null ? null : authorization(file);
-            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(timeout);
+            // A proxy of the whole process would get the credentials, and is rarely meant for the servers.
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(timeout);
             shared = (tls.isUsed() ? builder.sslContext(checked(tls::forHttp)) : builder).build();
             http = shared;
         }

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ final class SaslProbe {
         }
         try {
             ByteBuffer granted;
-            try (Socket plain = new Socket()) {
+            try (Socket plain = new Socket(Proxy.NO_PROXY)) {
                 Socket socket = open(plain, server, transport);
                 granted = connect(socket, 0, new byte[PASSWORD_BYTES]);
                 ByteBuffer reply = call(socket, frame(0).putInt(1).putInt(SASL).putInt(0));
@@ -55,7 +56,7 @@ final class SaslProbe {
             }
             // The refusal has closed only the connection. Its reply has the version, the timeout, the id and the
             // password.
-            try (Socket plain = new Socket()) {
+            try (Socket plain = new Socket(Proxy.NO_PROXY)) {
                 Socket socket = open(plain, server, transport);
                 long session = granted.position(2 * Integer.BYTES).getLong();
                 byte[] password = new byte[PASSWORD_BYTES];
