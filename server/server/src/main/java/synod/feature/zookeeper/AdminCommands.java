@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -19,7 +17,6 @@ import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.members.list.ServerLine;
 import synod.server.config.Ensemble;
-import synod.server.config.KnownKeys;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.GatewayReport;
@@ -201,8 +198,8 @@ final class AdminCommands {
                         .always(),
                 open(
                                 "system_properties",
-                                "Returns the properties of Java, without secrets",
-                                fields(AdminCommands::systemProperties))
+                                "Returns the properties of Java, with the values of the standard ones",
+                                fields(() -> PublicProperties.of(System.getProperties())))
                         .aliases("sysp")
                         .always());
     }
@@ -221,15 +218,6 @@ final class AdminCommands {
             fields.put(line.substring(0, sign), line.substring(sign + 1));
         }
         return fields;
-    }
-
-    /** Returns all system properties, without the values of secrets. */
-    private static Map<String, Object> systemProperties() {
-        SortedMap<String, Object> properties = new TreeMap<>();
-        for (String name : System.getProperties().stringPropertyNames()) {
-            properties.put(name, KnownKeys.isSecret(name) ? "***" : System.getProperty(name, ""));
-        }
-        return properties;
     }
 
     private Map<String, Object> configuration() {
