@@ -152,8 +152,9 @@ final class MainTest {
     @Test
     void errorOfACommandInAGroupIsReported() throws Exception {
         CommandLine line = Main.line(Verbs.ALL).setErr(new PrintWriter(new StringWriter()));
-        CommandLine create =
-                line.parseArgs("token", "create", "me").asCommandLineList().get(2);
+        CommandLine create = line.parseArgs("token", "create", "me", "--role", "viewer")
+                .asCommandLineList()
+                .get(2);
 
         assertThat(line.getExecutionExceptionHandler()
                         .handleExecutionException(new UserErrorException("wrong"), create, line.getParseResult()))

@@ -44,9 +44,9 @@ import synod.server.http.TokenFile;
             "",
             "Examples:",
             "  synod token create first --role admin --data-dir /var/lib/synod > first.auth",
-            "  synod token issue backup --server db1 --auth-file first.auth > backup.auth",
+            "  synod token issue job --role operator --auth-file first.auth > job.auth",
             "  synod token status --server db1 --auth-file first.auth",
-            "  synod token revoke backup --server db1 --auth-file first.auth"
+            "  synod token revoke job --server db1 --auth-file first.auth"
         })
 public final class TokenVerb {
     // Picocli sets it before a subcommand is called.
@@ -97,9 +97,9 @@ public final class TokenVerb {
     static final class NewToken {
         @Option(
                 names = "--role",
-                defaultValue = "operator",
+                required = true,
                 paramLabel = "ROLE",
-                description = "viewer, mirror, operator or admin (${DEFAULT-VALUE}).")
+                description = "viewer, mirror, operator or admin. All but viewer can read all data.")
         private String role = "";
 
         @Option(

@@ -45,7 +45,7 @@ import synod.tree.Paths;
             "            line or too small a heap, 3 no answer from the server.",
             "",
             "Examples:",
-            "  synod token issue backup --auth-file admin.auth > auth",
+            "  synod token issue backup --role operator --auth-file admin.auth > auth",
             "  synod backup save /backups --auth-file auth",
             "  synod backup save today.backup --server db1 --auth-file auth",
             "  synod backup verify /backups",

@@ -117,7 +117,7 @@ final class EnsembleTokensTest {
         startAll(3, "synod.admin.open=all");
         String shared = AdminTokens.newSecret();
         for (int id = 1; id <= 3; id++) {
-            assertThat(ok(inFile(id, "token create bob --from " + fileWith(shared))))
+            assertThat(ok(inFile(id, "token create bob --role operator --from " + fileWith(shared))))
                     .contains("changed only the token file of this server")
                     .doesNotContain(shared);
             assertThat(status(id, shared, DATA)).isEqualTo(200);
@@ -138,20 +138,20 @@ final class EnsembleTokensTest {
         ok(at(1, "token revoke caller"));
         ok(at(1, "token forget caller"));
 
-        String own = secret(inFile(3, "token create bob"));
+        String own = secret(inFile(3, "token create bob --role operator"));
         assertThat(ok(at(1, "token revoke bob"))).isEqualToIgnoringNewLines("Revoked the token of bob on all servers.");
         for (int id = 1; id <= 3; id++) {
             assertThat(List.of(status(id, shared, DATA), status(id, own, DATA))).containsOnly(401);
         }
         assertThat(doctor(asSuper)).doesNotContain("different-tokens");
         assertThat(ok(at(1, "token status"))).containsPattern("bob +operator +file of servers 2, 3 +revoked");
-        assertFails(at(2, "token issue eve --from " + fileWith(shared)), "this secret is revoked");
+        assertFails(at(2, "token issue eve --role operator --from " + fileWith(shared)), "this secret is revoked");
         assertFails(at(2, "token revoke bo"), "nothing was revoked");
 
         assertFails(at(1, "token forget bob"), "synod token delete bob on servers 2, 3");
         ok(inFile(2, "token delete bob"));
         // A restarted pod hashes the revoked secret with a new salt.
-        ok(inFile(3, "token create bob --from " + fileWith(shared)));
+        ok(inFile(3, "token create bob --role operator --from " + fileWith(shared)));
         assertFails(at(1, "token forget bob"), "synod token delete bob on server 3");
         assertThat(ok(at(1, "token status"))).containsPattern("bob +operator +file of server 3 +unknown");
         assertThat(status(3, shared, DATA)).isEqualTo(401);
@@ -174,7 +174,7 @@ final class EnsembleTokensTest {
         String ofFile = secret(inFile(1, "token create boot --role admin"));
 
         stop(3);
-        Await.until(() -> at(2, "token issue warm-up").code() == 0);
+        Await.until(() -> at(2, "token issue warm-up --role operator").code() == 0);
         String scraper = secret(at(2, "token issue prometheus --role viewer"));
         ok(at(1, "token issue prometheus --role viewer --from " + fileWith(scraper)));
         assertFails(at(1, "token revoke old"), "Not revoked: any other token of old in the file of server 3");
@@ -212,8 +212,8 @@ final class EnsembleTokensTest {
         assertThat(ok(at(1, "token issue ann --role admin --from " + first))).isEmpty();
 
         String boot = secret(inFile(1, "token create boot --role admin"));
-        String other = secret(inFile(2, "token create bob"));
-        secret(inFile(1, "token create bob"));
+        String other = secret(inFile(2, "token create bob --role operator"));
+        secret(inFile(1, "token create bob --role operator"));
         assertThat(status(1, boot, DATA)).isEqualTo(200);
         // The other servers run, but refuse the token of the caller.
         assertFails(
@@ -228,9 +228,9 @@ final class EnsembleTokensTest {
     @Test
     void detachWarnsThatIssuedTokensEnd() throws IOException {
         startAll(3);
-        String issued = secret(at(1, "token issue ann"));
-        String revoked = secret(inFile(1, "token create bob"));
-        String kept = secret(inFile(1, "token create cy"));
+        String issued = secret(at(1, "token issue ann --role operator"));
+        String revoked = secret(inFile(1, "token create bob --role operator"));
+        String kept = secret(inFile(1, "token create cy --role operator"));
         ok(at(1, "token revoke bob"));
         List.of(3, 2, 1).forEach(this::stop);
 
@@ -296,8 +296,8 @@ final class EnsembleTokensTest {
     void copyFromABackupKeepsOnlyTheRevocations() throws IOException {
         startAll(1);
         String issued = secret(at(1, "token issue ann --role admin"));
-        String revoked = secret(inFile(1, "token create bob"));
-        String kept = secret(inFile(1, "token create cy"));
+        String revoked = secret(inFile(1, "token create bob --role operator"));
+        String kept = secret(inFile(1, "token create cy --role operator"));
         ok(at(1, "token revoke bob"));
         Path backup = folder.resolve("backup");
         ok(at(1, "backup save " + backup));
@@ -323,14 +323,14 @@ final class EnsembleTokensTest {
     @Test
     void zabHasOnlyFilesAndARollbackToItNeedsConsent() throws IOException {
         startAll(3, "synod.protocol=zab");
-        assertFails(at(1, "token issue ann"), "uses ZAB");
+        assertFails(at(1, "token issue ann --role operator"), "uses ZAB");
         assertThat(statusAt(logIn(1), 1)).isEqualTo(200);
 
         String all = " --admin 127.0.0.1:" + local.adminPort(1) + ",127.0.0.1:" + local.adminPort(2) + ",127.0.0.1:"
                 + local.adminPort(3) + " --auth-file " + folder.resolve("super");
         ok(run("migrate switch" + all));
-        Await.until(() -> at(1, "token issue warm-up").code() == 0);
-        String issued = secret(at(1, "token issue ann"));
+        Await.until(() -> at(1, "token issue warm-up --role operator").code() == 0);
+        String issued = secret(at(1, "token issue ann --role operator"));
         assertStatusAtAll(issued, 200);
         Await.text(() -> run("migrate switch --to zab" + all).text(), "add --drop tokens");
         ok(run("migrate switch --to zab --drop locks,tokens" + all));

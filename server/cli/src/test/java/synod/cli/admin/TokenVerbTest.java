@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.server.http.TokenFile;
 
-/** Tests of {@code synod token create --from}. */
+/** Tests of {@code synod token create}. */
 final class TokenVerbTest {
     @TempDir
     Path folder;
@@ -28,7 +28,24 @@ final class TokenVerbTest {
         return new CommandLine(new TokenVerb())
                 .setOut(out)
                 .setErr(out)
-                .execute("create", "chart", "--data-dir", folder.toString(), "--from", source.toString());
+                .execute(
+                        "create",
+                        "chart",
+                        "--role=admin",
+                        "--data-dir",
+                        folder.toString(),
+                        "--from",
+                        source.toString());
+    }
+
+    @Test
+    void tokenHasNoDefaultRole() {
+        CommandLine line = new CommandLine(new TokenVerb()).setErr(new PrintWriter(output, true));
+
+        assertThat(line.execute("create", "prometheus", "--data-dir", folder.toString()))
+                .isEqualTo(2);
+        assertThat(output.toString()).contains("Missing required option: '--role");
+        assertThat(folder.resolve(TokenFile.NAME)).doesNotExist();
     }
 
     @Test
