@@ -62,7 +62,7 @@ public final class FeatureLevel {
 
     /**
      * The level that every peer must support. With Multi-Paxos, a leader raises older data to it before any request, and no server takes
-     * clients below it.
+     * clients below it, except in the read-only mode.
      */
     public static final int LOWEST_SERVED = SIXTH;
 

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -168,7 +169,7 @@ record Diagnosis(
         // down.
         boolean isCopying = !status.serving() && node.isBehind() && node.log().hearsLeader(now);
         if (hasQuorum || isCopying) {
-            return working(status);
+            return awaitsLevel(status) ? ofOldLevel() : working(status);
         }
         if (NewTimeline.awaitsVoters(node) && status.leader() != null) {
             return ofNewTimeline();
@@ -203,6 +204,22 @@ record Diagnosis(
                         "neither the timeline of this server nor the later one of " + IdentityStatus.servers(later)
                                 + " has a quorum. This process was not in the preview of that recovery, so it keeps its data",
                         Remedy.CHOOSE_TIMELINE);
+    }
+
+    private boolean awaitsLevel(Status status) {
+        int level = node.featureLevel();
+        return !status.serving()
+                && !node.isBehind()
+                && level != FeatureLevel.NONE
+                && level < FeatureLevel.LOWEST_SERVED;
+    }
+
+    private IdentityStatus ofOldLevel() {
+        return new IdentityStatus(
+                State.CATCHING_UP,
+                "the data has feature level " + node.featureLevel() + ", and this server takes clients only from level "
+                        + FeatureLevel.LOWEST_SERVED,
+                Remedy.FINISH_UPGRADE);
     }
 
     /** Returns the status of a server that follows a leader, or leads. */
@@ -353,7 +370,7 @@ record Diagnosis(
                 return new IdentityStatus(
                         state,
                         cause + "The process at the address of server " + voter.value() + " " + refusal,
-                        Remedy.CORRECT_LINES);
+                        links.hasOldRelease(voter) ? Remedy.UPGRADE_PEERS : Remedy.CORRECT_LINES);
             }
         }
         return missing.isEmpty()

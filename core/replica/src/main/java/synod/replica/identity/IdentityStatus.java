@@ -56,6 +56,8 @@ public record IdentityStatus(State state, String reason, Remedy remedy) {
                 "Start the missing voters, or check their addresses and the network. If their data is lost, start empty replacements and run synod recover quorum"),
         CORRECT_LINES(
                 "Use the same server lines on all servers, and check their myid and the DNS. Restart those that had a wrong address"),
+        UPGRADE_PEERS("See \"Open older data\" in docs/operate/upgrade.md"),
+        FINISH_UPGRADE("If the leader runs 0.4.0, run synod upgrade finish"),
         CHECK_LINKS(
                 "Check the addresses, the network and the load of the other servers. This one rejoins when it reaches their leader"),
         REJOIN(

@@ -165,6 +165,12 @@ public record RecoveryPreview(
         if (QuorumLoss.hasQuorum(facts.now(), facts.node()) || facts.loss().hasOtherQuorum(facts.now())) {
             return "a quorum works, so no recovery is needed. If a server does not join it, see synod doctor";
         }
+        for (Copy copy : copies) {
+            if (facts.links().hasOldRelease(copy.server)) {
+                return "server " + copy.server.value()
+                        + " runs a release older than 0.4.0, and may have a quorum or later writes. Upgrade it first";
+            }
+        }
         PaxosReplica node = facts.node();
         if (facts.isRecovering() && members.equals(ServerList.of(node.membership()))) {
             return "a recovery is under way. " + IdentityStatus.Remedy.AWAIT_COPIES.advice();

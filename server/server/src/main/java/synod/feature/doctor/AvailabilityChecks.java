@@ -31,7 +31,12 @@ public final class AvailabilityChecks {
             // The health check says only who is silent. The state also knows who has lost data, or is refused.
             IdentityStatus own = state.members().identity();
             boolean knowsMore = outage.reason().equals(Outage.NO_QUORUM)
-                    && List.of(Remedy.RECOVER, Remedy.CORRECT_LINES, Remedy.CHECK_LINKS, Remedy.REJOIN)
+                    && List.of(
+                                    Remedy.RECOVER,
+                                    Remedy.CORRECT_LINES,
+                                    Remedy.UPGRADE_PEERS,
+                                    Remedy.CHECK_LINKS,
+                                    Remedy.REJOIN)
                             .contains(own.remedy());
             return of(knowsMore ? new Problem(outage.reason(), own.reason(), outage.state(), outage.remedy()) : outage);
         }

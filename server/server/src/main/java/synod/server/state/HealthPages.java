@@ -163,7 +163,9 @@ public final class HealthPages {
         if (quorum != null || status == null || status.serving()) {
             return quorum;
         }
-        return new Problem("behind", "this server has not caught up with the leader");
+        IdentityStatus own = latest.members().identity();
+        boolean awaitsLevel = own.remedy() == IdentityStatus.Remedy.FINISH_UPGRADE;
+        return new Problem("behind", awaitsLevel ? own.reason() : "this server has not caught up with the leader");
     }
 
     /** Returns true for an empty server without a vote, if most of the other servers in its list vote. */

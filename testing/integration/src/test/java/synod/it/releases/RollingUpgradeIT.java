@@ -20,6 +20,7 @@ import synod.it.audit.Load;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Filling;
 import synod.kernel.FeatureLevel;
+import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.ServerProcess;
@@ -122,6 +123,9 @@ final class RollingUpgradeIT {
                     server.start();
                     // Below level 6, an upgraded server votes, but takes no clients.
                     awaitFollowers(cluster, 2);
+                    if (server.equals(order.getFirst())) {
+                        Await.text(() -> site.admin(server).get("/health/ready").body(), "only from level 6");
+                    }
                 }
                 cluster.awaitServing();
                 site.awaitLevel(FeatureLevel.SIXTH);
@@ -154,6 +158,12 @@ final class RollingUpgradeIT {
             zk.create("/meanwhile", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             zk.close();
             assertThat(early.mode()).isEmpty();
+
+            // The old servers have a write that this one lacks, also when they have lost their quorum.
+            ServerProcess leader = cluster.awaitLeader();
+            leader.kill();
+            Await.text(() -> site.admin(early).get("/api/v1/recovery").body(), "may have a quorum or later writes");
+            leader.start();
 
             // The refused attempt has not closed the way through 0.4.0.
             early.stop();

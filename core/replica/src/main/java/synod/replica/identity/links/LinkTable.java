@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
 import synod.kernel.LogLine;
@@ -156,6 +157,11 @@ public final class LinkTable {
     public @Nullable String refusalOf(NodeId peer) {
         PeerLink link = links.get(peer);
         return link == null || link.isTaken() ? null : link.refusal;
+    }
+
+    /** Returns true if the process at the address of a peer runs, but has a release that this one refuses. */
+    public boolean hasOldRelease(NodeId peer) {
+        return refusalOf(peer) != null && Objects.requireNonNull(links.get(peer)).isTooOld;
     }
 
     /** Calls {@code visitor} with every connected peer and the feature levels it supports, in order of their numbers. */
@@ -479,6 +485,7 @@ public final class LinkTable {
         PeerLink link = dialled == null ? null : links.get(dialled);
         if (link != null) {
             link.refusal = objection;
+            link.isTooOld = FeatureLevel.SUPPORTED.objectionTo(said.supported()) != null;
         }
     }
 

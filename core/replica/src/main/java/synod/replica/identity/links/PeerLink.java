@@ -58,6 +58,9 @@ final class PeerLink {
     @Nullable
     String refusal;
 
+    /** True if the reason of {@link #refusal} is too old a release. */
+    boolean isTooOld;
+
     /** True during an attempt to connect, and during the pause before it. */
     boolean isDialling;
 

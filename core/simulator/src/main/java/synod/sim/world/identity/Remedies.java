@@ -114,7 +114,7 @@ final class Remedies {
 
     private boolean follow(Remedy remedy, SimHost host) {
         return switch (remedy) {
-            case NONE, AWAIT_COPIES -> false;
+            case NONE, AWAIT_COPIES, UPGRADE_PEERS, FINISH_UPGRADE -> false;
             case INVESTIGATE -> isSoleVoterWithGap(host) && recover(host);
             case START_VOTERS, COMPARE_SEEDS -> correctLines();
             case CORRECT_LINES -> correctLines() || wipe(namesakesOf(host)) || restartIfMisled(host);
