@@ -36,7 +36,7 @@ record Deletion(String path, long zxid) {
 
     void assertListedBy(Installation site, ServerProcess server) throws Exception {
         assertThat(site.admin(server).get("/api/v1/history" + path).body())
-                .containsSubsequence("\"delete\"", "\"create\"", "\"127.0.0.1\"");
+                .containsPattern("(?s)\"delete\".*\"create\".*\"127.0.0.1\"");
     }
 
     void assertRestoredBy(Installation site, ServerProcess server) throws Exception {
