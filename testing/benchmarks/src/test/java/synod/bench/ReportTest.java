@@ -136,10 +136,6 @@ class ReportTest {
         return new LoadResult(100, 100, 1, micros, micros, micros, micros, 0.5, 0.1, 100);
     }
 
-    private static Comparison.Settings settings() {
-        return settings(List.of(APACHE, SYNOD), List.of(LoadScenario.SET));
-    }
-
     private static Comparison.Settings settings(List<Contender> contenders, List<LoadScenario> scenarios) {
         return new Comparison.Settings(
                 contenders,
