@@ -85,7 +85,8 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
         // To ignore it would select other changes than the caller means.
         if (arguments.has("by")) {
             throw new IllegalArgumentException(
-                    "an undo does not take by, which matches a part of a name: use author with a whole name, or allAuthors=true");
+                    "an undo does not take by, which matches a part of a name: use author with a whole name, or allAuthors=true."
+                            + " The commands of 0.4.0 send it for --author too: install the new ones");
         }
         if (arguments.flag("allAuthors", false)) {
             if (arguments.has("author") || arguments.has("session")) {
