@@ -29,7 +29,7 @@ import synod.server.http.TokenFile;
         footer = {
             "",
             "issue, revoke, status and forget act on the whole ensemble, through any server.",
-            "They need the role admin, and Multi-Paxos at feature level 6.",
+            "They need the role admin, and Multi-Paxos.",
             "",
             "create, delete and list act on the admin-tokens file of one server, and need no",
             "token: use create for the first one. Run them on the server's host, as the",

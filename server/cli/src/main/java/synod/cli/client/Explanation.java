@@ -64,7 +64,7 @@ public final class Explanation {
                 "the server refused this limit. Below /synod/limits, the znodes are default, principal/SCHEME:ID and"
                         + " subtree/PATH with %2F for a slash. A principal is ip:ADDRESS (one address; IPv6 with all eight"
                         + " groups), digest:USER, digest:USER:HASH, sasl:USER or x509:SUBJECT. The fields are rate=N burst=N"
-                        + " weight=1..100 refusal=wait|code|close dryRun=true|false, and from feature level 2 bytes=N and,"
+                        + " weight=1..100 refusal=wait|code|close dryRun=true|false bytes=N and,"
                         + " except for a subtree, sessions=N watches=N";
             default -> null;
         };

@@ -472,8 +472,6 @@ public final class MemberVerb {
     private static String reason(MemberStatus status, @Nullable ServerLine joining) {
         return switch (String.valueOf(status.request())) {
             case "no_quorum" -> noQuorum(status, joining);
-            case "level_too_low" ->
-                "nothing has changed: a port for TLS in a server line needs \"synod upgrade finish\"";
             case "conflict" ->
                 "this command has changed nothing: another change was faster. Run it again to see the new effect";
             case "in_progress" -> "nothing has changed: an earlier change is not complete. Try again later";

@@ -14,7 +14,7 @@ final class TokenChecks {
     private static final String NAMES = "tokens";
     private static final String ADVICE =
             "Revoke a token everywhere with synod token revoke, or replace it with one from"
-                    + " synod token issue. With ZAB or an unfinished upgrade, give all servers the same admin-tokens file.";
+                    + " synod token issue. With ZAB, give all servers the same admin-tokens file.";
 
     private TokenChecks() {}
 

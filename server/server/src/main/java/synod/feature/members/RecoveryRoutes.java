@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.feature.DataChecks;
 import synod.feature.FeatureContext;
-import synod.kernel.FeatureLevel;
 import synod.replica.Node;
 import synod.replica.identity.IdentityStatus;
 import synod.replica.identity.RecoveryPreview;
@@ -118,7 +117,7 @@ final class RecoveryRoutes {
             fields.put("awaitedMirrors", shipping.awaitedMirrors());
             fields.put("isFenced", shipping.isFrozen() && shipping.whole() == null);
             fields.put("isWholeMirror", shipping.whole() != null);
-            fields.put("leapsWhenWritable", shipping.isFrozen() && replica.featureLevel() >= FeatureLevel.SIXTH);
+            fields.put("leapsWhenWritable", shipping.isFrozen());
             // A token is issued before its mirror is added, so a server that has missed the mirror can still have it.
             boolean awaitsNobody =
                     !shipping.isFrozen() && shipping.mirrorsToAwait().isEmpty();

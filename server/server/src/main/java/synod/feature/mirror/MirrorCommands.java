@@ -175,19 +175,7 @@ final class MirrorCommands {
                         && isDelayed(mirror)
                         && !mirror.config().filter().equals(config.filter()),
                 "has another content, so it needs a new copy. " + COPY_SKIPS_DELAY,
-                configure(config, arguments.flag("replace", false)));
-    }
-
-    /** Below feature level 3, the log does not always protect a promoted ensemble. */
-    private static Action configure(MirrorConfig config, boolean replacesData) {
-        return (replica, then) -> {
-            String obstacle = replacesData ? replica.mirrors().state().obstacleToReplace(config) : null;
-            if (obstacle != null) {
-                then.accept(AdminAnswer.failed(obstacle));
-            } else {
-                submit(new ShippingCommand.Configure(config, replacesData)).run(replica, then);
-            }
-        };
+                submit(new ShippingCommand.Configure(config, arguments.flag("replace", false))));
     }
 
     private static Action repair(AdminArguments arguments) {

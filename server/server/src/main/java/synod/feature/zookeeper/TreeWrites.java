@@ -274,7 +274,7 @@ final class TreeWrites {
             throw new ApiException(
                     ApiException.UNSUPPORTED,
                     "unsupported",
-                    "a delete in one transaction needs Multi-Paxos and feature level 2: delete the subtree in pieces");
+                    "a delete in one transaction needs Multi-Paxos: delete the subtree in pieces");
         }
         if (size > SubtreeDeletion.MAX_ZNODES) {
             throw new ApiException(

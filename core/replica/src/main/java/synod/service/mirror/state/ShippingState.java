@@ -184,7 +184,7 @@ public final class ShippingState {
      * Returns the reason why a mirror must not replace the znodes at its paths, or null. After a promotion, this ensemble has the only
      * copy of their writes until it is fenced. The request can be a late or repeated one from before the promotion.
      */
-    public @Nullable String obstacleToReplace(MirrorConfig config) {
+    private @Nullable String obstacleToReplace(MirrorConfig config) {
         return obstacleToReplace(config, this::isHandedOver);
     }
 
