@@ -317,10 +317,7 @@ public final class ServerFourLetterData implements FourLetterData {
 
     private static void putQuotas(Map<String, Number> figures, Map<String, QuotaFigures> quotas) {
         quotas.forEach((namespace, quota) -> {
-            // As in ZooKeeper, the counter appears with the first refusal.
-            if (quota.refused() > 0) {
-                figures.put(namespace + "_quota_exceeded_error_per_namespace", quota.refused());
-            }
+            figures.put(namespace + "_quota_exceeded_error_per_namespace", quota.refused());
             if (quota.isSet()) {
                 figures.put(namespace + "_quota_count_limit_per_namespace", quota.countLimit());
                 figures.put(namespace + "_quota_bytes_limit_per_namespace", quota.bytesLimit());

@@ -135,7 +135,7 @@ public final class GatewayReport {
 
     /** Returns all metrics of {@code mntr} without their prefix. */
     public Map<String, @Nullable Object> metrics() {
-        return new LinkedHashMap<>(MonitorReport.metrics(gateway, data, true));
+        return new LinkedHashMap<>(MonitorReport.forTools(gateway, data));
     }
 
     /** Returns the metrics of {@code mntr} without their prefix and without the number of open files. */

@@ -32,7 +32,7 @@ final class MonitorReport {
 
     /** Returns one metric per line: {@code zk_} with its name, a tab and its value. */
     static String text(ClientGateway gateway, FourLetterData data) {
-        Map<String, Object> metrics = metrics(gateway, data, true);
+        Map<String, Object> metrics = forTools(gateway, data);
         Map<String, Object> lines = new LinkedHashMap<>(metrics);
         lines.keySet().removeIf(UNREADABLE.asPredicate());
         // Some tools read only words, so a name with "-" or "." has a second spelling. It never hides another znode.
@@ -43,6 +43,16 @@ final class MonitorReport {
         StringBuilder out = new StringBuilder();
         lines.forEach((name, value) -> out.append("zk_" + name + "\t" + value + "\n"));
         return out.toString();
+    }
+
+    /** Returns the metrics for ZooKeeper's tools. They get the counter of a quota only after a refusal, while Prometheus needs its zero. */
+    static Map<String, Object> forTools(ClientGateway gateway, FourLetterData data) {
+        Map<String, Object> metrics = metrics(gateway, data, true);
+        metrics.entrySet()
+                .removeIf(metric -> metric.getKey().endsWith("_quota_exceeded_error_per_namespace")
+                        && metric.getValue() instanceof Number refused
+                        && refused.longValue() == 0);
+        return metrics;
     }
 
     /**
