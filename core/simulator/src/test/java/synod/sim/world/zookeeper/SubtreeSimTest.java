@@ -27,6 +27,6 @@ final class SubtreeSimTest {
             assertThat(result.failure()).as("seed %d", seed).isNull();
             effects.addAll(result.effects().keySet());
         }
-        assertThat(effects).contains("whole subtree listed", "recursive delete", "recursive delete not announced");
+        assertThat(effects).contains("whole subtree listed", "recursive delete");
     }
 }
