@@ -134,7 +134,8 @@ class RecoverQuorumIT {
                 replace(server);
             }
             awaitState("stuck");
-            assertThat(Http.at(adminPort).get("/health/ready").body()).contains("\"state\":\"stuck\"");
+            // The admin port shows the state that the event loop publishes, which can be a second older.
+            Await.text(() -> Http.at(adminPort).get("/health/ready").body(), "\"state\":\"stuck\"");
             assertThat(synod("status").out()).contains("stuck", "synod recover quorum");
             assertThat(Http.at(adminPort).get("/doctor").body()).contains("stuck", "synod recover quorum");
 
