@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import synod.client.internal.SaslMechanism;
 import synod.kernel.Bytes;
 import synod.resilience.Commands;
 import synod.wire.zookeeper.KeeperFlag;

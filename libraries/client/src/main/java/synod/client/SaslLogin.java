@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionException;
 import javax.security.auth.login.LoginException;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
+import synod.client.internal.SaslMechanism;
 
 /** One login with SASL on one connection. */
 final class SaslLogin {

@@ -3,7 +3,7 @@ package synod.client.lock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import synod.client.Auth;
-import synod.client.SaslMechanism;
+import synod.client.internal.SaslMechanism;
 import synod.client.tls.StoreFile;
 
 /**

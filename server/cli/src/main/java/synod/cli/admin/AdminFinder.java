@@ -10,8 +10,8 @@ import synod.cli.client.ConnectionOptions;
 import synod.cli.client.ServerOption;
 import synod.cli.client.ServerPorts;
 import synod.cli.client.TlsOptions;
-import synod.client.FourLetterCommand;
 import synod.client.Servers;
+import synod.client.internal.FourLetterCommand;
 import synod.server.config.AdminSettings;
 
 /**

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import synod.client.FourLetterCommand;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.client.internal.FourLetterCommand;
 import synod.server.http.ClientAtHttpPort;
 import synod.server.state.HealthPages;
 

@@ -12,8 +12,8 @@ import synod.cli.admin.Members;
 import synod.cli.client.ServerPorts;
 import synod.cli.client.VerbContext;
 import synod.cli.output.JsonText;
-import synod.client.FourLetterCommand;
 import synod.client.Servers;
+import synod.client.internal.FourLetterCommand;
 
 /** Asks the named servers about a session, and then the other members. With a token, a named server asks those that refuse or are out of reach. */
 final class SessionAnswers {

@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.ServerPorts;
 import synod.cli.output.JsonText;
-import synod.client.FourLetterCommand;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.client.internal.FourLetterCommand;
 import synod.server.state.HealthPages;
 import synod.server.state.Outage;
 

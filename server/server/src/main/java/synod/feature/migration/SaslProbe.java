@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import synod.client.Auth;
 import synod.client.NotConnectedException;
-import synod.client.SaslMechanism;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.client.internal.SaslMechanism;
 
 /**
  * Finds out without a password if a server of Apache ZooKeeper offers SASL. It sends an empty first token. A server without SASL

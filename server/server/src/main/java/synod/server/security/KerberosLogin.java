@@ -27,7 +27,7 @@ import org.ietf.jgss.GSSException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.client.KerberosText;
+import synod.client.internal.KerberosText;
 import synod.server.process.OutageException;
 
 /** Login of this server at Kerberos, from one section of the JAAS configuration. Its methods can block. */

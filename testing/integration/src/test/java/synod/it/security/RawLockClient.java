@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import javax.security.auth.login.LoginException;
 import org.jspecify.annotations.Nullable;
 import synod.client.Auth;
-import synod.client.SaslMechanism;
+import synod.client.internal.SaslMechanism;
 import synod.client.lock.LockClientSettings;
 import synod.client.tls.ClientTls;
 import synod.locks.v1.LocksGrpc;

@@ -1,4 +1,4 @@
-package synod.client;
+package synod.client.internal;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -9,6 +9,8 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import synod.client.Servers;
+import synod.client.Transport;
 
 /** Sends four-letter commands, which need no session. */
 public final class FourLetterCommand {

@@ -1,4 +1,4 @@
-package synod.client;
+package synod.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

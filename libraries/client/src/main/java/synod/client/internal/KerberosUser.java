@@ -1,9 +1,10 @@
-package synod.client;
+package synod.client.internal;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Principal;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.Subject;
@@ -86,7 +87,8 @@ record KerberosUser(Subject subject) {
         if (silence != null) {
             return silence;
         }
-        return Connection.reason(failure.getCause() instanceof GSSException cause ? cause : failure)
+        Throwable deepest = failure.getCause() instanceof GSSException cause ? cause : failure;
+        return Objects.requireNonNullElse(deepest.getMessage(), deepest.toString())
                 .strip();
     }
 

@@ -1,4 +1,4 @@
-package synod.client;
+package synod.client.internal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +16,7 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
+import synod.client.Auth;
 
 /**
  * Computes the tokens of one SASL login: DIGEST-MD5 with a name and a password, or Kerberos with the JAAS configuration of this user.
@@ -90,8 +91,7 @@ public final class SaslMechanism {
     }
 
     /** Describes the ticket of this login; null for DIGEST-MD5. */
-    @Nullable
-    String ticket() {
+    public @Nullable String ticket() {
         return user == null ? null : "the Kerberos ticket of " + user.name() + " for " + services.get(service);
     }
 

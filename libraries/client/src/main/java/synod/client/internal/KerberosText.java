@@ -1,4 +1,4 @@
-package synod.client;
+package synod.client.internal;
 
 import java.io.File;
 import java.net.SocketException;
