@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
@@ -76,6 +77,14 @@ public final class Call<T> {
 
     /** Access list and Stat of a znode. */
     public record AccessList(List<AccessRule> acl, Stat stat) {}
+
+    /**
+     * Access list, Stat and kind of a znode.
+     *
+     * @param lifetime in the format of {@link synod.tree.Lifetime}. It is empty if the server does not report it, as Apache ZooKeeper and
+     *     Synod 0.4
+     */
+    public record Attributes(List<AccessRule> acl, Stat stat, OptionalLong lifetime) {}
 
     /**
      * Child in a list.
@@ -318,12 +327,21 @@ public final class Call<T> {
     /** Reads an access list. */
     public static Call<AccessList> acl(String path) {
         return new Call<>(
+                new ClientRequest.GetAcl(bytes(path)), path, in -> new AccessList(rules(in), in.readStat()), null);
+    }
+
+    /** Reads an access list, and also whether the znode is a container or has a time to live, which its Stat hides. */
+    public static Call<Attributes> attributes(String path) {
+        return new Call<>(
                 new ClientRequest.GetAcl(bytes(path)),
                 path,
-                in -> new AccessList(
-                        in.readList(each -> new AccessRule(each.readInt(), each.readString(), each.readString())),
-                        in.readStat()),
+                in -> new Attributes(
+                        rules(in), in.readStat(), in.hasMore() ? OptionalLong.of(in.readLong()) : OptionalLong.empty()),
                 null);
+    }
+
+    private static List<AccessRule> rules(ReplyDecoder in) throws MalformedBytesException {
+        return in.readList(each -> new AccessRule(each.readInt(), each.readString(), each.readString()));
     }
 
     /**

@@ -117,8 +117,13 @@ final class ChrootTest {
 
     @Test
     void znodeCommandsSeeOnlyTheSubtree() {
-        for (String command : List.of("ls", "tree", "find", "du")) {
+        for (String command : List.of("ls", "du")) {
             assertThat(output(command, "/")).contains("job").doesNotContain("zookeeper");
+        }
+        for (String command : List.of("tree", "find")) {
+            CommandRun withoutHidden = run(command, "/");
+            assertThat(withoutHidden.text()).contains("job").doesNotContain("zookeeper", "/shop", other);
+            assertThat(withoutHidden.code()).isOne();
         }
         assertThat(output("du", "/")).contains("/hidden");
         assertThat(output("count", "/job").strip()).isEqualTo("1");

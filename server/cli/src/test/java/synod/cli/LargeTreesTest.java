@@ -250,8 +250,11 @@ final class LargeTreesTest {
         try (Client client = start()) {
             create(client, Stream.concat(family("/a", "x".repeat(1_000), 1_500), Stream.of("/a/z")));
             client.call(Call.setAcl("/a/z", List.of(AccessRule.parse("world:anyone:w")), -1));
-            CommandRun export = run("export /a");
+            CommandRun export = run("export /a --fuzzy");
             assertThat(export.code()).isEqualTo(2);
+            assertThat(run("export /a").text())
+                    .startsWith("synod: cannot read /a/z")
+                    .hasLineCount(1);
             List<String> lines = export.text().lines().toList();
             assertThat(lines.stream().filter(line -> line.startsWith("synod: ")))
                     .anyMatch(line -> line.contains("the export is incomplete"))

@@ -54,6 +54,27 @@ final class TreeApiTest extends ApiTestCase {
     }
 
     @Test
+    void exportHasKindsAndEachChangeHasAnotherFingerprint() throws IOException {
+        Server server = alone("");
+        List<String> fingerprints = new ArrayList<>();
+        for (String write : List.of(
+                "POST tree/a",
+                "POST tree/a/b",
+                "PUT tree/a/b?version=0",
+                "POST tree/a/b?op=acl&version=0&acl=world:anyone:r",
+                "POST tree/a/box?kind=container",
+                "DELETE tree/a/b?version=1")) {
+            ok(server, operator, write);
+            fingerprints.add(ok(server, viewer, "GET tree/a?op=count").field("fingerprint"));
+        }
+        assertThat(fingerprints).doesNotHaveDuplicates();
+        ok(server, operator, "POST tree/other");
+        assertThat(ok(server, viewer, "GET tree/a?op=count").field("fingerprint"))
+                .isEqualTo(fingerprints.getLast());
+        assertThat(ok(server, viewer, "GET tree/a?op=export").all("kind")).containsExactly("container");
+    }
+
+    @Test
     void writesNeedTheRoleAndThePermissionAndAreAudited() throws IOException {
         Path audit = folder.resolve("audit");
         Server server = alone("audit.enable=true\nsynod.audit.file=" + audit + "\n");

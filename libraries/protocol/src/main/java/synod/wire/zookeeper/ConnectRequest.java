@@ -15,7 +15,8 @@ import synod.kernel.MalformedBytesException;
  * @param readOnly true if the client accepts a read-only server; false if the frame does not contain the value
  * @param saidReadOnly true if the client's frame has the readOnly byte; only then the reply has it too
  * @param acceptsRefusals true if the client marks the requests that a busy server may refuse, with {@link #REFUSABLE_XID}. This is an extension
- *     of Synod after the end of the record, which Apache ZooKeeper ignores. The frame then has the readOnly byte too
+ *     of Synod after the end of the record, which Apache ZooKeeper ignores. The frame then has the readOnly byte too. Such a client also
+ *     gets {@link ReplyEncoder#aclAndLifetime}
  */
 public record ConnectRequest(
         int protocolVersion,

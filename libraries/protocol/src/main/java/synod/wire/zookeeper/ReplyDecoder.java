@@ -81,6 +81,11 @@ public final class ReplyDecoder {
         return in.readInt();
     }
 
+    /** Reads a long. */
+    public long readLong() throws MalformedBytesException {
+        return in.readLong();
+    }
+
     /** Reads a buffer; null and empty differ. */
     public @Nullable Bytes readBuffer() throws MalformedBytesException {
         int length = in.readInt();

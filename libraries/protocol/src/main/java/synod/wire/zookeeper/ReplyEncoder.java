@@ -135,6 +135,23 @@ public final class ReplyEncoder {
      */
     public static void acl(ByteWriter out, int xid, long zxid, List<Acl> shown, ReadableZnode node) {
         int start = begin(out, xid, zxid);
+        aclRecord(out, shown, node);
+        end(out, start);
+    }
+
+    /**
+     * Writes the reply to getACL for Synod's own client. The {@link synod.tree.Lifetime} follows ZooKeeper's record, because a Stat hides
+     * containers and times to live.
+     */
+    public static void aclAndLifetime(
+            ByteWriter out, int xid, long zxid, List<Acl> shown, ReadableZnode node, long lifetime) {
+        int start = begin(out, xid, zxid);
+        aclRecord(out, shown, node);
+        out.writeLong(lifetime);
+        end(out, start);
+    }
+
+    private static void aclRecord(ByteWriter out, List<Acl> shown, ReadableZnode node) {
         out.writeInt(shown.size());
         for (Acl entry : shown) {
             out.writeInt(entry.perms());
@@ -142,7 +159,6 @@ public final class ReplyEncoder {
             buffer(out, entry.id());
         }
         stat(out, node);
-        end(out, start);
     }
 
     /**

@@ -21,15 +21,17 @@ public final class AclAdvice {
     }
 
     /**
-     * Warns that the printed result is incomplete, unless the count is 0.
+     * Warns that the printed result is incomplete, unless the count is 0. Returns the exit code, because a script must not take a part for
+     * the whole.
      *
      * @param missing the part of each znode that the result lacks
      */
-    public static void warnOfUnreadable(VerbContext context, String missing, int znodes) {
+    public static int reportUnreadable(VerbContext context, String missing, int znodes) {
         if (znodes > 0) {
             context.out().flush();
             context.warn("the result leaves out " + missing + " of " + HumanText.count(znodes, "znode", "znodes")
                     + " that you may not read: " + of(context));
         }
+        return znodes > 0 ? FailureHandler.REFUSED : 0;
     }
 }

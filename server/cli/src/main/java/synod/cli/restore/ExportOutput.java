@@ -6,8 +6,9 @@ import synod.cli.client.VerbContext;
 import synod.cli.znodes.Progress;
 
 /**
- * Prints the lines of an export so that {@code import --delete} cannot take a part for the whole subtree. The closing brace of each line
- * is written together with the next line. A process that is killed therefore leaves invalid JSON, which every release refuses.
+ * Prints the lines of an export with the marks of {@link SubtreeText}, so that no reader takes a part for the whole subtree. The closing
+ * brace of each line is written together with the next line. A process that is killed therefore leaves invalid JSON, which also stops a
+ * reader that does not look for the end mark.
  */
 final class ExportOutput implements AutoCloseable {
     /** The output waits until it is longer than this, so a small export that fails prints nothing. */
@@ -17,6 +18,7 @@ final class ExportOutput implements AutoCloseable {
     private final Progress progress;
     private final List<String> held = new ArrayList<>();
     private long chars;
+    private long znodes;
 
     /** The missing end of the last printed line. */
     private String rest = "";
@@ -29,15 +31,23 @@ final class ExportOutput implements AutoCloseable {
     }
 
     void add(String line) {
-        held.add(line);
-        chars += line.length();
+        // The newest line always waits, because it may need the end mark.
         if (chars > HELD_CHARS) {
             printHeld();
         }
+        held.add(znodes++ == 0 ? SubtreeText.asFirst(line) : line);
+        chars += line.length();
     }
 
-    /** Prints the end of a complete export. */
-    void finish() {
+    /**
+     * Prints the end of a complete export.
+     *
+     * @param hasKinds true if the server has reported the kind of each znode
+     */
+    void finish(boolean hasKinds) {
+        if (!isEmpty()) {
+            held.add(SubtreeText.asLast(held.removeLast(), znodes, hasKinds));
+        }
         printHeld();
         context.out().text(rest);
         context.out().flush();
@@ -45,7 +55,7 @@ final class ExportOutput implements AutoCloseable {
     }
 
     boolean isEmpty() {
-        return chars == 0;
+        return znodes == 0;
     }
 
     /** Returns true if the output has begun, but is not complete. */

@@ -26,9 +26,12 @@ import synod.service.zookeeper.restore.SavedZnode;
         description = "Creates and updates znodes from an export file.",
         footer = {
             "",
-            "Without --apply, it only prints a preview. New znodes are persistent, and",
-            "existing ephemeral znodes are kept. The subtree's parent must exist. An import",
-            "is not atomic; rerun it if it is interrupted.",
+            "Without --apply, it only prints a preview. Existing ephemeral znodes are kept,",
+            "and the subtree's parent must exist. An import is not atomic; rerun it if it is",
+            "interrupted. It exits with 1 if a znode of the file could not be restored.",
+            "",
+            "A file that has lost its end is refused. A handwritten or edited file, or one",
+            "from Synod 0.4, deletes znodes only with --assume-complete.",
             "",
             "Examples:",
             "  import app.json",
@@ -42,6 +45,11 @@ public final class ImportVerb implements Callable<Integer> {
 
     @Option(names = "--delete", description = "Also deletes persistent znodes that are not in the file.")
     private boolean deletes;
+
+    @Option(
+            names = "--assume-complete",
+            description = "Takes the file for the whole subtree, even without a valid end mark.")
+    private boolean isAssumedComplete;
 
     @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)
     private @Nullable String seen;
@@ -58,7 +66,7 @@ public final class ImportVerb implements Callable<Integer> {
         return HistoryServers.report(context, this::run);
     }
 
-    static Map<String, SavedZnode> read(Path file) {
+    static SubtreeText.Content read(Path file) {
         if (file.toString().equals("-")) {
             throw new UsageException("import does not read the standard input: name a file of synod export");
         }
@@ -75,9 +83,30 @@ public final class ImportVerb implements Callable<Integer> {
         }
     }
 
+    private void checkExtent(SubtreeText.Extent extent, SubtreeUpdate update) {
+        if (isAssumedComplete) {
+            return;
+        }
+        if (extent == SubtreeText.Extent.CUT) {
+            throw new UsageException(
+                    file + " lacks its end mark, so the file is incomplete: export it again. If you have"
+                            + " removed its last line on purpose, add --assume-complete");
+        }
+        if (extent == SubtreeText.Extent.UNKNOWN) {
+            update.forbidDeletes(
+                    file + " may have lost lines, because it has no end mark or another number of znodes than"
+                            + " its export. To delete the znodes that are not in it, add --assume-complete");
+        }
+    }
+
     private int run() throws InterruptedException {
         SubtreeUpdate update = new SubtreeUpdate(context, seen, false);
-        Map<String, SavedZnode> saved = read(file);
+        SubtreeText.Content content = read(file);
+        checkExtent(content.extent(), update);
+        if (!content.hasKinds()) {
+            update.distrustKinds();
+        }
+        Map<String, SavedZnode> saved = content.znodes();
         String root = saved.keySet().iterator().next();
         if (SubtreeUpdate.isLeftOut(context, root, root)) {
             throw new UsageException(file + " has " + HumanText.inline(root)

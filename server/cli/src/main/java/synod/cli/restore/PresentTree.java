@@ -32,6 +32,7 @@ import synod.tree.Stat;
 final class PresentTree {
     private final Map<String, Stat> stats = new LinkedHashMap<>();
     private final List<String> unreadable = new ArrayList<>();
+    private final Map<String, Long> lifetimes = new HashMap<>();
     private final Predicate<String> isLeftOut;
 
     /** Zeros and ones. Their slices stand for data that differs from the saved data, so that the command need not keep both. */
@@ -74,6 +75,11 @@ final class PresentTree {
         return unreadable;
     }
 
+    /** Returns the kinds that the server has reported to {@link #znodes}, in the format of {@link synod.tree.Lifetime}. */
+    Map<String, Long> lifetimes() {
+        return lifetimes;
+    }
+
     static UsageException cannotRead(VerbContext context, String path) {
         return new UsageException("cannot read " + path + " (NoAuth): " + AclAdvice.of(context));
     }
@@ -91,7 +97,10 @@ final class PresentTree {
                 .filter(each -> each.getValue().numChildren() > 0 || saved.containsKey(each.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
-        read(client, listed, Call::acl, (path, reply) -> lists.put(path, SubtreeText.entries(reply.acl())));
+        read(client, listed, Call::attributes, (path, reply) -> {
+            lists.put(path, SubtreeText.entries(reply.acl()));
+            reply.lifetime().ifPresent(lifetime -> lifetimes.put(path, lifetime));
+        });
         Set<String> equal = new HashSet<>();
         read(
                 client,

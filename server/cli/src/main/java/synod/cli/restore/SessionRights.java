@@ -28,7 +28,7 @@ final class SessionRights implements Restorer {
     static SessionRights of(Client client, boolean areAllOpen) throws InterruptedException {
         List<ClientIdentity> known = List.of();
         try {
-            known = areAllOpen ? known : Client.await(client.send(Call.whoAmI()), Long.MAX_VALUE);
+            known = areAllOpen ? known : client.call(Call.whoAmI());
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.UNIMPLEMENTED) {
                 throw e;

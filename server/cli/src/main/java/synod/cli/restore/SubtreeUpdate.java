@@ -50,6 +50,8 @@ final class SubtreeUpdate {
     private final Progress progress;
     private Map<String, Stat> stats = Map.of();
     private @Nullable ServerErrorException firstRefusal;
+    private @Nullable String doubt;
+    private boolean hasKinds = true;
     private int done;
     private int total;
 
@@ -59,6 +61,16 @@ final class SubtreeUpdate {
         this.seenZxid = seen == null ? OptionalLong.empty() : OptionalLong.of(Moment.seen(seen));
         this.isJson = isJson;
         this.progress = new Progress(context, "changes");
+    }
+
+    /** Refuses to apply a plan that deletes znodes, with a text that says why the saved ones may be only a part. */
+    void forbidDeletes(String reason) {
+        doubt = reason;
+    }
+
+    /** Notes that a saved znode that looks persistent may have been a container, or have had a TTL. */
+    void distrustKinds() {
+        hasKinds = false;
     }
 
     /** Returns the path if clients can replace its subtree. */
@@ -86,12 +98,13 @@ final class SubtreeUpdate {
      * @param saved the znodes by path, each parent before its children
      * @param deletes true to delete the persistent znodes that were not saved
      * @param isApplied true to make the changes
+     * @throws AdminException after the changes, if a saved znode still differs or could not be compared
      */
     boolean run(String root, Map<String, SavedZnode> saved, boolean deletes, boolean isApplied)
             throws InterruptedException {
         Client client = context.client();
         // The server can be behind the one that took the last writes.
-        Client.await(client.send(Call.sync(root)), Long.MAX_VALUE);
+        client.call(Call.sync(root));
         PresentTree tree = new PresentTree(context, root);
         Map<String, SavedZnode> present = tree.znodes(client, saved);
         boolean areAllOpen = Stream.concat(saved.values().stream(), present.values().stream())
@@ -106,6 +119,7 @@ final class SubtreeUpdate {
         }
         requireUnguarded(client, changes);
         requireSeen(changes);
+        checkDeletes(changes, isApplied);
         String newest = JsonText.hex(
                 stats.values().stream().mapToLong(Stat::mzxid).max().orElse(0));
         if (!isJson) {
@@ -113,18 +127,38 @@ final class SubtreeUpdate {
             context.out().flush();
         }
         plan.kept().forEach(kept -> warn(context, kept.path(), kept.reason()));
-        new ContainerWarnings(context).check(changes, saved, stats);
+        KindCheck kinds = new KindCheck(context, saved, hasKinds, tree);
+        long unrestored = kinds.warnOfDifferences()
+                + tree.unreadable().size()
+                + plan.kept().stream()
+                        .filter(kept -> saved.containsKey(kept.path()))
+                        .count();
+        kinds.warnOfContainers(changes);
         if (!changes.isEmpty() && isApplied) {
-            apply(client, plan);
+            kinds.requireTtlSupport(changes);
+            apply(client, plan, rights);
         } else if (!changes.isEmpty()) {
             context.err().line("synod: nothing was changed; add --seen " + newest + " --apply to do this");
         }
         if (isJson) {
             context.out().line(Json.compact(json(root, plan, newest, isApplied)));
         }
-        return !changes.isEmpty()
-                || !plan.kept().isEmpty()
-                || !tree.unreadable().isEmpty();
+        if (isApplied && unrestored > 0) {
+            throw new AdminException(
+                    AdminException.FAILED,
+                    "the result is incomplete, because of " + HumanText.count(unrestored, "znode", "znodes")
+                            + " named above");
+        }
+        return !changes.isEmpty() || !plan.kept().isEmpty() || unrestored > 0;
+    }
+
+    private void checkDeletes(List<RestoreStep> changes, boolean isApplied) {
+        if (doubt != null && changes.stream().anyMatch(step -> step.action() == RestoreStep.Action.DELETE)) {
+            if (isApplied) {
+                throw new UsageException("nothing was changed: " + doubt);
+            }
+            context.warn(doubt);
+        }
     }
 
     private static String word(RestoreStep step) {
@@ -240,13 +274,13 @@ final class SubtreeUpdate {
         return rest;
     }
 
-    private void apply(Client client, RestorePlan plan) throws InterruptedException {
+    private void apply(Client client, RestorePlan plan, Restorer rights) throws InterruptedException {
         try {
             for (List<RestoreStep> phase : plan.phases()) {
                 if (!phase.isEmpty() && phase.get(0).action() == RestoreStep.Action.SEQUENCE) {
                     raiseCounters(client, phase);
                 } else {
-                    write(client, phase);
+                    write(client, phase, rights);
                 }
                 if (firstRefusal != null) {
                     throw firstRefusal;
@@ -261,20 +295,30 @@ final class SubtreeUpdate {
     }
 
     @SuppressWarnings("unchecked") // Only the errors of the replies are used.
-    private void write(Client client, List<RestoreStep> steps) throws InterruptedException {
+    private void write(Client client, List<RestoreStep> steps, Restorer rights) throws InterruptedException {
         Pipeline<RestoreStep, Object> pipeline = new Pipeline<>(client, (step, reply, refused) -> {
-            if (refused == null
-                    || (step.action() == RestoreStep.Action.DELETE && refused.code() == ServerError.NO_NODE)) {
+            if (refused == null || isGone(step, refused)) {
                 done += step.action().isShown() ? 1 : 0;
                 progress.at(done, total);
             } else if (firstRefusal == null) {
                 firstRefusal = refused;
             }
         });
+        pipeline.confirming(new LostSteps(client, rights));
         for (RestoreStep step : steps) {
             pipeline.send(step, (Call<Object>) call(step), step.znode().length());
         }
         pipeline.finish();
+    }
+
+    /** Returns true if the znode of a step is rightly missing. The servers may delete an empty container or a TTL znode at any time. */
+    private static boolean isGone(RestoreStep step, ServerErrorException refused) {
+        return refused.code() == ServerError.NO_NODE
+                && switch (step.action()) {
+                    case DELETE -> true;
+                    case SEQUENCE, ACL, CLOSE -> Lifetime.isLapsing(step.znode().lifetime());
+                    case OPEN, CREATE, SET -> false;
+                };
     }
 
     private Call<?> call(RestoreStep step) {
@@ -305,17 +349,19 @@ final class SubtreeUpdate {
         for (boolean isFirst = true; !open.isEmpty(); isFirst = false) {
             Map<RestoreStep, Integer> counters = new LinkedHashMap<>();
             Pipeline<RestoreStep, Stat> reads = new Pipeline<>(client, (step, stat, refused) -> {
-                if (stat == null) {
-                    throw Objects.requireNonNull(refused);
+                if (stat != null) {
+                    counters.put(step, PresentTree.sequence(stat));
+                } else if (!isGone(step, Objects.requireNonNull(refused))) {
+                    throw refused;
                 }
-                counters.put(step, PresentTree.sequence(stat));
             });
             for (RestoreStep step : open) {
                 reads.send(step, Call.exists(step.path(), false));
             }
             reads.finish();
-            open = sendMarks(client, counters, isFirst);
-            done += counters.size() - open.size();
+            List<RestoreStep> marked = sendMarks(client, counters, isFirst);
+            done += open.size() - marked.size();
+            open = marked;
         }
     }
 

@@ -76,8 +76,7 @@ public final class DeleteVerb implements Callable<Integer> {
         }
         Client client = context.client();
         if (isDryRun) {
-            list(client, znode);
-            return 0;
+            return list(client, znode);
         }
         long deleted = isRecursive ? deleteAtOnce(client, znode) : 0;
         if (!isRecursive) {
@@ -97,14 +96,14 @@ public final class DeleteVerb implements Callable<Integer> {
         return 0;
     }
 
-    private void list(Client client, String root) throws InterruptedException {
+    private int list(Client client, String root) throws InterruptedException {
         Progress progress = new Progress(context, "znodes found");
         TreeWalk walk = new TreeWalk(client, progress, TreeWalk.Order.BY_NAME);
         try (EarlyEnd end = new EarlyEnd(context, walk::earlyEndWarning)) {
             BottomUp.run(walk, root, znode -> progress.line(HumanText.inline(znode.path())));
             end.cancel();
         }
-        AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
+        return AclAdvice.reportUnreadable(context, "the children", walk.unreadable());
     }
 
     /** Deletes a subtree in one transaction, and returns its size. Returns 0 if it must be deleted znode by znode. */
@@ -121,7 +120,14 @@ public final class DeleteVerb implements Callable<Integer> {
             // The reply to the delete has no number. With this limit, it deletes no more znodes than the command
             // reports, and no subtree that the session may not read.
             int size = Math.toIntExact(walk.visited() - walk.unreadable());
-            client.call(Call.deleteRecursive(znode, size));
+            // The request succeeds for a missing znode, so the pipeline may repeat it.
+            Pipeline<String, Object> deletion = new Pipeline<>(client, (root, done, refused) -> {
+                if (refused != null) {
+                    throw refused;
+                }
+            });
+            deletion.send(znode, Call.deleteRecursive(znode, size));
+            deletion.finish();
             return size;
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NOT_EMPTY || e.code() == ServerError.NO_AUTH) {
@@ -142,6 +148,7 @@ public final class DeleteVerb implements Callable<Integer> {
                 first[0] = refused;
             }
         });
+        pipeline.confirming((each, refused) -> refused.code() == ServerError.NO_NODE);
         TreeWalk walk = new TreeWalk(client, new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
         try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete(deleted[0]))) {
             BottomUp.run(

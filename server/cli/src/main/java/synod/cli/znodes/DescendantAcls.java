@@ -1,6 +1,7 @@
 package synod.cli.znodes;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
@@ -34,7 +35,9 @@ final class DescendantAcls {
      * @throws ServerErrorException if a znode keeps its ACL, or cannot be listed
      */
     long replace() throws InterruptedException {
-        Pipeline<String, Object> pipeline = new Pipeline<>(context.client(), (path, stat, error) -> onReply(error));
+        Pipeline<TreeWalk.Znode, Object> pipeline =
+                new Pipeline<>(context.client(), (znode, stat, error) -> onReply(error));
+        pipeline.confirming((znode, error) -> error.code() == ServerError.NO_AUTH && hasNewAcl(znode));
         TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"), TreeWalk.Order.UNSORTED);
         try (EarlyEnd end = new EarlyEnd(context, () -> walk.visited() == 0 ? null : incomplete())) {
             BottomUp.run(walk, root, znode -> {
@@ -43,7 +46,7 @@ final class DescendantAcls {
                 }
                 if (znode.refusal() == null) {
                     pipeline.send(
-                            znode.path(),
+                            znode,
                             Call.setAcl(znode.path(), acl, -1),
                             znode.path().length());
                 } else {
@@ -62,6 +65,16 @@ final class DescendantAcls {
             throw refusal;
         }
         return changed;
+    }
+
+    /** The new ACL can refuse the repeat of the write that has set it, and reads too. The walk could still read the znode. */
+    private boolean hasNewAcl(TreeWalk.Znode znode) throws InterruptedException {
+        try {
+            return context.client().call(Call.acl(znode.path())).stat().aversion()
+                    != Objects.requireNonNull(znode.stat()).aversion();
+        } catch (ServerErrorException e) {
+            return e.code() == ServerError.NO_AUTH;
+        }
     }
 
     /** Clients must read the members in {@code /zookeeper}, and locks and limits have their own rules. */

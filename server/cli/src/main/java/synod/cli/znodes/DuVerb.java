@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.client.FailureHandler;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
@@ -79,7 +80,7 @@ public final class DuVerb implements Callable<Integer> {
                     .line("synod: the sizes leave out " + HumanText.count(unread, "subtree", "subtrees")
                             + " that this session cannot read. Use an admin token or the super user");
         }
-        return walk.reportUnlisted(context);
+        return Math.max(unread > 0 ? FailureHandler.REFUSED : 0, walk.reportUnlisted(context));
     }
 
     /** Offers the size of each subtree. */

@@ -68,8 +68,9 @@ public final class FindVerb implements Callable<Integer> {
             unreadableData = search(walk, root, progress);
             end.cancel();
         }
-        AclAdvice.warnOfUnreadable(context, "the data and the children", walk.unreadable() + unreadableData);
-        return walk.reportUnlisted(context);
+        return Math.max(
+                AclAdvice.reportUnreadable(context, "the data and the children", walk.unreadable() + unreadableData),
+                walk.reportUnlisted(context));
     }
 
     /** Prints the matches. Returns the number of znodes that became unreadable between the listing and the read of their data. */

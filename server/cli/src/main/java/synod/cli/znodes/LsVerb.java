@@ -82,9 +82,9 @@ public final class LsVerb implements Callable<Integer> {
                 }
             }
         }
-        AclAdvice.warnOfUnreadable(context, "the details", unreadable.size());
+        int code = AclAdvice.reportUnreadable(context, "the details", unreadable.size());
         WatchEvents.finish(context, isWatching, isJson);
-        return 0;
+        return code;
     }
 
     private String json(String znode, List<String> names, Stat stat, Map<String, Stat> stats) {

@@ -80,8 +80,8 @@ public final class TreeVerb implements Callable<Integer> {
             context.out().line("");
             context.out().line(HumanText.count(walk.visited(), "znode", "znodes"));
         }
-        AclAdvice.warnOfUnreadable(context, "the children", walk.unreadable());
-        return walk.reportUnlisted(context);
+        return Math.max(
+                AclAdvice.reportUnreadable(context, "the children", walk.unreadable()), walk.reportUnlisted(context));
     }
 
     /** A znode that the result shows. */

@@ -59,8 +59,12 @@ final class PartialAnswersTest {
                         .as(line)
                         .contains("--auth")
                         .doesNotContain("token");
-                assertThat(run(line + server + asSuper()).flat()).as(line).doesNotContain("--auth");
+                assertThat(run(line + server).code()).as(line).isNotZero();
+                Site.Result complete = run(line + server + asSuper());
+                assertThat(complete.flat()).as(line).doesNotContain("--auth");
+                assertThat(complete.code()).as(line).isZero();
             }
+            assertThat(run("du /a" + server).code()).isOne();
             assertThat(run("ls -l /a" + server).text()).contains("closed (NoAuth)");
         }
     }

@@ -16,15 +16,17 @@ import synod.client.AccessRule;
 import synod.client.text.TypedText;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.restore.SavedZnode;
+import synod.tree.Lifetime;
 
 final class SubtreeTextTest {
     private static String line(String path) {
-        return SubtreeText.line(path, new byte[] {-1}, AccessRule.OPEN, 0);
+        return SubtreeText.line(path, new byte[] {-1}, AccessRule.OPEN, 0, Lifetime.STAYS);
     }
 
     private static Map<String, SavedZnode> parse(String name, String... lines) throws IOException {
         byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
-        return SubtreeText.parse(name, new TypedText(name, new ByteArrayInputStream(text), text.length));
+        return SubtreeText.parse(name, new TypedText(name, new ByteArrayInputStream(text), text.length))
+                .znodes();
     }
 
     private static void assertRefused(String second, String reason) {
@@ -55,7 +57,7 @@ final class SubtreeTextTest {
     void charactersThatControlATerminalAreEscapedAndReturn() throws IOException {
         String text = "é" + (char) 0x9b + (char) 0x7f + (char) 0x202e;
         byte[] data = text.getBytes(StandardCharsets.UTF_8);
-        String line = SubtreeText.line("/a", data, AccessRule.OPEN, 0);
+        String line = SubtreeText.line("/a", data, AccessRule.OPEN, 0, Lifetime.STAYS);
         assertThat(line).contains("\"é\\u009B\\u007F\\u202E\"");
         assertThat(parse("f", line).values()).map(SavedZnode::data).containsExactly(Bytes.wrap(data));
     }
@@ -67,6 +69,8 @@ final class SubtreeTextTest {
         assertRefused(line("/other/b"), "the parent of /other/b must be in an earlier line");
         assertRefused(line("/"), "the parent of / must be in an earlier line");
         assertRefused(line("/a/b").replace("base64", "hex"), "utf-8 or base64");
+        assertRefused(line("/a/b").replace("}", ",\"kind\":\"ephemeral\"}"), "persistent, container or ttl");
+        assertRefused(line("/a/b").replace("}", ",\"kind\":\"ttl\",\"ttlMillis\":0}"), "needs ttlMillis");
         assertRefused(line("/a/b").replace("cdrwa", "xyz"), "are not permissions");
         assertThatThrownBy(() -> parse("f", line("/a"), line("/a/b"), line("/a/b")))
                 .hasMessageContaining("line 3: /a/b occurs twice");

@@ -600,7 +600,7 @@ final class UndoVerbsTest {
             create(context(target, SUPER).client(), "/stale", "");
             Path file = Files.writeString(folder.resolve("root.jsonl"), text);
 
-            run(target, SUPER, ImportVerb::new, file + " --delete --apply");
+            run(target, SUPER, ImportVerb::new, file + " --delete --assume-complete --apply");
 
             assertThat(run(target, SUPER, ExportVerb::new, "/")).isEqualTo(ofCommand);
         }
@@ -737,10 +737,11 @@ final class UndoVerbsTest {
             send(client, Call.create("/app/taken", null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
 
             assertThat(run(
+                            source.startsWith("--from") ? 1 : 0,
                             server,
                             Objects.requireNonNull(logins.get(source)),
                             RestoreVerb::new,
-                            "/app --apply " + source))
+                            ("/app --apply " + source).split(" ", -1)))
                     .contains("sequence /app\n", "/app/taken stays: it is ephemeral now");
 
             assertThat(enqueue(client, "/app")).isEqualTo("/app/n0000001200");
@@ -805,9 +806,13 @@ final class UndoVerbsTest {
             assertThat(text).contains("/a/box is a container now, so").doesNotContain("/a/plain is");
         }
         assertThat(run(server, "digest:guest:guest", ImportVerb::new, file.toString()))
-                .contains("if /a/box or 1 more is a container");
-        run(server, SUPER, ImportVerb::new, file + " --apply");
-        assertThat(run(server, "digest:guest:guest", ImportVerb::new, file.toString()))
-                .doesNotContain("container");
+                .contains("/a/box is a container now, so");
+        Path withoutKinds = Files.writeString(
+                folder.resolve("old"), Files.readString(file).replace("\"hasKinds\":true", "\"hasKinds\":false"));
+        assertThat(run(server, SUPER, ImportVerb::new, withoutKinds + " --apply"))
+                .contains("/a/box is a container now, so");
+        assertThat(run(server, SUPER, ImportVerb::new, withoutKinds.toString())).doesNotContain("container");
+        assertThat(run(1, server, SUPER, ImportVerb::new, file.toString(), "--apply"))
+                .contains("It was saved as a persistent znode", "the result is incomplete");
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -226,7 +227,17 @@ final class TreeReads {
         long ephemerals;
         long bytes;
 
+        /** Changes with each write to the subtree, except to the data or the ACL of an ephemeral znode. */
+        long fingerprint;
+
+        private static long mix(long sum, long value) {
+            return new SplittableRandom(sum + value).nextLong();
+        }
+
         boolean add(ZnodeRow row) {
+            if (!row.isEphemeral()) {
+                fingerprint = mix(mix(mix(mix(fingerprint, row.czxid()), row.mzxid()), row.pzxid()), row.aversion());
+            }
             znodes++;
             ephemerals += row.isEphemeral() ? 1 : 0;
             bytes += ZnodeFields.length(row.data());
@@ -243,7 +254,8 @@ final class TreeReads {
                 () -> call.answer(JsonObject.of("znodes", sums.znodes + walk.hidden())
                         .with("hidden", walk.hidden())
                         .with("ephemerals", sums.ephemerals)
-                        .with("bytes", sums.bytes)));
+                        .with("bytes", sums.bytes)
+                        .with("fingerprint", JsonObject.hex(sums.fingerprint))));
     }
 
     private void usage(ApiCall call) {
@@ -266,6 +278,17 @@ final class TreeReads {
         });
     }
 
+    /** Returns the fields of a line of {@code synod export}. */
+    private static JsonObject exported(ZnodeRow row, List<String> acl) {
+        JsonObject znode = ZnodeFields.withData(JsonObject.of("path", Paths.text(row.path())), row.data())
+                .with("acl", acl)
+                .with("sequence", row.creates());
+        JsonObject withKind = Lifetime.isLapsing(row.lifetime()) ? znode.with("kind", ZnodeFields.kind(row)) : znode;
+        return Lifetime.hasTtl(row.lifetime())
+                ? withKind.with("ttlMillis", Lifetime.ttlMillis(row.lifetime()))
+                : withKind;
+    }
+
     private void export(ApiCall call) {
         List<Supplier<JsonObject>> znodes = new ArrayList<>();
         int[] bytes = {0};
@@ -276,9 +299,7 @@ final class TreeReads {
             if (!row.isEphemeral()) {
                 List<Acl> acl = ZnodeFields.completeAcl(row, call.caller());
                 bytes[0] += row.bytes();
-                znodes.add(() -> ZnodeFields.withData(JsonObject.of("path", Paths.text(row.path())), row.data())
-                        .with("acl", ZnodeFields.acl(acl, call.caller()))
-                        .with("sequence", row.creates()));
+                znodes.add(() -> exported(row, ZnodeFields.acl(acl, call.caller())));
             }
             return true;
         };

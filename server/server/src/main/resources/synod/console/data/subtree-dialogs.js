@@ -15,7 +15,18 @@ const MAX_LISTED = 1_000;
 const PIECE_ZNODES = 500;
 const ATOMIC_ZNODES = 20_000;
 
+const EXPORT_ATTEMPTS = 3;
+
 const useSize = path => useAnswer(treePath(path), {op: 'count'});
+
+/** If two fingerprints are equal, all pieces that were read between them show the same state. */
+const fingerprintOf = async path => (await get(treePath(path), {op: 'count'})).fingerprint;
+
+function refuseHidden({hidden}, effect) {
+    if (hidden > 0) {
+        throw new Error(`You may not read ${plural(hidden, 'znode')}, so ${effect}. Log in with an identity that may.`);
+    }
+}
 
 const Size = ({answer, verb}) => h(Loaded, {answer}, size => h('p',
     `This ${verb} `, h('b', plural(size.znodes, 'znode')), ` with ${bytes(size.bytes)} of data.`,
@@ -76,11 +87,16 @@ export function CopyDialog({znode: {path}, isMove, onChanged, onClose}) {
     const [done, setDone] = useState(0);
     const action = useAction();
     async function copy(isWanted) {
+        const before = await get(treePath(path), {op: 'count'});
+        refuseHidden(before, 'nothing was changed');
         let copied = 0;
         const isComplete = await inPieces(
             after => post(treePath(path), {op: isMove ? 'move' : 'copy', to, after}),
             piece => setDone(copied += piece.copied ?? piece.moved),
             isWanted).finally(() => onChanged(to, path));
+        if (isComplete && !isMove && await fingerprintOf(path) !== before.fingerprint) {
+            throw new Error(`${path} has changed during the copy, so ${to} can mix different moments. If that matters, delete it and copy again.`);
+        }
         if (isComplete) {
             announce(`${isMove ? 'Moved' : 'Copied'} ${plural(copied, 'znode')} to ${to}.`);
             onChanged(path, to);
@@ -109,10 +125,15 @@ export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
     const wanted = text.split('\n').map(line => line.trim()).filter(Boolean).join('\n');
     async function change(isWanted) {
         let changed = 0;
+        let hidden = 0;
         const isComplete = await inPieces(
             after => post(treePath(path), {op: 'acl', acl: wanted, ...(isRecursive ? {recursive: true, after} : {version: stat.aversion})}),
-            piece => setDone(changed += piece.changed ?? 1),
+            piece => {
+                hidden += piece.hidden;
+                setDone(changed += piece.changed ?? 1);
+            },
             isWanted).finally(() => onChanged(path, path));
+        refuseHidden({hidden}, 'only the others have the new ACL');
         if (isComplete) {
             announce(`Changed the ACL of ${plural(changed, 'znode')}.`);
             onClose();
@@ -133,26 +154,44 @@ export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
         h(Progress, {done, total: size.data?.znodes, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} changed.`}));
 }
 
+/** The marks are those of synod export. With them, synod import refuses a file that has lost its end. */
+const exportLines = znodes => znodes.map((znode, index) => `${JSON.stringify({
+    ...znode,
+    ...(index === 0 && {hasEndMark: true}),
+    ...(index === znodes.length - 1 && {hasKinds: true, endMark: znodes.length}),
+})}\n`);
+
 export function ExportDialog({znode: {path}, onClose}) {
     const size = useSize(path);
     const [done, setDone] = useState(0);
     const action = useAction();
+    const [isFuzzy, setFuzzy] = useState(false);
     async function save(isWanted) {
-        const lines = [];
-        const onPiece = piece => {
-            piece.znodes.forEach(znode => lines.push(`${JSON.stringify(znode)}\n`));
-            setDone(lines.length);
-        };
-        if (await inPieces(after => get(treePath(path), {op: 'export', after}), onPiece, isWanted)) {
-            download(`${path === '/' ? 'root' : nameOf(path)}.jsonl`, lines);
-            announce(`Exported ${plural(lines.length, 'znode')}.`);
-            onClose();
+        for (let attempt = 0; attempt < EXPORT_ATTEMPTS; attempt++) {
+            const znodes = [];
+            const onPiece = piece => {
+                refuseHidden(piece, 'the export would be incomplete');
+                piece.znodes.forEach(znode => znodes.push(znode));
+                setDone(znodes.length);
+            };
+            const before = isFuzzy || await fingerprintOf(path);
+            if (!await inPieces(after => get(treePath(path), {op: 'export', after}), onPiece, isWanted)) {
+                return;
+            }
+            if (isFuzzy || await fingerprintOf(path) === before) {
+                download(`${path === '/' ? 'root' : nameOf(path)}.jsonl`, exportLines(znodes));
+                announce(`Exported ${plural(znodes.length, 'znode')}.`);
+                onClose();
+                return;
+            }
         }
+        throw new Error(`${path} has changed during each attempt. Use synod export, which copes with more writes, take a backup, or accept a fuzzy export.`);
     }
     return h(Dialog, {title: `Export ${path}`, submit: 'Download', canStop: true, action, onSubmit: save, onClose},
         h(Size, {answer: size, verb: 'exports'}),
-        h('p.muted', 'The file has one line of JSON for each znode. Changes during the export may be missing. ',
+        h('p.muted', 'The file has one line of JSON for each znode. ',
             /^\/(zookeeper|synod\/fences)\//.test(`${path}/`) ? 'These znodes belong to the servers, so synod import refuses them.' : 'synod import reads it.',
             path === '/' && ' It leaves out /zookeeper and /synod, with the quotas and guards.'),
+        h(Check, {label: 'Fuzzy: accept concurrent writes, and mix different moments', checked: isFuzzy, onChange: setFuzzy}),
         h(Progress, {done, total: size.data?.znodes, text: `${count(done)} read.`}));
 }

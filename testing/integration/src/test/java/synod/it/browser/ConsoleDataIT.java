@@ -578,6 +578,8 @@ final class ConsoleDataIT {
         tab.confirm("Download");
         Path file = folder.resolve("downloads/tools.jsonl");
         await().untilAsserted(() -> assertThat(file).content().hasLineCount(600));
+        assertThat(Files.readAllLines(file).getFirst()).contains("\"hasEndMark\":true");
+        assertThat(Files.readAllLines(file).getLast()).endsWith("\"endMark\":600}");
 
         tab.go("storage");
         tab.click("Take a backup");

@@ -335,7 +335,11 @@ final class Reads {
             return;
         }
         List<Acl> shown = AccessControl.shown(znode.acl(), connection.identities());
-        ReplyEncoder.acl(out, xid, zxid, shown, znode);
+        if (connection.acceptsRefusals) {
+            ReplyEncoder.aclAndLifetime(out, xid, zxid, shown, znode, znode.lifetime());
+        } else {
+            ReplyEncoder.acl(out, xid, zxid, shown, znode);
+        }
     }
 
     private void answerAllChildrenNumber(

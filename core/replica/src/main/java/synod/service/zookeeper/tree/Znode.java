@@ -104,6 +104,11 @@ public final class Znode implements ReadableZnode {
         return directory == null ? 0 : directory.count();
     }
 
+    /** Returns the kind of the znode, in the format of {@link Lifetime}. */
+    public long lifetime() {
+        return ZnodeRecord.owner(record);
+    }
+
     /** Returns true if servers may delete the znode: a container or a znode with a time to live. */
     public boolean isLapsing() {
         return Lifetime.isLapsing(ZnodeRecord.owner(record));
