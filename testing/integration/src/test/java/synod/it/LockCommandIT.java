@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
@@ -190,14 +192,84 @@ class LockCommandIT {
             job = lock("--locks 127.0.0.1:" + link.port() + " lost", WORKER);
             worker = worker(job);
         }
+        assertEndsBeforeNextHolder(worker, "lost");
+        assertThat(line(job)).contains("the lock lost may belong to another client");
+        assertThat(job.waitFor()).isEqualTo(LOST);
+    }
+
+    /** Pauses the Java of a command. It is ended after the test, because it may have no parent then. */
+    private ProcessHandle pause(ProcessHandle holder) throws IOException, InterruptedException {
+        started.add(holder);
+        signal(holder.pid(), "STOP");
+        return holder;
+    }
+
+    private void assertEndsBeforeNextHolder(ProcessHandle worker, String name) throws InterruptedException {
         try (LockClient next = connect();
-                HeldLock held = next.acquire("lost")) {
+                HeldLock held = next.acquire(name)) {
             assertThat(runs(worker))
                     .as("the worker runs next to the holder of " + held.path())
                     .isFalse();
         }
-        assertThat(line(job)).contains("the lock lost may belong to another client");
+    }
+
+    /** The second worker is in the tree of the command, but not in its group. */
+    @ParameterizedTest
+    @ValueSource(strings = {WORKER, "timeout 600 sh -c 'trap \"\" TERM; echo $$; exec tail -f /dev/null'; read line"})
+    void jobEndsBeforeNextHolderBeginsWhileJavaIsPaused(String script) throws Exception {
+        Process job = lock("--lease 6 paused", script);
+        ProcessHandle worker = worker(job);
+        ProcessHandle holder = pause(holder(job));
+        assertEndsBeforeNextHolder(worker, "paused");
+        assertThat(rest(job)).singleElement().asString().contains("has not renewed it in time");
         assertThat(job.waitFor()).isEqualTo(LOST);
+        await().until(() -> !runs(holder));
+    }
+
+    @Test
+    void workerInBackgroundEndsBeforeNextHolderBeginsWhileJavaIsPaused() throws Exception {
+        Process job = lock("--lease 6 detached", WORKER);
+        ProcessHandle worker = worker(job);
+        ProcessHandle holder = holder(job);
+        type(job, "\n");
+        assertThat(job.waitFor()).isZero();
+        pause(holder);
+        assertEndsBeforeNextHolder(worker, "detached");
+    }
+
+    @Test
+    void jobThatEndsWithinItsLeaseKeepsItsExitCodeWhileJavaIsPaused() throws Exception {
+        Process job = lock("--lease 6 finished", "echo ready; read line; exit 7");
+        assertThat(line(job)).isEqualTo("ready");
+        pause(holder(job));
+        type(job, "\n");
+        assertThat(job.waitFor()).isEqualTo(7);
+    }
+
+    @Test
+    void pauseGivesJobItsLockDelayAndIsNoSuccessAfterJavaHasContinued() throws Exception {
+        Process job = lock("--lease 6 --lock-delay 20 delayed", SLOW_END);
+        assertThat(line(job)).isEqualTo("ready");
+        ProcessHandle holder = pause(holder(job));
+        assertThat(line(job)).isEqualTo("TERM");
+        type(job, "\n");
+        signal(holder.pid(), "CONT");
+        assertThat(rest(job)).last().asString().endsWith("the command was stopped");
+        assertThat(job.waitFor()).isEqualTo(LOST);
+    }
+
+    /** Java renews the lease meanwhile, so the launcher must not act on the one that it remembers. */
+    @Test
+    void jobSurvivesPauseOfLauncherBeyondTheLease() throws Exception {
+        Process job = lock("--lease 6 resumed", "echo ready; read line; exit 7");
+        assertThat(line(job)).isEqualTo("ready");
+        signal(job.pid(), "STOP");
+        letPass(7);
+        signal(job.pid(), "CONT");
+        letPass(2);
+        assertThat(isFree("resumed")).isFalse();
+        type(job, "\n");
+        assertThat(job.waitFor()).isEqualTo(7);
     }
 
     @Test

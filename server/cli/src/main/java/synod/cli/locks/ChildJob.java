@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A job that Java starts itself, on a machine without Perl. It has no process group of its own, and only the three standard
- * descriptors. SIGHUP and SIGINT reach it as SIGTERM.
+ * descriptors. SIGHUP and SIGINT reach it as SIGTERM. No other process watches it, so it keeps running while Java is paused.
  */
 final class ChildJob implements Job {
     private final List<String> command;
@@ -30,7 +30,7 @@ final class ChildJob implements Job {
     }
 
     @Override
-    public synchronized void start(Map<String, String> variables) throws IOException {
+    public synchronized void start(Map<String, String> variables, @Nullable Deadline deadline) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().putAll(variables);
         Runtime.getRuntime().addShutdownHook(new Thread(this::onSignal, "synod-lock-stop"));

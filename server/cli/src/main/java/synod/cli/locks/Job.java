@@ -3,6 +3,8 @@ package synod.cli.locks;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The command of {@code synod lock}, with the processes that it starts. */
 interface Job {
@@ -10,11 +12,20 @@ interface Job {
     long visiblePid();
 
     /**
+     * The time at which another process stops the job, in case this one is paused.
+     *
+     * @param leftNanos returns the time until SIGTERM, which grows with each renewal of the lease; for any thread
+     * @param graceNanos the time between SIGTERM and SIGKILL
+     */
+    record Deadline(LongSupplier leftNanos, long graceNanos) {}
+
+    /**
      * Starts the command with these further variables.
      *
+     * @param deadline null if the command may outlive its lock
      * @throws IOException if that is impossible; the message is for the user
      */
-    void start(Map<String, String> variables) throws IOException;
+    void start(Map<String, String> variables, @Nullable Deadline deadline) throws IOException;
 
     /** Returns the exit code of this process, when the job needs no lock any more. A signal can cause that before the start. */
     CompletableFuture<Integer> end();

@@ -6,18 +6,35 @@ import java.io.FileReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job that the launcher has prepared in its own process group; see {@code bin/lock-job.pl}.
  *
- * <p>{@link #VARIABLE} has the ids of the launcher and of the job, and the descriptors of two pipes. The job starts when it has read
- * a grant: the number of words in the command and the variables, each followed by a zero byte, and another zero byte. The launcher
- * writes {@code ended} when the command has ended, or {@code left} if its group still has members. It then waits until this process
- * exits or writes {@code detached}. It takes an exit code other than 0 from this process, and otherwise that of the command.
+ * <p>{@link #VARIABLE} has the ids of the launcher and of the job, and the descriptors of two pipes. The launcher writes lines:
+ *
+ * <ul>
+ *   <li>{@code lease} asks for the {@link Deadline}. The launcher counts the answer from its question, so a pause of this process at any
+ *       point can only make the job stop earlier.
+ *   <li>{@code ended} when the command has ended, or {@code left} if its group still has members. The launcher then waits until this
+ *       process exits or detaches. It takes an exit code other than 0 from this process, and otherwise that of the command.
+ * </ul>
+ *
+ * <p>This process writes messages. Each field ends with a zero byte, and each message with another one.
+ *
+ * <ul>
+ *   <li>{@code grant}, the milliseconds between SIGTERM and SIGKILL or {@code never}, the number of words in the command, and the
+ *       variables. The job starts with the first answer that leaves it time.
+ *   <li>{@code lease} and the milliseconds until SIGTERM.
+ *   <li>{@code stopping} before this process signals the job, so that the job gets no second SIGTERM.
+ *   <li>{@code detached}: the launcher exits, and leaves a child that asks in its place.
+ * </ul>
  */
 final class LauncherJob implements Job {
     static final String VARIABLE = "SYNOD_LOCK_LAUNCHER";
@@ -32,8 +49,9 @@ final class LauncherJob implements Job {
     private final int words;
     private final ProcessGroup group;
     private final BufferedReader fromLauncher;
-    private final OutputStream toJob;
+    private final OutputStream toLauncher;
     private final CompletableFuture<Integer> end = new CompletableFuture<>();
+    private volatile LongSupplier leftNanos = () -> 0;
     private volatile boolean isStopping;
 
     /**
@@ -46,11 +64,25 @@ final class LauncherJob implements Job {
         this.pid = Long.parseLong(numbers[1]);
         this.words = words;
         this.fromLauncher = new BufferedReader(new FileReader("/dev/fd/" + numbers[2], StandardCharsets.US_ASCII));
-        this.toJob = new FileOutputStream("/dev/fd/" + numbers[3]);
+        this.toLauncher = new FileOutputStream("/dev/fd/" + numbers[3]);
         this.group = new ProcessGroup(pid, !keepsRunning);
-        Thread thread = new Thread(this::watch, "synod-lock-job");
-        thread.setDaemon(true);
-        thread.start();
+        inBackground(this::answerLauncher);
+    }
+
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Runs work on a thread of its own. The job needs no lock any more when it returns. */
+    private void inBackground(Work work) {
+        Thread.ofPlatform().name("synod-lock-job").daemon().start(() -> {
+            try {
+                work.run();
+                end.complete(0);
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                end.completeExceptionally(e);
+            }
+        });
     }
 
     @Override
@@ -59,10 +91,30 @@ final class LauncherJob implements Job {
     }
 
     @Override
-    public void start(Map<String, String> variables) throws IOException {
-        StringBuilder grant = new StringBuilder(words + "\0");
-        variables.forEach((name, value) -> grant.append(name + "=" + value + "\0"));
-        toJob.write(grant.append('\0').toString().getBytes(StandardCharsets.UTF_8));
+    public void start(Map<String, String> variables, @Nullable Deadline deadline) throws IOException {
+        if (deadline != null) {
+            leftNanos = deadline.leftNanos();
+        }
+        List<String> grant = new ArrayList<>(
+                List.of("grant", deadline == null ? "never" : millis(deadline.graceNanos()), Integer.toString(words)));
+        variables.forEach((name, value) -> grant.add(name + "=" + value));
+        send(grant);
+    }
+
+    private static String millis(long nanos) {
+        return Long.toString(TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
+
+    private synchronized void send(List<String> fields) throws IOException {
+        toLauncher.write((String.join("\0", fields) + "\0\0").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void tell(String... fields) {
+        try {
+            send(List.of(fields));
+        } catch (IOException e) {
+            // The launcher was killed. The end of its own pipe reports that.
+        }
     }
 
     @Override
@@ -70,18 +122,18 @@ final class LauncherJob implements Job {
         return end;
     }
 
-    private void watch() {
-        try {
-            String line = fromLauncher.readLine();
-            if (line == null) {
-                // The launcher could not forward its signal.
-                stop(0);
-            } else if (line.equals("left")) {
-                awaitGroup();
+    private void answerLauncher() throws IOException, InterruptedException {
+        for (String line = fromLauncher.readLine(); line != null; line = fromLauncher.readLine()) {
+            switch (line) {
+                case "lease" -> tell("lease", millis(leftNanos.getAsLong()));
+                case "left" -> inBackground(this::awaitGroup);
+                case "ended" -> end.complete(0);
+                default -> throw new IOException("the launcher has sent " + line);
             }
-            end.complete(0);
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            end.completeExceptionally(e);
+        }
+        if (!end.isDone()) {
+            // The launcher could not forward its signal.
+            stop(0);
         }
     }
 
@@ -92,11 +144,7 @@ final class LauncherJob implements Job {
             // The caller may read these streams to their end.
             System.out.close();
             System.err.close();
-            try {
-                toJob.write("detached\n".getBytes(StandardCharsets.US_ASCII));
-            } catch (IOException e) {
-                // The launcher was killed, so it does not wait any more.
-            }
+            tell("detached");
         }
         while (group.isRunning()) {
             TimeUnit.MILLISECONDS.sleep(DETACHED_POLL_MILLIS);
@@ -107,6 +155,7 @@ final class LauncherJob implements Job {
     public void stop(long graceNanos) throws InterruptedException {
         long start = System.nanoTime();
         isStopping = true;
+        tell("stopping");
         // Programs such as timeout give their children another group.
         ProcessTree others = ProcessHandle.of(pid)
                 .map(command -> ProcessTree.of(command).outside(pid))

@@ -230,7 +230,7 @@ public final class LockVerb implements Callable<Integer> {
         }
         if (result instanceof LockAttempt.Granted granted) {
             try (LockClient client = granted.client()) {
-                job.start(granted.variables());
+                job.start(granted.variables(), keepsRunning ? null : deadline(client));
                 return watch(client, job);
             } catch (IOException e) {
                 return notStarted(e);
@@ -261,12 +261,27 @@ public final class LockVerb implements Callable<Integer> {
         };
     }
 
+    private long reserveNanos() {
+        return keepsRunning ? 0 : Math.min(MAX_RESERVE_NANOS, (long) (leaseSeconds * 1e9 * RESERVE));
+    }
+
+    /** Returns the time between SIGTERM and SIGKILL, given the part of it that the lease covers. */
+    private long graceNanos(long leasedNanos) {
+        return Math.min(MAX_STOP_NANOS, leasedNanos + duration(lockDelaySeconds).toNanos());
+    }
+
+    /** The launcher sends SIGTERM a little later than {@link #watch}, so only if this process is paused. Both send SIGKILL at the same time. */
+    private Job.Deadline deadline(LockClient client) {
+        long reserve = reserveNanos();
+        return new Job.Deadline(() -> client.leaseLeft().toNanos() - reserve * 3 / 4, graceNanos(reserve / 4));
+    }
+
     /** Waits for the end of the job. If the lease ends first, the job must have ended before the next holder begins. */
     private int watch(LockClient client, Job job) throws InterruptedException {
         Semaphore changes = new Semaphore(0);
         client.listen(state -> changes.release());
         CompletableFuture<Integer> end = job.end().whenComplete((code, failure) -> changes.release());
-        long reserve = keepsRunning ? 0 : Math.min(MAX_RESERVE_NANOS, (long) (leaseSeconds * 1e9 * RESERVE));
+        long reserve = reserveNanos();
         long left = client.leaseLeft().toNanos();
         while (left > reserve && !job.end().isDone()) {
             changes.tryAcquire(left - reserve, TimeUnit.NANOSECONDS);
@@ -280,9 +295,7 @@ public final class LockVerb implements Callable<Integer> {
             return end.join();
         }
         // The message comes last, because a full pipe or a stopped terminal would delay the signals.
-        job.stop(Math.min(
-                MAX_STOP_NANOS,
-                Math.max(MIN_STOP_NANOS, left / 2) + duration(lockDelaySeconds).toNanos()));
+        job.stop(graceNanos(Math.max(MIN_STOP_NANOS, left / 2)));
         return fail(LOST, "the lock " + name + " may belong to another client now: the command was stopped");
     }
 }
