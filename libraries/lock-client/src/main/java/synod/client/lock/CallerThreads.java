@@ -41,14 +41,17 @@ final class CallerThreads implements ProcessPort {
         switch (refusal.kind()) {
             case INTERRUPTED -> throw new InterruptedException();
             case CANCELLED -> throw new LockServiceException(Reason.BAD_HANDLE, "the handle is closed or poisoned");
-            case CLOSED -> throw new SessionExpiredException("the client is closed");
-            case EXPIRED -> throw new SessionExpiredException("the session has expired, with all its locks");
+            case CLOSED -> throw SessionExpiredException.closed();
+            case EXPIRED -> throw SessionExpiredException.expired();
             default -> throw new IllegalStateException("no procedure ends with " + refusal);
         }
     }
 
-    /** Makes a blocking call of gRPC. */
+    /** Makes a blocking call of gRPC. gRPC would send the request of an interrupted thread, and only then notice the interrupt. */
     static <T> Pending<T> call(Supplier<T> call) {
+        if (Thread.interrupted()) {
+            return interrupted();
+        }
         try {
             return Pending.of(call.get());
         } catch (StatusRuntimeException e) {

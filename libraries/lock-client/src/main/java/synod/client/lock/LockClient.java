@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -34,6 +36,12 @@ import synod.locks.v1.RotateKeyRequest;
  * <p>A client has one session. If the lease of the session ends, the state is {@link State#JEOPARDY}: another client may already
  * have the locks. Calls then wait until the client has found a master again, or until the session has expired.
  * {@link ReconnectingLockClient} then opens the next session.
+ *
+ * <p>An interrupt ends only the call of its thread, which may be a virtual one. A thread that is interrupted already sends nothing, but
+ * a change that was sent may still take effect. After the end of the session, calls throw {@link SessionExpiredException}.
+ *
+ * <p>Listeners may call and close the client. No listener can delay a KeepAlive or a release. Its exceptions go to the handler for
+ * uncaught exceptions, and it is called again after the next change.
  *
  * <p>A name is a path such as {@code jobs/report}, or {@code /ls/CELL/jobs/report} with the name of the cell or {@code local}.
  */
@@ -69,8 +77,14 @@ public final class LockClient implements AutoCloseable {
 
     private final ClientTasks background = new ClientTasks("synod-lock-events");
 
-    /** Releases locks and closes nodes. A listener may wait for that. */
+    /** Releases locks. A listener may wait for that. */
     private final ClientTasks releases = new ClientTasks("synod-lock-releases");
+
+    /** Closes nodes. That can wait for the cache of a failed client, which must not delay a release. */
+    private final ClientTasks closings = new ClientTasks("synod-lock-nodes");
+
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     private LockClient(LockClientSettings settings) throws InterruptedException {
         this.lease = settings.lease();
@@ -169,15 +183,14 @@ public final class LockClient implements AutoCloseable {
         return !session.state().isOpen();
     }
 
-    /** Calls a listener after each change of the state, in order. Each listener has its own thread, so it can delay only itself. */
+    /**
+     * Calls a listener after each change of the state, in order, and at once if the state is not {@link State#SAFE} any more. Each
+     * listener has its own thread, so it can delay only itself.
+     */
     public void listen(Consumer<State> listener) {
-        ClientTasks own = new ClientTasks("synod-lock-state");
-        listeners.add(state -> {
-            own.add(() -> listener.accept(state));
-            if (state == State.EXPIRED || state == State.CLOSED) {
-                own.close();
-            }
-        });
+        StateListener added = new StateListener(listener);
+        listeners.add(added::onState);
+        added.catchUp(this::state);
     }
 
     /** Runs an action that does not block after each change of the state, until the result is run. */
@@ -280,10 +293,35 @@ public final class LockClient implements AutoCloseable {
 
     /** Opens a node. This needs no call to the master if the node is in the cache and permanent. */
     public NodeHandle open(String name, OpenMode mode) throws InterruptedException {
+        String path = path(name);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        try {
+            return openPath(path, mode);
+        } catch (InterruptedException e) {
+            closings.add(() -> undoOpen(path, mode));
+            throw e;
+        }
+    }
+
+    /** The master may keep an ephemeral node for an interrupted open, until the session ends. Only a handle can end that use. */
+    private void undoOpen(String path, OpenMode mode) throws InterruptedException {
+        boolean isEphemeral = mode == OpenMode.EPHEMERAL_FILE || mode == OpenMode.EPHEMERAL_DIRECTORY;
+        try {
+            openPath(path, isEphemeral ? mode : OpenMode.EXISTING).close();
+        } catch (LockServiceException e) {
+            if (e.reason() != Reason.NO_NODE && !hasEnded()) {
+                ClientLog.warn("cannot close " + path + " after an interrupted open: " + e.getMessage(), null);
+            }
+        }
+    }
+
+    private NodeHandle openPath(String path, OpenMode mode) throws InterruptedException {
         while (true) {
-            FileState node = nodes.resolve(path(name), mode);
+            FileState node = nodes.resolve(path, mode);
             if (!node.isTransient || nodes.use(node.metadata())) {
-                return new NodeHandle(node.metadata(), node.isTransient, nodes, locks, releases);
+                return new NodeHandle(node.metadata(), node.isTransient, nodes, locks, closings);
             }
         }
     }
@@ -340,9 +378,11 @@ public final class LockClient implements AutoCloseable {
      *
      * <p>All these listeners share one thread, so they must not block. A failed read is logged and retried.
      *
-     * @return ends the observation
+     * @return ends the observation, as the end of the session does. It does not wait for a call of the listener that has begun
+     * @throws SessionExpiredException if the session has ended
      */
     public AutoCloseable observe(String name, Consumer<Optional<FileState>> listener) {
+        checkOpen();
         return watchFile(path(name), listener)::run;
     }
 
@@ -352,12 +392,19 @@ public final class LockClient implements AutoCloseable {
 
     /** Observes the nodes in a directory, as {@link #observe} does for a file. This does not keep ephemeral nodes. */
     public AutoCloseable observeChildren(String name, Consumer<List<NodeMetadata>> listener) {
+        checkOpen();
         return watchChildren(path(name), listener)::run;
     }
 
     Runnable watchChildren(String path, Consumer<List<NodeMetadata>> listener) {
         return start(new Observation<List<NodeMetadata>>(
                 path, () -> nodes.observe(path).isPresent() ? nodes.list(path) : List.of(), listener, background));
+    }
+
+    private void checkOpen() {
+        if (hasEnded()) {
+            throw state() == State.CLOSED ? SessionExpiredException.closed() : SessionExpiredException.expired();
+        }
     }
 
     private Runnable start(Observation<?> observation) {
@@ -412,25 +459,40 @@ public final class LockClient implements AutoCloseable {
      */
     public void close(Duration limit) {
         long until = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit);
-        boolean wasOpen = session.close();
-        thread.interrupt();
         // A thread often closes its client because it was interrupted. That must not leave the locks held.
         boolean isInterrupted = Thread.interrupted();
         try {
+            if (isClosing.compareAndSet(false, true)) {
+                endSession(until);
+            } else {
+                // The first caller still needs the connections. After the limit, the session ends without this one.
+                var _ = closed.await(until - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            isInterrupted = true;
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void endSession(long until) throws InterruptedException {
+        try {
+            boolean wasOpen = session.close();
+            thread.interrupt();
             if (wasOpen) {
                 // Only one thread may search for the master.
                 TimeUnit.NANOSECONDS.timedJoin(thread, until - System.nanoTime());
                 CallerThreads.result(session.end(until));
             }
-        } catch (InterruptedException e) {
-            isInterrupted = true;
+        } finally {
+            background.close();
+            releases.close();
+            closings.close();
+            channels.close();
+            closed.countDown();
         }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-        background.close();
-        releases.close();
-        channels.close();
     }
 
     /** Passes the events of the session on. */

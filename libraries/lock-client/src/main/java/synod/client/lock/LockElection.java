@@ -1,5 +1,6 @@
 package synod.client.lock;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -86,6 +87,7 @@ public final class LockElection implements AutoCloseable {
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable LeaderTerm lastTerm;
+    private volatile Duration lease = Duration.ZERO;
 
     /** @param rejoins true to queue again after a failure that can pass */
     LockElection(
@@ -146,6 +148,7 @@ public final class LockElection implements AutoCloseable {
     private boolean takeTurn(LockClient client) throws InterruptedException {
         Throwable thrown;
         boolean hasResigned;
+        lease = client.lease();
         Runnable stopSignals = client.signal(changes::release);
         try (HeldLock granted = client.acquire(name, LockOptions.EXCLUSIVE.withFence(), null)
                         .orElseThrow();
@@ -277,6 +280,9 @@ public final class LockElection implements AutoCloseable {
      * it waits for at most one lease, and with {@link #join} without a limit. So if a shutdown hook closes an election of {@code join},
      * a callback that calls {@link System#exit} causes a deadlock.
      *
+     * <p>An interrupt limits the wait to one lease, but does not end it, because the caller usually closes the client next. That
+     * would pass the lock on while the leader still works.
+     *
      * <p>A callback does not wait for its own election, or for one whose callback is also closing an election.
      */
     @Override
@@ -306,6 +312,7 @@ public final class LockElection implements AutoCloseable {
                 thread.join();
             }
         } catch (InterruptedException e) {
+            var _ = Uninterruptibles.awaitUninterruptibly(left, lease.toNanos(), TimeUnit.NANOSECONDS);
             Thread.currentThread().interrupt();
         }
     }

@@ -3,10 +3,14 @@ package synod.client.lock;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockServiceException.Reason;
 import synod.locking.CallPort.NodeKind;
 import synod.locking.NodeReads;
+import synod.locking.Pending;
 import synod.locks.v1.DeleteRequest;
 import synod.locks.v1.ListRequest;
 import synod.locks.v1.SetAccessRequest;
@@ -18,6 +22,9 @@ final class NodeCalls {
 
     private final MasterCalls calls;
     private final NodeReads<FileState> reads;
+
+    /** Its owner can wait for a master, so a monitor would make other threads deaf to interrupts. */
+    private final Lock uses = new ReentrantLock();
 
     NodeCalls(MasterCalls calls, NodeReads<FileState> reads) {
         this.calls = calls;
@@ -65,12 +72,21 @@ final class NodeCalls {
     }
 
     /** Keeps a node that is not permanent until {@link #unuse}. Returns false if it was deleted before. */
-    synchronized boolean use(NodeMetadata node) throws InterruptedException {
-        return CallerThreads.result(reads.use(node.path(), node.instance()));
+    boolean use(NodeMetadata node) throws InterruptedException {
+        return alone(() -> reads.use(node.path(), node.instance()));
     }
 
-    synchronized void unuse(long instance) throws InterruptedException {
-        CallerThreads.result(reads.unuse(instance));
+    void unuse(long instance) throws InterruptedException {
+        alone(() -> reads.unuse(instance));
+    }
+
+    private <T> T alone(Supplier<Pending<T>> procedure) throws InterruptedException {
+        uses.lockInterruptibly();
+        try {
+            return CallerThreads.result(procedure.get());
+        } finally {
+            uses.unlock();
+        }
     }
 
     /** Refuses a long content here, because the server does not read messages that are much longer. */

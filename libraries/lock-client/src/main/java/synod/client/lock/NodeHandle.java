@@ -13,8 +13,8 @@ import synod.client.lock.LockServiceException.Reason;
  * An open file or directory (Burrows, The Chubby lock service 2.6). It belongs to one instance of the node: if the node is deleted
  * and created again, calls fail with {@link Reason#NO_NODE}. Thread-safe. To cancel one call, interrupt its thread.
  *
- * <p>If the session ends, or if a change has an unknown outcome, all later calls fail. So a failure removes the end of a sequence of
- * changes, never a part in the middle.
+ * <p>If the session ends, or if a change has an unknown outcome, as an interrupted one has, all later calls fail. So a failure removes
+ * the end of a sequence of changes, never a part in the middle.
  */
 public final class NodeHandle implements AutoCloseable {
     private interface Action<R> {
@@ -124,8 +124,14 @@ public final class NodeHandle implements AutoCloseable {
     }
 
     private <R> R change(Action<R> action) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         try {
             return call(action);
+        } catch (InterruptedException e) {
+            poison();
+            throw e;
         } catch (LockServiceException e) {
             if (e.reason() == Reason.UNKNOWN_OUTCOME || e.reason() == Reason.OTHER) {
                 poison();

@@ -58,7 +58,7 @@ final class Observation<T> {
             return;
         }
         isFailing = false;
-        if (!state.equals(last)) {
+        if (!isClosed && !state.equals(last)) {
             last = state;
             listener.accept(state);
         }

@@ -92,7 +92,7 @@ public final class ReconnectingLockClient implements AutoCloseable {
 
     private void checkOpen() {
         if (isClosed) {
-            throw new SessionExpiredException("the client is closed");
+            throw SessionExpiredException.closed();
         }
     }
 
@@ -155,11 +155,15 @@ public final class ReconnectingLockClient implements AutoCloseable {
         return !isClosed;
     }
 
-    /** Closes all elections, waits up to one lease for their callbacks, and ends the session. Inside such a callback, it returns at once. */
+    /**
+     * Closes all observers and elections, waits up to one lease for the callbacks of the elections, and ends the session. It also waits if
+     * the thread is interrupted. Inside such a callback, it returns at once.
+     */
     @Override
     public void close() {
         synchronized (this) {
             isClosed = true;
+            List.copyOf(observers).forEach(this::remove);
         }
         thread.interrupt();
         List<LockElection> open = List.copyOf(elections);

@@ -7,4 +7,12 @@ public final class SessionExpiredException extends LockServiceException {
     SessionExpiredException(String message) {
         super(Reason.NO_SESSION, message);
     }
+
+    static SessionExpiredException closed() {
+        return new SessionExpiredException("the client is closed");
+    }
+
+    static SessionExpiredException expired() {
+        return new SessionExpiredException("the session has expired, with all its locks");
+    }
 }
