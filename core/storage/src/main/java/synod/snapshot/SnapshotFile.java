@@ -1,6 +1,7 @@
 package synod.snapshot;
 
 import java.nio.ByteBuffer;
+import java.util.function.Function;
 import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 
@@ -20,10 +21,19 @@ public final class SnapshotFile {
      * @throws synod.journal.UnusableFormatException if the format is newer
      */
     public static SnapshotInfo read(DiskFile file, String name, BlockSink sink) {
+        return open(file, name, slot -> SnapshotReader.read(file, name, slot, sink));
+    }
+
+    /** Reads only the description in the first block, and fails as {@link #read} does. The rest can be damaged. */
+    public static SnapshotInfo describe(DiskFile file, String name) {
+        return open(file, name, slot -> SnapshotReader.find(file, name, slot));
+    }
+
+    private static SnapshotInfo open(DiskFile file, String name, Function<SnapshotFormat.Name, SnapshotInfo> reader) {
         ByteBuffer beginning = ByteBuffer.allocate(BEGINNING_BYTES);
         file.read(0, beginning);
         try {
-            return SnapshotReader.read(file, name, new SnapshotFormat.Name(SnapshotFormat.slot(beginning), 1), sink);
+            return reader.apply(new SnapshotFormat.Name(SnapshotFormat.slot(beginning), 1));
         } catch (UnusableFormatException e) {
             // The usual advice is for a data folder, whose content the other servers have too.
             throw new UnusableFormatException(

@@ -52,9 +52,17 @@ final class SnapshotReader {
      * @throws synod.journal.UnusableFormatException if the format is newer
      */
     static SnapshotInfo find(Disk disk, SnapshotFormat.Name name) {
-        String fileName = name.toString();
+        try (DiskFile file = disk.open(name.toString())) {
+            return find(file, name.toString(), name);
+        } catch (DiskFailureException failure) {
+            throw unreadable(name.toString(), 0, failure);
+        }
+    }
+
+    /** Reads the first block. {@code fileName} is used in messages. */
+    static SnapshotInfo find(DiskFile file, String fileName, SnapshotFormat.Name name) {
         BlockChecker checker = new BlockChecker(fileName, name.slot());
-        try (DiskFile file = disk.open(fileName)) {
+        try {
             long size = file.size();
             ByteBuffer first = ByteBuffer.allocate((int) Math.min(SnapshotFormat.BLOCK_BYTES, size));
             file.read(0, first);

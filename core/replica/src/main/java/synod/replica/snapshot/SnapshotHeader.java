@@ -58,6 +58,15 @@ public record SnapshotHeader(@Nullable Membership membership, Bytes logState, lo
         return out.toBytes();
     }
 
+    /** Returns the header in these bytes; one that names no ensemble if they have format 1, or come from a server with ZAB. */
+    public static SnapshotHeader orAnonymous(Bytes bytes) {
+        try {
+            return decode(bytes);
+        } catch (MalformedBytesException otherFormat) {
+            return new SnapshotHeader(null, Bytes.EMPTY);
+        }
+    }
+
     static SnapshotHeader decode(Bytes bytes) throws MalformedBytesException {
         ByteReader in = new ByteReader(bytes);
         int kind = in.readByte();

@@ -10,27 +10,29 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.feature.backup.BackupName;
 import synod.feature.migration.SavedZnodes;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
+import synod.replica.wire.peer.ClusterId;
 import synod.server.disk.FileDisk;
+import synod.server.files.ShellWord;
 import synod.server.files.TransferException;
 import synod.snapshot.SnapshotFile;
 import synod.tree.Paths;
 
-/** Finds the backups in a folder, whatever their names are, and the newest of them. */
+/** Finds the backups in a folder, whatever their names are, and the newest one of a cluster. */
 public final class BackupFiles {
     private BackupFiles() {}
 
     /**
      * A backup in a folder.
      *
-     * @param ensemble null if the name does not tell it
+     * @param ensemble null if the file does not tell it
      * @param timeMillis the time in its name, or else that of the last write in it
      */
     record Entry(Path path, @Nullable Long ensemble, long zxid, long timeMillis) {}
@@ -71,31 +73,94 @@ public final class BackupFiles {
     }
 
     /**
-     * Returns the newest backup of a folder. Returns any other path as it is, also the data folder of ZooKeeper.
+     * Returns the newest backup of a folder, if all its backups are of one cluster. Returns any other path as it is, also the data folder
+     * of ZooKeeper.
      *
      * @param messages receives a line with the choice
      */
     public static Path choose(Path given, Consumer<String> messages) throws TransferException {
-        if (!isFolder(given)) {
-            return given;
-        }
-        List<Entry> all = list(given);
+        List<BackupOrigin> all = origins(given);
         if (all.isEmpty()) {
             // The reader of the path knows which other kinds of folders it takes.
             return given;
         }
-        messages.accept("synod: using " + all.get(0).path + ", the newest backup in " + given);
-        long ensembles = all.stream()
-                .map(Entry::ensemble)
-                .filter(Objects::nonNull)
-                .distinct()
-                .count();
-        if (ensembles > 1) {
-            messages.accept(
-                    "synod: warning: " + given + " has backups of " + ensembles
-                            + " ensembles, and this one has the latest write. To use another, see synod backup list, and name its file");
+        List<ClusterId> clusters = all.stream()
+                .filter(BackupOrigin::isReadable)
+                .map(BackupOrigin::cluster)
+                .toList();
+        if (clusters.stream().mapToLong(ClusterId::id).distinct().count() > 1) {
+            throw undecided(given, "has backups of several ensembles");
         }
-        return all.get(0).path;
+        if (clusters.size() > 1 && !clusters.getFirst().isKnown()) {
+            throw undecided(given, "has several backups that name no ensemble");
+        }
+        return newestOf(given, all, "", messages);
+    }
+
+    /**
+     * Like {@link #choose(Path, Consumer)}, but takes only the backups of a running ensemble.
+     *
+     * @param running its cluster; unknown if the server does not tell it
+     */
+    public static Path chooseFor(ClusterId running, Path given, Consumer<String> messages) throws TransferException {
+        List<BackupOrigin> all = origins(given);
+        if (all.isEmpty()) {
+            ClusterId origin =
+                    Files.isRegularFile(given) ? BackupOrigin.of(given).cluster() : ClusterId.UNKNOWN;
+            if (running.isKnown() && origin.isKnown() && origin.id() != running.id()) {
+                messages.accept("synod: warning: " + given + " is a backup of another ensemble");
+            }
+            return given;
+        }
+        if (!running.isKnown()) {
+            throw undecided(given, "may have backups of other ensembles, and this server does not name its own");
+        }
+        Map<Boolean, List<BackupOrigin>> readable = all.stream()
+                .filter(BackupOrigin::isReadable)
+                .collect(Collectors.partitioningBy(each ->
+                        each.cluster().id() == running.id() && each.cluster().timeline() <= running.timeline()));
+        List<BackupOrigin> foreign = readable.getOrDefault(false, List.of());
+        // A damaged file can be the newest own one, unless its name has the id of a foreign log.
+        List<BackupOrigin> own = new ArrayList<>(all);
+        own.removeIf(each -> foreign.stream()
+                .anyMatch(other -> other.equals(each)
+                        || (!each.isReadable()
+                                && each.ensemble() != null
+                                && each.ensemble().equals(other.ensemble()))));
+        if (own.isEmpty()) {
+            throw undecided(given, "has no backup of the running ensemble");
+        }
+        return newestOf(given, own, foreign.isEmpty() ? "" : " of this ensemble", messages);
+    }
+
+    private static List<BackupOrigin> origins(Path given) throws TransferException {
+        return isFolder(given) ? files(given).stream().map(BackupOrigin::of).toList() : List.of();
+    }
+
+    private static TransferException undecided(Path folder, String reason) {
+        return new TransferException(
+                folder + " " + reason + ". Name one file; synod backup list " + ShellWord.of(folder) + " shows them");
+    }
+
+    /** An earlier timeline can have later writes, if its servers have outlived the recovery that replaced them. */
+    private static Path newestOf(Path folder, List<BackupOrigin> ofCluster, String scope, Consumer<String> messages)
+            throws TransferException {
+        int timeline = ofCluster.stream()
+                .mapToInt(each -> each.cluster().timeline())
+                .max()
+                .orElseThrow();
+        List<Path> files = ofCluster.stream()
+                .filter(each -> !each.isReadable() || each.cluster().timeline() == timeline)
+                .map(BackupOrigin::file)
+                .toList();
+        Path newest = list(files, damaged -> {
+                    throw new TransferException(
+                            damaged.getMessage() + ". To use another backup of " + folder + ", name its file");
+                })
+                .getFirst()
+                .path;
+        messages.accept("synod: using " + newest + ", the newest backup" + scope + " in " + folder);
+        return newest;
     }
 
     private static boolean isFolder(Path path) {
@@ -126,27 +191,14 @@ public final class BackupFiles {
         }
     }
 
-    /**
-     * Returns the backups of a folder, newest first.
-     *
-     * @throws TransferException if a backup that can be the newest is damaged
-     */
-    static List<Entry> list(Path folder) throws TransferException {
-        return list(folder, damaged -> {
-            throw new TransferException(
-                    damaged.getMessage() + ". To use another backup of " + folder + ", name its file");
-        });
-    }
-
     /** Receives the reason why a backup cannot be read. */
     interface Damage {
         void report(TransferException reason) throws TransferException;
     }
 
-    /** Returns the backups, and leaves out the damaged ones among those that it reads. */
-    static List<Entry> list(Path folder, Damage damage) throws TransferException {
+    /** Returns the backups, newest first, and leaves out the damaged ones among those that it reads. */
+    static List<Entry> list(List<Path> files, Damage damage) throws TransferException {
         Map<Path, BackupName> names = new HashMap<>();
-        List<Path> files = files(folder);
         for (Path file : files) {
             names.compute(file, (key, none) -> BackupName.parse(String.valueOf(file.getFileName())));
         }
@@ -161,9 +213,9 @@ public final class BackupFiles {
                     candidates.add(content);
                 }
                 if (name != null) {
-                    entries.add(new Entry(file, name.ensemble(), name.zxid(), name.timeMillis()));
+                    entries.add(new Entry(file, BackupOrigin.of(file).ensemble(), name.zxid(), name.timeMillis()));
                 } else if (content != null) {
-                    entries.add(new Entry(file, null, content.zxid, content.writeMillis));
+                    entries.add(new Entry(file, BackupOrigin.of(file).ensemble(), content.zxid, content.writeMillis));
                 }
             } catch (TransferException e) {
                 damage.report(e);

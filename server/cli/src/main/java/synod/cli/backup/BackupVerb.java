@@ -18,6 +18,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
+import synod.feature.migration.LossPolicy;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
 import synod.kernel.Bytes;
@@ -98,7 +99,7 @@ public final class BackupVerb {
     }
 
     /** Builds the tree, which also checks its shape and its digest. */
-    private static ZnodeScan.Totals load(Path file) throws TransferException {
+    private ZnodeScan.Totals load(Path file) throws TransferException {
         try {
             return build(file);
         } catch (OutOfMemoryError e) {
@@ -128,8 +129,12 @@ public final class BackupVerb {
         return ((Math.max(bytes[0], Runtime.getRuntime().maxMemory()) * 3 / 2) >> 20) + SPARE_MIB;
     }
 
-    private static ZnodeScan.Totals build(Path file) throws TransferException {
-        ZooKeeperState state = SavedState.read(file, null).state();
+    private ZnodeScan.Totals build(Path file) throws TransferException {
+        ZooKeeperState state = SavedState.read(file, null)
+                .checked(
+                        LossPolicy.REFUSE,
+                        warning -> spec.commandLine().getErr().println("synod: warning: " + warning))
+                .state();
         return new ZnodeScan.Totals(state.tree().nodeCount(), state.sessions().size(), state.zxid());
     }
 
@@ -181,13 +186,14 @@ public final class BackupVerb {
             return e.exitCode();
         }
         BackupName name = BackupName.parse(String.valueOf(file.getFileName()));
+        Long ensemble = BackupOrigin.of(file).ensemble();
         JsonObject json = JsonObject.of("file", file.toString())
                 .with("good", totals != null)
                 .with("error", error)
                 .with("znodes", totals == null ? null : Long.valueOf(totals.znodes()))
                 .with("sessions", totals == null ? null : Long.valueOf(totals.sessions()))
                 .with("zxid", totals == null ? null : JsonObject.hex(totals.zxid()))
-                .with("ensemble", name == null ? null : String.format("%016x", name.ensemble()))
+                .with("ensemble", ensemble == null ? null : String.format("%016x", ensemble))
                 .with("timeMillis", name == null ? null : Long.valueOf(name.timeMillis()));
         spec.commandLine().getOut().println(Json.compact(json.get()));
         return totals == null ? AdminException.FAILED : 0;
@@ -199,8 +205,9 @@ public final class BackupVerb {
             description = "Lists the backups in a directory, newest first.",
             footer = {
                 "",
-                "Commands that are given the directory use the newest backup. For a file with a",
-                "custom name, TIME and ZXID come from its most recently modified znode."
+                "Commands that are given the directory use the newest backup of one ensemble.",
+                "For a file with a custom name, TIME and ZXID come from its most recently",
+                "modified znode."
             })
     int list(
             @Parameters(paramLabel = "DIR", description = "Backup directory.") Path folder,
@@ -213,9 +220,14 @@ public final class BackupVerb {
             if (!isJson) {
                 out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
             }
-            BackupFiles.Damage damage = reason -> spec.commandLine().getErr().println("synod: " + reason.getMessage());
-            for (BackupFiles.Entry entry : BackupFiles.list(folder, damage)) {
+            List<String> damaged = new ArrayList<>();
+            for (BackupFiles.Entry entry :
+                    BackupFiles.list(BackupFiles.files(folder), reason -> damaged.add(reason.getMessage()))) {
                 out.println(isJson ? json(entry) : row(entry));
+            }
+            out.flush();
+            if (!damaged.isEmpty()) {
+                throw new TransferException(String.join(System.lineSeparator() + "synod: ", damaged));
             }
         });
     }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.output.JsonText;
 import synod.cli.output.SizeTable;
 import synod.feature.backup.TreeDifference;
+import synod.feature.migration.LossPolicy;
 import synod.feature.migration.RunningZooKeeper;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
@@ -40,11 +41,11 @@ import synod.tree.Paths;
         footer = {
             "",
             "FILE is a backup, a ZooKeeper snapshot (also .gz or .snappy), or a stopped",
-            "ZooKeeper server's dataDir. A backup directory selects its newest backup. Input",
-            "files are never modified.",
+            "ZooKeeper server's dataDir. A directory with the backups of one ensemble selects",
+            "the newest. Input files are never modified.",
             "",
-            "Exit codes: 0 success, 1 a file cannot be used, or diff found a difference,",
-            "            2 invalid command line.",
+            "Exit codes: 0 success, 1 a file cannot be used or lacks writes, or diff found a",
+            "            difference, 2 invalid command line.",
             "",
             "Examples:",
             "  synod snapshot import --from /var/lib/zookeeper -o zk.backup",
@@ -71,9 +72,13 @@ public final class SnapshotVerb {
     }
 
     private SavedState read(Path given) throws TransferException {
-        SavedState saved = SavedState.read(chosen(given), null);
-        saved.warnings().forEach(this::warn);
-        return saved;
+        return SavedState.read(chosen(given), null);
+    }
+
+    /** Fails if writes are missing. A command that only inspects the data prints what is left first. */
+    private SavedState checked(SavedState saved) throws TransferException {
+        spec.commandLine().getOut().flush();
+        return saved.checked(LossPolicy.REFUSE, this::warn);
     }
 
     private void warn(String warning) {
@@ -109,10 +114,13 @@ public final class SnapshotVerb {
                     @Nullable
                     Path logDirectory,
             @Option(names = "-o", required = true, paramLabel = "FILE", description = "Backup file to create.")
-                    Path target) {
+                    Path target,
+            @Option(names = "--accept-loss", description = "Imports what is left of a truncated transaction log.")
+                    boolean acceptsLoss) {
         return run(out -> {
             RunningZooKeeper.refuse(new DataPaths(from, logDirectory == null ? from : logDirectory));
-            SavedState saved = SavedState.load(from, logDirectory, this::warn);
+            SavedState saved = SavedState.load(
+                    from, logDirectory, LossPolicy.unless(acceptsLoss, "add --accept-loss"), this::warn);
             saved.writeBackup(target);
             out.println("read " + saved.source());
             out.println(target + " contains " + summary(saved));
@@ -141,7 +149,7 @@ public final class SnapshotVerb {
             throw new ParameterException(spec.commandLine(), "--myid must not be negative");
         }
         return run(out -> {
-            SavedState saved = SavedState.load(chosen(from), null, this::warn);
+            SavedState saved = SavedState.load(chosen(from), null, LossPolicy.REFUSE, this::warn);
             saved.writeZooKeeper(target, myid);
             out.println(target + " contains " + summary(saved));
             return 0;
@@ -166,6 +174,7 @@ public final class SnapshotVerb {
             out.println();
             out.println("The single znodes with the most data:");
             largest.print(out);
+            checked(saved);
             return 0;
         });
     }
@@ -183,7 +192,7 @@ public final class SnapshotVerb {
         int code = 0;
         for (Path file : files) {
             code = Math.max(code, run(out -> {
-                out.println(file + ": good, " + summary(read(file)));
+                out.println(file + ": good, " + summary(checked(read(file))));
                 return 0;
             }));
         }
@@ -273,7 +282,10 @@ public final class SnapshotVerb {
         return run(out -> {
             SavedState one = read(before);
             SavedState other = read(after);
-            return printDifferences(one.state(), other.state(), below, out) == 0 ? 0 : FAILED;
+            int differences = printDifferences(one.state(), other.state(), below, out);
+            checked(one);
+            checked(other);
+            return differences == 0 ? 0 : FAILED;
         });
     }
 

@@ -4,12 +4,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.client.internal.FourLetterCommand;
+import synod.replica.wire.peer.ClusterId;
 import synod.server.http.ClientAtHttpPort;
 import synod.server.state.HealthPages;
 
@@ -24,6 +26,7 @@ import synod.server.state.HealthPages;
  * @param adminTls none, optional or required
  * @param allowsMonitor true if the whitelist has {@code mntr}
  * @param serverId the number of the server; null if it is standalone
+ * @param cluster without its replaced logs; unknown if the server names none
  * @param stoppedBy a reason why the server has no clients: other-ensemble, diverged, no-member, or null
  * @param outage the reason why clients cannot write there; null if there is none
  */
@@ -34,6 +37,7 @@ public record ServerPorts(
         int lockPort,
         boolean allowsMonitor,
         @Nullable Integer serverId,
+        ClusterId cluster,
         @Nullable String stoppedBy,
         HealthPages.@Nullable Problem outage) {
     /** Value for a port that is not open. */
@@ -73,6 +77,7 @@ public record ServerPorts(
                         port(fields, "lockPort"),
                         "true".equals(fields.get("mntr")),
                         id.matches("[0-9]{1,9}") ? Integer.valueOf(id) : null,
+                        cluster(fields),
                         fields.get("stoppedBy"),
                         outage.length == 2
                                 ? new HealthPages.Problem(
@@ -99,6 +104,14 @@ public record ServerPorts(
             }
             return plain;
         }
+    }
+
+    private static ClusterId cluster(Map<String, String> fields) {
+        String id = fields.getOrDefault("cluster", "");
+        String timeline = fields.getOrDefault("timeline", "");
+        return id.matches("\\p{XDigit}{1,16}") && timeline.matches("[1-9][0-9]{0,8}")
+                ? new ClusterId(Long.parseUnsignedLong(id, 16), Integer.parseInt(timeline), List.of())
+                : ClusterId.UNKNOWN;
     }
 
     private static int port(Map<String, String> fields, String name) {

@@ -16,12 +16,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.cli.admin.Consent;
 import synod.cli.backup.BackupFiles;
+import synod.cli.client.ServerPorts;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.JsonText;
+import synod.client.Client;
+import synod.client.Servers;
 import synod.feature.migration.SavedZnodes;
 import synod.kernel.JsonPart;
+import synod.replica.wire.peer.ClusterId;
 import synod.server.files.TransferException;
 import synod.server.json.Json;
 import synod.service.zookeeper.restore.SavedZnode;
@@ -66,7 +70,7 @@ public final class RestoreVerb implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "FILE",
-            description = "Backup file, or a backup directory (uses the newest).")
+            description = "Backup file, or a directory (uses this ensemble's newest backup).")
     private @Nullable Path from;
 
     @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)
@@ -123,7 +127,7 @@ public final class RestoreVerb implements Callable<Integer> {
         SubtreeUpdate update = new SubtreeUpdate(context, seen, isJson);
         Map<String, SavedZnode> saved;
         try {
-            Path file = BackupFiles.choose(given, context.err()::line);
+            Path file = BackupFiles.chooseFor(runningCluster(given), given, context.err()::line);
             saved = SavedZnodes.subtree(file, Paths.of(root), context::warn);
             saved.values().removeIf(SavedZnode::isEphemeral);
             if (saved.isEmpty()) {
@@ -136,6 +140,20 @@ public final class RestoreVerb implements Callable<Integer> {
             context.out().line(HumanText.inline(root) + " is as in the backup");
         }
         return 0;
+    }
+
+    /** Asks the server of the session, because the names in a connect string need not belong to one ensemble. */
+    private ClusterId runningCluster(Path given) throws InterruptedException {
+        Client client = context.client();
+        Servers.Address server = client.server();
+        try {
+            ServerPorts ports =
+                    server == null ? null : ServerPorts.ask(server, client.transport(), context.replyTimeoutMillis());
+            return ports == null ? ClusterId.UNKNOWN : ports.cluster();
+        } catch (IOException e) {
+            context.warn("cannot ask " + server + " whether " + given + " is of its ensemble: " + e.getMessage());
+            return ClusterId.UNKNOWN;
+        }
     }
 
     private Map<String, String> arguments(Moment moment) {

@@ -54,7 +54,7 @@ class SnapshotVerbTest {
     }
 
     @Test
-    void everyReaderOfADirectoryWarnsOfASnapshotThatIsAheadOfItsLog() throws Exception {
+    void everyReaderOfADirectoryRefusesASnapshotThatIsAheadOfItsLog() throws Exception {
         ZooKeeperState fuzzy = ZooKeeperImport.empty().log().finish(0);
         fuzzy.tree().apply(new Txn.Create(9, 0, Paths.of("/late"), null, Acl.OPEN, 0, 1, false), new Changes());
         new SavedState(fuzzy, "test").writeZooKeeper(folder.resolve("apache"), null);
@@ -63,11 +63,15 @@ class SnapshotVerbTest {
                 "import --from @apache -o @2",
                 "verify @apache",
                 "stat @apache",
+                "dump @apache",
                 "diff @apache @apache")) {
             err.getBuffer().setLength(0);
-            assertThat(run(line)).as(line).isZero();
-            assertThat(err.toString()).as(line).contains("warning: WRITES MAY BE MISSING", "up to zxid 0x9");
+            assertThat(run(line)).as(line).isOne();
+            assertThat(err.toString()).as(line).contains("WRITES MAY BE MISSING", "up to zxid 0x9", "--accept-loss");
         }
+        assertThat(folder.resolve("2")).doesNotExist();
+        assertThat(run("import --from @apache -o @2 --accept-loss")).isZero();
+        assertThat(err.toString()).contains("warning: WRITES MAY BE MISSING");
     }
 
     @Test

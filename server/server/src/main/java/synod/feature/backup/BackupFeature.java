@@ -57,7 +57,8 @@ public final class BackupFeature implements Feature {
     private record Open(FeatureContext context, @Nullable Path folder) implements OpenFeature {
         @Override
         public List<Route> routes(AdminPort port) {
-            BackupRoute files = new BackupRoute(folder, port.api().thread("synod-backup-checks", WAITING_READS));
+            BackupRoute files =
+                    new BackupRoute(folder, context.node(), port.api().thread("synod-backup-checks", WAITING_READS));
             List<Route> all = new ArrayList<>(new BackupCommands(context.configuration(), context.node()).all());
             all.add(Route.of(
                             "/api/v1/backups/ limit=100 member=1",

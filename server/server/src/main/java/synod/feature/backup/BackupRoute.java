@@ -3,22 +3,28 @@ package synod.feature.backup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
+import synod.replica.Node;
+import synod.replica.wire.peer.ClusterId;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.api.SideThread;
 import synod.server.files.TransferException;
+import synod.server.loop.NodeView;
 
-/** Answers {@code GET /api/v1/backups}, which lists the scheduled backups, or verifies one. For the event loop only. */
+/** Answers {@code GET /api/v1/backups}, which lists the scheduled backups of this cluster, or verifies one. For the event loop only. */
 final class BackupRoute {
     private static final int MAX_BACKUPS = 1_000;
 
     private final @Nullable Path folder;
+    private final NodeView node;
     private final SideThread files;
 
     /** @param folder the folder of {@code synod.backup.dir}; null if there is none */
-    BackupRoute(@Nullable Path folder, SideThread files) {
+    BackupRoute(@Nullable Path folder, NodeView node, SideThread files) {
+        this.node = node;
         this.folder = folder;
         this.files = files;
     }
@@ -31,15 +37,24 @@ final class BackupRoute {
     void answer(ApiCall call) {
         String name = nameIn(call.request().rest());
         int limit = call.arguments().number("limit", 100, 1, MAX_BACKUPS);
+        Node replica = node.replica();
+        ClusterId cluster = replica == null ? ClusterId.UNKNOWN : replica.cluster();
+        long ensemble = replica == null ? 0 : replica.ensembleId();
+        // A server without data cannot tell which backups are its own, and its operator may need one.
+        LongPredicate isOwn = id -> ensemble == 0 || id == ensemble || id == cluster.id() || cluster.outranks(id);
         files.run(call, () -> {
-            JsonObject answer = name.isEmpty() ? list(limit) : verify(name);
+            JsonObject answer = name.isEmpty() ? list(limit, isOwn) : verify(name);
             return () -> call.answer(answer);
         });
     }
 
-    private JsonObject list(int limit) {
+    private JsonObject list(int limit, LongPredicate isOwn) {
         try {
-            List<BackupFolder.Entry> all = folder == null ? List.of() : BackupFolder.list(folder);
+            List<BackupFolder.Entry> all = folder == null
+                    ? List.of()
+                    : BackupFolder.list(folder).stream()
+                            .filter(entry -> isOwn.test(entry.name().ensemble()))
+                            .toList();
             return JsonObject.of("total", all.size())
                     .with(
                             "backups",

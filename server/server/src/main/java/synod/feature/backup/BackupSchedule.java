@@ -3,6 +3,7 @@ package synod.feature.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,10 @@ final class BackupSchedule implements Upkeep.Schedule {
     private final DiskSpace disks;
     private final Background files = new Background("synod-backup");
     private final AtomicLong failures = new AtomicLong();
+
+    /** The ensemble whose backups in the folder count; null before the first status. Others can share the folder. */
+    private @Nullable Long scannedEnsemble;
+
     private boolean isScanned;
     private boolean isRunning;
     private long lastMillis;
@@ -53,24 +58,34 @@ final class BackupSchedule implements Upkeep.Schedule {
         this.settings = settings;
         this.node = node;
         this.sockets = sockets;
-        files.execute(this::scan);
     }
 
-    private void scan() {
+    private void scanFor(long ensemble) {
+        scannedEnsemble = ensemble;
+        lastMillis = 0;
+        isScanned = false;
+        files.execute(() -> scan(ensemble));
+    }
+
+    private void scan(long ensemble) {
         long newest = 0;
         try {
             Files.createDirectories(settings.folder());
             for (BackupFolder.Entry entry : BackupFolder.list(settings.folder())) {
-                newest =
-                        Math.max(newest, ServerReports.believed(entry.name().timeMillis(), System.currentTimeMillis()));
+                if (entry.name().ensemble() == ensemble) {
+                    newest = Math.max(
+                            newest, ServerReports.believed(entry.name().timeMillis(), System.currentTimeMillis()));
+                }
             }
         } catch (IOException | TransferException e) {
             log.error("cannot use the directory of synod.backup.dir: {}", e.getMessage());
         }
         long last = newest;
         sockets.loop().execute(() -> {
-            isScanned = true;
-            lastMillis = Math.max(lastMillis, last);
+            if (Objects.equals(scannedEnsemble, ensemble)) {
+                isScanned = true;
+                lastMillis = Math.max(lastMillis, last);
+            }
         });
     }
 
@@ -97,14 +112,16 @@ final class BackupSchedule implements Upkeep.Schedule {
             log.warn(
                     "the last backup has a time in the future, so the clock is wrong or has been: not counting that backup");
             lastMillis = 0;
-            isScanned = false;
-            files.execute(this::scan);
+            scannedEnsemble = null;
+        }
+        Status status = node.status();
+        if (status != null && !Objects.equals(scannedEnsemble, status.ensembleId())) {
+            scanFor(status.ensembleId());
         }
         if (isRunning && System.nanoTime() - progressNanos > STALLED_NANOS) {
             isRunning = false;
             fail("this server has reloaded its data");
         }
-        Status status = node.status();
         boolean leads = status != null
                 && status.serving()
                 && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);

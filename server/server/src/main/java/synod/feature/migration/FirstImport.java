@@ -25,7 +25,7 @@ final class FirstImport {
 
     /** Returns true if the next start would import the data. */
     static boolean isDue(ServerConfiguration configuration) throws IOException {
-        return configuration.get(MigrationKeys.GROUP)
+        return configuration.get(MigrationKeys.GROUP).imports()
                 && configuration.ensemble() == null
                 && DataFolder.isOfZooKeeperAlone(configuration.dataDirectory());
     }
@@ -44,7 +44,8 @@ final class FirstImport {
             if (!isDue(configuration)) {
                 return;
             }
-            SavedState saved = SavedState.load(data, journal, log::warn);
+            SavedState saved = SavedState.load(
+                    data, journal, configuration.get(MigrationKeys.GROUP).onLoss(), log::warn);
             Files.deleteIfExists(backup);
             saved.writeBackup(backup);
             DataFolder.deleteUnfinishedSeed(data);

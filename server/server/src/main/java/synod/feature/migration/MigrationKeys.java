@@ -6,7 +6,7 @@ import synod.server.config.ConfigurationValues;
 import synod.server.config.Key;
 import synod.server.config.KeyGroup;
 
-/** The configuration key for ZooKeeper's data at the first start, and the checks of a server that uses ZAB. */
+/** The configuration keys for ZooKeeper's data at the first start, and the checks of a server that uses ZAB. */
 public final class MigrationKeys {
     private enum Import {
         /** The server does not start. */
@@ -18,16 +18,25 @@ public final class MigrationKeys {
     private static final Key<Import> IMPORT = Key.choice(
             "synod.import", Import.NO, "`auto`: a standalone server imports the data of ZooKeeper at its first start");
 
-    /** The key. True if a server alone may import the data of ZooKeeper in its folder. */
-    public static final KeyGroup<Boolean> GROUP = new KeyGroup<>(List.of(IMPORT), MigrationKeys::read);
+    private static final Key<Boolean> ACCEPTS_LOSS = Key.flag(
+            "synod.import.acceptLoss",
+            false,
+            "`true`: a standalone server or a single voter takes the data of ZooKeeper although its transaction log is truncated");
+
+    /** @param imports true if a server alone may import the data of ZooKeeper in its folder */
+    record Settings(boolean imports, LossPolicy onLoss) {}
+
+    static final KeyGroup<Settings> GROUP = new KeyGroup<>(List.of(IMPORT, ACCEPTS_LOSS), MigrationKeys::read);
 
     private MigrationKeys() {}
 
-    private static Boolean read(ConfigurationValues values, KeyGroup.Basics basics) {
+    private static Settings read(ConfigurationValues values, KeyGroup.Basics basics) {
         if (basics.protocol() == ServerProtocol.ZAB) {
             checkZab(values, basics);
         }
-        return values.get(IMPORT) == Import.AUTO;
+        return new Settings(
+                values.get(IMPORT) == Import.AUTO,
+                LossPolicy.unless(values.get(ACCEPTS_LOSS), "set synod.import.acceptLoss=true"));
     }
 
     /** Reports the settings with which the other members would expect behaviour that Synod has with no protocol. */

@@ -34,27 +34,34 @@ import synod.snapshot.SnapshotStore;
  *
  * @param state the data
  * @param source the files, for people
- * @param warnings the signs in these files that data is missing
+ * @param losses the evidence in these files that writes are missing
+ * @param warnings the findings that an ordinary crash also explains
  */
-public record SavedState(ZooKeeperState state, String source, List<String> warnings) {
+public record SavedState(ZooKeeperState state, String source, List<String> losses, List<String> warnings) {
     private static final int EPOCH_BITS = 32;
 
-    /** Creates a state without warnings. */
+    /** Creates a state without findings. */
     public SavedState(ZooKeeperState state, String source) {
-        this(state, source, List.of());
+        this(state, source, List.of(), List.of());
     }
 
-    /** Reads data that an ensemble will use, as {@link #read} does, and reports each sign of missing writes. See {@link MissingLog}. */
-    public static SavedState load(Path path, @Nullable Path logDirectory, Consumer<String> warnings)
+    /** Reads data that an ensemble will use, as {@link #read} does, and checks that no writes are missing. See {@link MissingLog}. */
+    public static SavedState load(Path path, @Nullable Path logDirectory, LossPolicy policy, Consumer<String> warnings)
             throws TransferException {
         MissingLog.check(path, logDirectory, warnings);
-        SavedState saved = read(path, logDirectory);
-        saved.warnings.forEach(warnings);
-        return saved;
+        return read(path, logDirectory).checked(policy, warnings);
+    }
+
+    /** Reports the findings, and returns this state unless the policy refuses it. */
+    public SavedState checked(LossPolicy policy, Consumer<String> findings) throws TransferException {
+        warnings.forEach(findings);
+        policy.apply(losses, findings);
+        return this;
     }
 
     /**
-     * Reads a backup, a snapshot of ZooKeeper, or the data folder of a stopped ZooKeeper server. Nothing is changed.
+     * Reads a backup, a snapshot of ZooKeeper, or the data folder of a stopped ZooKeeper server. Nothing is changed. The caller must
+     * look at the {@link #losses}.
      *
      * @param logDirectory the {@code dataLogDir} of the ZooKeeper server; null if it has none
      */

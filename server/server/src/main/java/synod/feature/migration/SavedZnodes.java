@@ -42,13 +42,17 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
         visit(file, visitor, warning -> {});
     }
 
-    /** Like {@link #visit(Path, Consumer)}, and reports the signs in a folder that data is missing. */
+    /**
+     * Like {@link #visit(Path, Consumer)}, and reports the findings in a folder.
+     *
+     * @throws TransferException also after the last znode of a folder that lacks writes
+     */
     public static void visit(Path file, Consumer<StoredZnode> visitor, Consumer<String> warnings)
             throws TransferException {
         if (!Files.isRegularFile(file)) {
             SavedState saved = SavedState.read(file, null);
-            saved.warnings().forEach(warnings);
             TreeExport.write(saved.state().tree(), new SavedZnodes(visitor));
+            saved.checked(LossPolicy.REFUSE, warnings);
             return;
         }
         if (!SavedState.isOfZooKeeper(file)) {
@@ -77,7 +81,10 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
             throws TransferException {
         if (!Files.isRegularFile(file) || SavedState.isOfZooKeeper(file)) {
             return SavedZnode.subtree(
-                    SavedState.load(file, null, warnings).state().tree(), root);
+                    SavedState.load(file, null, LossPolicy.REFUSE, warnings)
+                            .state()
+                            .tree(),
+                    root);
         }
         Map<Bytes, SavedZnode> sorted = new TreeMap<>(Paths::compare);
         visitBackup(file, znode -> {

@@ -151,7 +151,11 @@ public final class ServerReplacement {
             RunningZooKeeper.refuse(DataPaths.of(configuration));
             // Read first, so that a refusal leaves no folder of Synod behind.
             MissingLog.check(apache.dataDirectory(), apache.logDirectory(), log::warn);
-            ZabData data = apache.read(log::warn);
+            // The other voters have the writes that a cut log lacks. A single one has nobody to ask.
+            boolean isOnlyVoter = ensemble.list().membership().voters().stream()
+                    .allMatch(voter -> voter.id().equals(ensemble.self()));
+            ZabData data = apache.read(
+                    isOnlyVoter ? configuration.get(MigrationKeys.GROUP).onLoss() : LossPolicy.ACCEPT, log::warn);
             return open(configuration, ensemble, folder -> {
                 write(data, folder, configuration);
                 MigrationMark.write(configuration.dataDirectory());

@@ -52,18 +52,18 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
         return !ZooKeeperFolder.snapshots(dataDirectory).isEmpty();
     }
 
-    /** Like {@link #read(Consumer)}, for a server that may still run. Its log can end inside the record that it is writing. */
+    /** Like {@link #read(LossPolicy, Consumer)}, for a server that may still run. Its log can end inside the record that it is writing. */
     public ZabData read() throws TransferException {
-        return read(cutLog -> {});
+        return read(LossPolicy.ACCEPT, warning -> {});
     }
 
     /**
      * Reads the newest good snapshot, the whole log after it, and both epochs.
      *
-     * @param warnings told of each log file that ends inside a record
+     * @param policy decides about a log file that ends inside a record, and about a snapshot that is ahead of the log
      * @throws TransferException also for the files of ZooKeeper 3.4, whose other servers Synod could not join
      */
-    public ZabData read(Consumer<String> warnings) throws TransferException {
+    public ZabData read(LossPolicy policy, Consumer<String> warnings) throws TransferException {
         long accepted = epoch(ACCEPTED);
         long current = epoch(CURRENT);
         // Later releases write a snapshot at their first start.
@@ -77,7 +77,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                 throw ofOldRelease("ZooKeeper 3.4 or older has written " + name);
             }
             List<Transaction> log = new ArrayList<>();
-            List<String> cutLogs = ZooKeeperFolder.readLogs(logs, snapshot.zxid(), data -> {
+            List<CutLog> cuts = ZooKeeperFolder.readLogs(logs, snapshot.zxid(), data -> {
                 long last = log.isEmpty()
                         ? snapshot.zxid()
                         : log.get(log.size() - 1).zxid();
@@ -97,8 +97,11 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                                     + ". Move the directory version-2 away while all other servers run: this one then copies their data");
                 }
             }
+            String gap = ZooKeeperFolder.gap(
+                    snapshot, log.isEmpty() ? snapshot.zxid() : log.getLast().zxid(), logs, name);
             List<Transaction> rest = FuzzySnapshot.complete(snapshot.state(), log);
-            cutLogs.forEach(warnings);
+            cuts.stream().filter(CutLog::mayBeCrash).map(CutLog::text).forEach(warnings);
+            policy.apply(ZooKeeperFolder.losses(cuts, gap), warnings);
             return new ZabData(snapshot.state(), rest, Math.max(accepted, current), current);
         });
     }

@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperSnapshotWriter;
@@ -42,6 +42,22 @@ final class ZooKeeperFiles {
     private static final int DIGEST_BYTES = 20;
     private static final byte END_OF_RECORD = 'B';
 
+    /** The sections after the first checksum, and room to reach the end of a compressed file. */
+    private static final int TRAILER_BYTES = 256;
+
+    /** The default of {@code preAllocSize}. A preallocated log has a multiple of this length, with or without its header. */
+    private static final long PREALLOCATED_BYTES = 64 << 20;
+
+    /** ZooKeeper extends a log before a record only if fewer bytes than these are left, whatever the record's length is. */
+    private static final int PREALLOCATION_MARGIN = 4096;
+
+    /**
+     * The end of a log file inside a record.
+     *
+     * @param mayBeCrash see {@link CutLog}
+     */
+    record Cut(long length, boolean mayBeCrash) {}
+
     private ZooKeeperFiles() {}
 
     /** Receives the transactions of a log. */
@@ -64,6 +80,15 @@ final class ZooKeeperFiles {
      * @throws IOException if the file cannot be read, or is damaged; the message says where
      */
     static long readSnapshot(Path file, SnapshotStreamReader.Sink to) throws IOException {
+        return readSnapshot(file, to, true);
+    }
+
+    /** Like {@link #readSnapshot}, but accepts a file that a crash has cut after the checksum of all its znodes, as ZooKeeper does. */
+    static long readSnapshotAfterCrash(Path file, SnapshotStreamReader.Sink to) throws IOException {
+        return readSnapshot(file, to, false);
+    }
+
+    private static long readSnapshot(Path file, SnapshotStreamReader.Sink to, boolean needsTrailer) throws IOException {
         try (InputStream in = open(file)) {
             Adler32 checksum = new Adler32();
             byte[] header = in.readNBytes(HEADER_BYTES);
@@ -85,12 +110,17 @@ final class ZooKeeperFiles {
                 position += used;
                 rest = Arrays.copyOfRange(piece, used, count);
             }
-            ByteBuffer end = ByteBuffer.allocate(rest.length + 4 * SEAL_BYTES);
-            end.put(rest, 0, rest.length).put(in.readNBytes(4 * SEAL_BYTES)).flip();
+            ByteBuffer end = ByteBuffer.allocate(rest.length + TRAILER_BYTES);
+            end.put(rest, 0, rest.length).put(in.readNBytes(TRAILER_BYTES)).flip();
             checkSeal(end, checksum, position);
             // Releases before 3.6 write nothing more.
             if (end.remaining() >= DIGEST_BYTES + SEAL_BYTES && end.getInt(end.position() + Long.BYTES) == 2) {
                 update(checksum, end, DIGEST_BYTES);
+                checkSeal(end, checksum, position);
+            }
+            // Releases from 3.9 on add the last zxid.
+            if (needsTrailer && end.hasRemaining()) {
+                update(checksum, end, Math.min(Long.BYTES, end.remaining()));
                 checkSeal(end, checksum, position);
             }
             return position;
@@ -117,13 +147,13 @@ final class ZooKeeperFiles {
     /**
      * Reads a log up to its end, which can be an unfinished record or the zeros of its reserved space.
      *
-     * @return the length of the file if the file itself ends inside a record; empty if zeros follow that record, as after a crash
+     * @return null unless the file itself ends inside a record. After a crash, zeros follow that record
      * @throws IOException if the file cannot be read, or a complete record is damaged; the message says where
      */
-    static OptionalLong readLog(Path file, Transactions to) throws IOException {
+    static @Nullable Cut readLog(Path file, Transactions to) throws IOException {
         long size = Files.size(file);
         if (size == 0) {
-            return OptionalLong.empty();
+            return null;
         }
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(Files.newInputStream(file), PIECE_BYTES))) {
@@ -137,11 +167,11 @@ final class ZooKeeperFiles {
                 int length = in.readInt();
                 long next = position + Long.BYTES + Integer.BYTES + length + 1L;
                 if (length <= 0 || next > size) {
-                    return length > 0 ? cutAt(file, size) : OptionalLong.empty();
+                    return length > 0 ? cutAt(file, size, hasOutgrownPreallocation(file, position, size)) : null;
                 }
                 byte[] transaction = in.readNBytes(length);
                 if (in.readByte() != END_OF_RECORD) {
-                    return OptionalLong.empty();
+                    return null;
                 }
                 Adler32 checksum = new Adler32();
                 checksum.update(transaction);
@@ -156,13 +186,34 @@ final class ZooKeeperFiles {
                 position = next;
             }
             byte[] rest = in.readNBytes((int) Math.max(0, size - position));
-            return Arrays.equals(rest, new byte[rest.length]) ? OptionalLong.empty() : cutAt(file, size);
+            // The checksum of a record begins with zeros too, so only a whole one tells them from preallocated space.
+            boolean isUnused = Arrays.equals(rest, new byte[rest.length])
+                    && (rest.length == 0 || rest.length >= Long.BYTES || isPreallocatedLength(size));
+            return isUnused ? null : cutAt(file, size, false);
+        }
+    }
+
+    private static boolean isPreallocatedLength(long size) {
+        return size >= PREALLOCATED_BYTES
+                && (size % PREALLOCATED_BYTES == 0 || size % PREALLOCATED_BYTES == HEADER_BYTES);
+    }
+
+    /** Returns true if a record begins in preallocated space that is too short for it, and the file has all of that space. */
+    private static boolean hasOutgrownPreallocation(Path file, long record, long size) throws IOException {
+        long preallocated = size - size % PREALLOCATED_BYTES;
+        if (record + PREALLOCATION_MARGIN >= preallocated + HEADER_BYTES) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            // A copy often ends at a round length too, but preallocated space ends with a zero.
+            in.skipNBytes(size - 1);
+            return size > preallocated || in.read() == 0;
         }
     }
 
     /** A file that has grown while it was read belongs to a running server, and is not cut. */
-    private static OptionalLong cutAt(Path file, long size) throws IOException {
-        return Files.size(file) == size ? OptionalLong.of(size) : OptionalLong.empty();
+    private static @Nullable Cut cutAt(Path file, long size, boolean mayBeCrash) throws IOException {
+        return Files.size(file) == size ? new Cut(size, mayBeCrash) : null;
     }
 
     /** Writes a snapshot to a folder, and makes its content durable. */

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +119,7 @@ final class ZooKeeperFolder {
         long after = 0;
         for (Numbered snapshot : numbered(files(dataDirectory), SNAPSHOT)) {
             try {
-                bytes[0] = ZooKeeperFiles.readSnapshot(snapshot.path, SavedZnodes.IGNORED);
+                bytes[0] = ZooKeeperFiles.readSnapshotAfterCrash(snapshot.path, SavedZnodes.IGNORED);
                 after = snapshot.zxid;
                 break;
             } catch (IOException e) {
@@ -151,7 +150,7 @@ final class ZooKeeperFolder {
         for (Numbered snapshot : candidates.subList(0, Math.min(MAX_SNAPSHOTS, candidates.size()))) {
             ZooKeeperImport state = new ZooKeeperImport(snapshot.zxid);
             try {
-                ZooKeeperFiles.readSnapshot(snapshot.path, state);
+                ZooKeeperFiles.readSnapshotAfterCrash(snapshot.path, state);
                 return next.with(state.log(), logs, snapshot.path.getFileName() + "", damaged);
             } catch (IOException | MalformedBytesException e) {
                 damaged.add(snapshot.path + " cannot be used: " + e.getMessage());
@@ -225,7 +224,7 @@ final class ZooKeeperFolder {
             ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged, long newest)
             throws TransferException, MalformedBytesException {
         new QuotaRecount(log.state().tree()).all();
-        List<String> warnings = readLogs(logs, log.zxid(), data -> {
+        List<CutLog> cuts = readLogs(logs, log.zxid(), data -> {
             long last = log.zxid();
             long zxid = TransactionCodec.decode(data).zxid();
             // A standalone server has no epochs, and only counts.
@@ -241,26 +240,42 @@ final class ZooKeeperFolder {
                             + ". Use the directory of another server, or move that file away to accept the loss");
         }
         String source = snapshot + " and " + log.applied() + " later transactions";
-        return finish(log, logs, snapshot, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")", warnings);
+        return finish(log, logs, snapshot, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")", cuts);
     }
 
-    /** Ends a replay. A snapshot with a change after the end of the log proves that the log lacks committed writes. */
+    /**
+     * Describes a snapshot with a change after the end of the log, which proves that the log lacks committed writes.
+     *
+     * @return null if the log reaches all its changes
+     */
+    static @Nullable String gap(ZooKeeperImport.Log state, long lastLogged, Path logs, String snapshot) {
+        long newest = state.state().tree().newestZxid();
+        return newest <= lastLogged
+                ? null
+                : snapshot + " has changes up to zxid 0x" + Long.toHexString(newest) + ", but the data with the log in "
+                        + logs + " ends at 0x" + Long.toHexString(lastLogged);
+    }
+
+    /** Returns the evidence that writes are missing. */
+    static List<String> losses(List<CutLog> cuts, @Nullable String gap) {
+        return Stream.concat(cuts.stream().filter(cut -> !cut.mayBeCrash()).map(CutLog::text), Stream.ofNullable(gap))
+                .toList();
+    }
+
     private static SavedState finish(
-            ZooKeeperImport.Log log, Path logs, String snapshot, String source, List<String> warnings)
+            ZooKeeperImport.Log log, Path logs, String snapshot, String source, List<CutLog> cuts)
             throws TransferException, MalformedBytesException {
-        long newest = log.state().tree().newestZxid();
-        if (newest <= log.zxid()) {
-            return new SavedState(log.finish(System.currentTimeMillis()), source, warnings);
-        }
-        String gap = snapshot + " has changes up to zxid 0x" + Long.toHexString(newest)
-                + ", but the data with the log in " + logs + " ends at 0x" + Long.toHexString(log.zxid());
+        String gap = gap(log, log.zxid(), logs, snapshot);
         try {
             return new SavedState(
                     log.finish(System.currentTimeMillis()),
                     source,
-                    Stream.concat(warnings.stream(), Stream.of("WRITES MAY BE MISSING: " + gap))
-                            .toList());
+                    losses(cuts, gap),
+                    cuts.stream().filter(CutLog::mayBeCrash).map(CutLog::text).toList());
         } catch (MalformedBytesException e) {
+            if (gap == null) {
+                throw e;
+            }
             // An older snapshot would load, and hide the loss.
             throw new TransferException(
                     gap + ", and " + e.getMessage()
@@ -271,29 +286,29 @@ final class ZooKeeperFolder {
     /**
      * Reads the log files that can have transactions after a zxid.
      *
-     * @return a warning for each file that ends inside a record, unless the next file shows that nothing is missing
+     * @return each file that ends inside a record, unless the next file shows that nothing is missing
      */
-    static List<String> readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
+    static List<CutLog> readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
         List<Numbered> files = numbered(logs, LOG);
         files.sort(Comparator.comparingLong(Numbered::zxid));
-        List<String> warnings = new ArrayList<>();
+        List<CutLog> cuts = new ArrayList<>();
         Bytes[] last = {Bytes.EMPTY};
         for (int i = 0; i < files.size(); i++) {
             boolean isNewest = i + 1 == files.size();
             // The log before the first newer one can contain newer transactions, too.
             if (isNewest || files.get(i + 1).zxid > after) {
                 try {
-                    OptionalLong cut = ZooKeeperFiles.readLog(files.get(i).path, data -> {
+                    ZooKeeperFiles.Cut cut = ZooKeeperFiles.readLog(files.get(i).path, data -> {
                         to.accept(data);
                         last[0] = data;
                     });
-                    if (cut.isPresent()) {
+                    if (cut != null) {
                         long end = last[0].length() == 0
                                 ? after
                                 : Math.max(
                                         after, TransactionCodec.decode(last[0]).zxid());
                         if (isNewest || files.get(i + 1).zxid > end + 1) {
-                            warnings.add(cutWarning(files.get(i).path, cut.getAsLong(), end, isNewest));
+                            cuts.add(new CutLog(files.get(i).path, cut.length(), end, isNewest, cut.mayBeCrash()));
                         }
                     }
                 } catch (IOException | MalformedBytesException e) {
@@ -302,14 +317,7 @@ final class ZooKeeperFolder {
                 }
             }
         }
-        return List.copyOf(warnings);
-    }
-
-    private static String cutWarning(Path file, long length, long zxid, boolean isNewest) {
-        return "WRITES MAY BE MISSING: " + file + " ends at byte " + length + ", inside a record, so the data "
-                + (isNewest ? "" : "before the next log ") + "ends at zxid 0x" + Long.toHexString(zxid)
-                + ". ZooKeeper preallocates its logs, so this suggests an interrupted copy."
-                + " Copy the file again, or use the directories of another server";
+        return List.copyOf(cuts);
     }
 
     private static Path logFiles(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {

@@ -435,6 +435,11 @@ public final class ServerFourLetterData implements FourLetterData {
         if (configuration.ensemble() != null) {
             lines.add("serverId=" + node.self().value());
         }
+        synod.replica.Node replica = node.replica();
+        if (replica != null && replica.cluster().isKnown()) {
+            lines.add("cluster=" + Long.toHexString(replica.cluster().id()));
+            lines.add("timeline=" + replica.cluster().timeline());
+        }
         if (overview.valueOf(Overview.Fact.OUTAGE) instanceof String outage) {
             lines.add("outage=" + outage);
         }

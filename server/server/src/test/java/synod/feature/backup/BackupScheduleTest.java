@@ -17,6 +17,13 @@ import synod.server.ServersTestCase;
 /** Item 65: the ensemble takes one backup in each period, also if the leader ends before its backup is complete. */
 @Tag("full")
 final class BackupScheduleTest extends ServersTestCase {
+    private long ensembleOf(Server server) throws Exception {
+        awaitLine(server, "\nsynod_ready 1\n");
+        Matcher id = Pattern.compile("ensemble=\"(\\w+)\"").matcher(scrape(server));
+        assertThat(id.find()).isTrue();
+        return Long.parseUnsignedLong(id.group(1), 16);
+    }
+
     @Test
     void nextLeaderTakesTheMissingBackupButNoSecondOne() throws Exception {
         // A file in place of the folder keeps the first leader from completing its backup.
@@ -25,9 +32,7 @@ final class BackupScheduleTest extends ServersTestCase {
         List<Server> three = ensemble(settings);
         Server first = awaitLeader();
         awaitLine(first, "\nsynod_backup_failures_total 1\n");
-        Matcher id = Pattern.compile("ensemble=\"(\\w+)\"").matcher(scrape(first));
-        assertThat(id.find()).isTrue();
-        long ensemble = Long.parseUnsignedLong(id.group(1), 16);
+        long ensemble = ensembleOf(first);
         Files.delete(shared);
         Files.createDirectory(shared);
         Path ofKilled = Files.createFile(shared.resolve(new BackupName(ensemble, 1, 1_000) + ".unfinished"));
@@ -55,8 +60,10 @@ final class BackupScheduleTest extends ServersTestCase {
     void aBackupFromTheFutureNeitherStopsTheScheduleNorCountsAsTheLastOne() throws Exception {
         Path shared = Files.createDirectory(folder.resolve("backups"));
         long nextYear = System.currentTimeMillis() + Duration.ofDays(365).toMillis();
-        Files.createFile(shared.resolve(new BackupName(7, 1, nextYear).toString()));
-        ensemble("synod.backup.dir=" + shared + "\n");
+        Server first = alone("");
+        Files.createFile(shared.resolve(new BackupName(ensembleOf(first), 1, nextYear).toString()));
+        close(first);
+        alone("synod.backup.dir=" + shared + "\n");
 
         for (Server server : servers) {
             awaitLine(server, "\nsynod_backup_last_success_seconds ");

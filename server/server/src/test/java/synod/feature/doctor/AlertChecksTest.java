@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,13 @@ final class AlertChecksTest extends ServersTestCase {
     @Tag("full")
     void alertOfARunningServerIsAFinding() throws IOException {
         Path backups = Files.createDirectory(folder.resolve("backups"));
-        Files.createFile(backups.resolve(new BackupName(7, 1, System.currentTimeMillis() - 2 * 86_400_000).toString()));
+        Server first = alone("");
+        Matcher id = Pattern.compile("ensemble=\"(\\w+)\"").matcher(scrape(first));
+        assertThat(id.find()).isTrue();
+        close(first);
+        long ensemble = Long.parseUnsignedLong(id.group(1), 16);
+        Files.createFile(
+                backups.resolve(new BackupName(ensemble, 1, System.currentTimeMillis() - 2 * 86_400_000).toString()));
         Server server = alone("synod.backup.everyMinutes=10000\nsynod.backup.dir=" + backups);
 
         Await.text(() -> get(server, "/doctor"), "BackupOld: The last backup is older than 26 hours.");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -146,7 +147,7 @@ final class SavedStateTest {
     }
 
     @Test
-    void onlyALogFileThatEndsInsideARecordCausesAWarning() throws Exception {
+    void onlyALogFileThatEndsInsideARecordIsALoss() throws Exception {
         Path log = folder.resolve("version-2/log.1");
         new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
         writeLog(log, transactions().subList(0, 3), 0);
@@ -158,11 +159,10 @@ final class SavedStateTest {
             Files.write(log, cut);
             SavedState read = SavedState.read(folder, null);
             assertThat(read.state().zxid()).isEqualTo(3);
-            // The first bytes of a checksum are zeros, like reserved space.
-            if (Arrays.equals(cut, boundary, length, new byte[length], boundary, length)) {
-                assertThat(read.warnings()).isEmpty();
+            if (length == boundary) {
+                assertThat(read.losses()).isEmpty();
             } else {
-                assertThat(read.warnings())
+                assertThat(read.losses())
                         .singleElement()
                         .asString()
                         .contains(log + " ends at byte " + length + ",", "the data ends at zxid 0x3.");
@@ -170,13 +170,45 @@ final class SavedStateTest {
         }
 
         Files.write(log, Arrays.copyOf(Arrays.copyOf(whole, whole.length - 5), whole.length + 100));
-        assertThat(SavedState.read(folder, null).warnings()).as("a crash").isEmpty();
+        assertThat(SavedState.read(folder, null).losses()).as("a crash").isEmpty();
 
         Files.write(log, Arrays.copyOf(whole, whole.length - 5));
         writeLog(log.resolveSibling("log.4"), transactions().subList(3, 4), 0);
-        assertThat(SavedState.read(folder, null).warnings())
+        assertThat(SavedState.read(folder, null).losses())
                 .as("the next file continues")
                 .isEmpty();
+    }
+
+    /** ZooKeeper checks the preallocated space without the length of the next record, so a long one can make the file grow. */
+    @Test
+    @Tag("full")
+    void crashInARecordThatOutgrowsThePreallocatedSpaceIsNoLoss() throws Exception {
+        int preallocated = 64 << 20;
+        byte[] ones = new byte[preallocated / 3];
+        Arrays.fill(ones, (byte) 1);
+        Path log = folder.resolve("version-2/log.1");
+        writeLog(
+                log,
+                List.of(
+                        create(1, "/a", Bytes.wrap(ones), 0),
+                        create(2, "/b", Bytes.wrap(ones), 0),
+                        create(3, "/c", Bytes.wrap(ones, 0, ones.length - 10_000), 0),
+                        create(4, "/d", Bytes.wrap(ones, 0, 100_000), 0)),
+                0);
+        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
+            file.setLength(preallocated + 50_000);
+            List<String> warnings = new ArrayList<>();
+            assertThat(SavedState.load(folder, null, LossPolicy.REFUSE, warnings::add)
+                            .state()
+                            .zxid())
+                    .isEqualTo(3);
+            assertThat(warnings).singleElement().asString().contains("normal after a crash");
+
+            for (int copied : new int[] {preallocated, preallocated - 1}) {
+                file.setLength(copied);
+                assertThat(SavedState.read(folder, null).losses()).hasSize(1);
+            }
+        }
     }
 
     @Test
@@ -396,10 +428,10 @@ final class SavedStateTest {
     @Test
     void usableSnapshotReportsALostEndOfTheLog() throws Exception {
         writeSnapshotAheadOfItsLog(Acl.OPEN);
-        assertThat(SavedState.read(folder, null).warnings())
+        assertThat(SavedState.read(folder, null).losses())
                 .singleElement()
                 .asString()
-                .contains("WRITES MAY BE MISSING", "ends at 0x3");
+                .contains("up to zxid 0x9", "ends at 0x3");
     }
 
     @Test

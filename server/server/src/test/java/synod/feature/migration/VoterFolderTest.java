@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.journal.JournalSettings;
@@ -20,6 +22,9 @@ import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
+import synod.server.Features;
+import synod.server.config.ServerConfiguration;
+import synod.server.config.ZooConfig;
 import synod.server.disk.FileDisk;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.access.Caller;
@@ -27,6 +32,7 @@ import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
+import synod.testkit.Ports;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Paths;
@@ -84,7 +90,7 @@ class VoterFolderTest {
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 5));
 
         List<String> warnings = new ArrayList<>();
-        assertThat(folder.read(warnings::add).lastZxid()).isEqualTo(Zxid.of(1, 1));
+        assertThat(folder.read(LossPolicy.ACCEPT, warnings::add).lastZxid()).isEqualTo(Zxid.of(1, 1));
         assertThat(warnings).singleElement().asString().contains(file + " ends", "data ends at zxid 0x100000001.");
         assertThat(TrialLoad.of(folder, 1 << 20).lines())
                 .singleElement()
@@ -93,8 +99,55 @@ class VoterFolderTest {
 
         ZooKeeperFiles.writeLog(root.resolve("log/version-2"), log(Zxid.of(2, 1)));
         warnings.clear();
-        assertThat(folder.read(warnings::add).lastZxid()).isEqualTo(Zxid.of(2, 1));
+        assertThat(folder.read(LossPolicy.ACCEPT, warnings::add).lastZxid()).isEqualTo(Zxid.of(2, 1));
         assertThat(warnings).singleElement().asString().contains("before the next log ends at zxid 0x100000001.");
+    }
+
+    private static ServerConfiguration member(Path root, int voters, String more) throws Exception {
+        Files.writeString(root.resolve("data/myid"), "1");
+        StringBuilder text = new StringBuilder("dataDir=" + root.resolve("data") + "\ndataLogDir=" + root.resolve("log")
+                + "\nclientPort=" + Ports.free() + "\nstandaloneEnabled=false\ninitLimit=5\nsyncLimit=2\n" + more);
+        for (int id = 1; id <= voters; id++) {
+            text.append("\nserver." + id + "=127.0.0.1:" + Ports.free() + ":" + Ports.free());
+        }
+        return ServerReplacement.read(Features.ALL.parser(), Files.writeString(root.resolve("zoo.cfg"), text), null);
+    }
+
+    @Test
+    @Tag("full")
+    void onlyAVoterWithOthersTakesOverACutLogByDefault(@TempDir Path root) throws Exception {
+        for (String name : List.of("single", "member")) {
+            write(root.resolve(name), log(Zxid.of(1, 1), Zxid.of(1, 2)));
+            Path file = root.resolve(name + "/log/version-2/log.100000001");
+            Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 5));
+        }
+        Path single = root.resolve("single");
+
+        assertThatThrownBy(() -> MigrationFeature.openFolder(member(single, 1, "")))
+                .hasMessageContainingAll("WRITES MAY BE MISSING", "synod.import.acceptLoss=true");
+        assertThat(single.resolve("data/synod")).doesNotExist();
+        MigrationFeature.openFolder(member(single, 1, "synod.import.acceptLoss=true"))
+                .close();
+        MigrationFeature.openFolder(member(root.resolve("member"), 3, "")).close();
+        assertThat(List.of(single, root.resolve("member"))).allMatch(each -> Files.exists(each.resolve("data/synod")));
+    }
+
+    @Test
+    @Tag("full")
+    void firstStartOfAStandaloneServerRefusesACutLog(@TempDir Path root) throws Exception {
+        write(root, log(1, 2));
+        Path file = root.resolve("log/version-2/log.1");
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 5));
+        String text = "dataDir=" + root.resolve("data") + "\ndataLogDir=" + root.resolve("log") + "\nclientPort="
+                + Ports.free() + "\nsynod.import=auto\n";
+        ZooConfig parser = Features.ALL.parser();
+
+        assertThatThrownBy(() -> FirstImport.run(parser.parse(text, "zoo.cfg", new TreeMap<>(), folder -> null)))
+                .hasMessageContainingAll("WRITES MAY BE MISSING", "synod.import.acceptLoss=true");
+        assertThat(root.resolve("data/synod")).doesNotExist();
+        FirstImport.run(
+                parser.parse(text + "synod.import.acceptLoss=true", "zoo.cfg", new TreeMap<>(), folder -> null));
+        assertThat(root.resolve("data/synod")).exists();
     }
 
     @Test

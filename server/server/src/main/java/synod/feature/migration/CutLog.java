@@ -1,0 +1,22 @@
+package synod.feature.migration;
+
+import java.nio.file.Path;
+
+/**
+ * A transaction log of ZooKeeper whose file ends inside a record.
+ *
+ * @param length the length of the file
+ * @param zxid the last transaction before that record
+ * @param isNewest false if a later log exists
+ * @param mayBeCrash true if the record has outgrown the preallocated space, so that a crash can have left this end too
+ */
+record CutLog(Path file, long length, long zxid, boolean isNewest, boolean mayBeCrash) {
+    /** Returns the finding, for the operator. */
+    String text() {
+        return file + " ends at byte " + length + ", inside a record, so the data "
+                + (isNewest ? "" : "before the next log ") + "ends at zxid 0x" + Long.toHexString(zxid)
+                + (mayBeCrash
+                        ? ". That is normal after a crash, but if this is a copy, compare its length with the original"
+                        : ". ZooKeeper preallocates its logs, so this suggests an interrupted copy");
+    }
+}
