@@ -7,24 +7,21 @@ import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
-import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
-import synod.replica.formatone.FormatOneSnapshot;
 import synod.replica.log.LogApplier;
 import synod.replica.snapshot.NewState;
-import synod.replica.snapshot.SnapshotHeader;
+import synod.service.leaps.Leaps;
+import synod.service.locks.state.LockHandover;
 import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.state.SourceFence;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
-import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
-import synod.snapshot.Writer;
 
 /**
  * The state that a new ensemble begins with: a snapshot of another ensemble, copied to the empty disk of each new server
@@ -40,13 +37,54 @@ import synod.snapshot.Writer;
  * @param sessions the number of sessions
  * @param identity a number that tells this state from others; never 0
  * @param readOnly the reasons why the new ensemble refuses all or some writes, for the operator
+ * @param awaitedMirrors the ids of the mirrors that must connect before clients may, because one of them may have been promoted
  */
-public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long identity, List<String> readOnly) {
+public record EnsembleSeed(
+        long slot,
+        long zxid,
+        int znodes,
+        int sessions,
+        long identity,
+        List<String> readOnly,
+        List<String> awaitedMirrors) {
+    /**
+     * The choices of the operator. They change the state, so servers with different ones have different seeds.
+     *
+     * @param isWritable true to end the mirrors and fences of the snapshot
+     * @param awaitsMirrors false if no mirror of the old ensemble was promoted, or none will connect to the new one
+     * @param afterZxid a zxid of an earlier restore of this data, which the new ensemble must exceed; 0 for none
+     */
+    public record Options(boolean isWritable, boolean awaitsMirrors, long afterZxid) {
+        /** The options of a restore. */
+        public static final Options DEFAULT = new Options(false, true, 0);
+
+        /** The options of a copy that does not take the place of a lost ensemble. */
+        public static final Options CLONE = new Options(false, false, 0);
+
+        /** This is 1,024 restores. A typing error must not use up the zxids and the fence versions. */
+        private static final long MAX_DISTANCE = 1L << 57;
+
+        /** Returns these options for an ensemble that takes all writes. */
+        public Options writable() {
+            return new Options(true, awaitsMirrors, afterZxid);
+        }
+
+        /** Returns false if no ensemble can have come from this zxid to {@link #afterZxid}. */
+        public boolean isReachableFrom(long zxid) {
+            return afterZxid >= 0 && afterZxid - zxid <= MAX_DISTANCE;
+        }
+    }
+
     /** The turn of the commands that no log has. It depends only on the state, so all voters get the same seed. */
     private record OfflineTurn(long slot, long timeMillis, long leadership, int featureLevel) implements Turn {}
 
+    /** Reads and checks a snapshot file, as {@link #plant} does, and describes it as it is. */
+    public static EnsembleSeed check(DiskFile from, String name) {
+        return of(LoadedSnapshot.read(from, name));
+    }
+
     /**
-     * Reads a snapshot file and copies it to an empty disk.
+     * Reads a snapshot file, and writes the first state of a new ensemble to an empty disk.
      *
      * @param from the file
      * @param name of the file, for messages
@@ -56,45 +94,61 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
      * @throws synod.replica.log.UnusableStateException if another version wrote the state in it
      * @throws synod.journal.DiskFailureException if a disk fails, or is full
      */
-    public static EnsembleSeed plant(DiskFile from, String name, Disk to) {
+    public static EnsembleSeed plant(DiskFile from, String name, Disk to, Options options) {
         LoadedSnapshot loaded = LoadedSnapshot.read(from, name);
+        ZooKeeperState state = loaded.zookeeper();
+        ShippingState shipping = state.shipping();
+        List<String> awaited = options.awaitsMirrors ? shipping.promotableMirrors() : List.of();
+        boolean wasFrozen = shipping.isFrozen();
+        // Before any leap, or a mirror that has later writes would look as if it were merely behind.
+        shipping.onRestored(state.zxid());
+        long timeMillis = options.isWritable && !readOnly(shipping).isEmpty() ? endMirrorsAndFences(loaded) : 0;
+        if (shipping.isFrozen()) {
+            postponeLeaps(loaded, options.afterZxid);
+        } else {
+            // The end of a mirror or a fence has begun a formation, which another seed of this file would share.
+            shipping.onRestored(state.zxid());
+            leap(loaded, wasFrozen, timeMillis);
+            while (options.afterZxid != 0 && !Leaps.isFarAbove(state.zxid(), options.afterZxid)) {
+                loaded.commands().leapFences(timeMillis, true);
+            }
+            shipping.await(awaited, state.zxid());
+        }
+        NewState.write(loaded.applier(), SnapshotStore.open(to));
+        return of(loaded);
+    }
+
+    /** Frozen data continues with the zxids of another ensemble, so it leaps when it becomes writable. */
+    private static void postponeLeaps(LoadedSnapshot loaded, long afterZxid) {
         ShippingState shipping = loaded.zookeeper().shipping();
-        if (shipping.isFrozen() && !loaded.isSeed() && loaded.applier().featureLevel() >= FeatureLevel.SIXTH) {
+        if (!loaded.isSeed()) {
             // The site of the backup may have been promoted since. The result of a recovery owes its leap already.
             shipping.postponeLeap();
-            NewState.write(loaded.applier(), SnapshotStore.open(to));
-            return of(loaded);
         }
-        EnsembleSeed seed = of(loaded);
-        Writer writer = SnapshotStore.open(to)
-                .begin(SnapshotInfo.of(seed.slot, 1, new SnapshotHeader(null, Bytes.EMPTY).encode()));
-        FormatOneSnapshot.read(from, name, writer::write);
-        writer.commit();
-        return seed;
+        for (long zxid = loaded.zookeeper().zxid(); zxid < afterZxid; zxid = Leaps.afterOwedLeap(zxid)) {
+            shipping.postponeLeap();
+        }
     }
 
-    /** Reads and checks a snapshot file, as {@link #plant} does, and copies nothing. */
-    public static EnsembleSeed check(DiskFile from, String name) {
-        return of(LoadedSnapshot.read(from, name));
-    }
-
-    /** Plants a snapshot as {@link #plant} does, but without its mirrors and fences. The new ensemble then takes all writes. */
-    public static EnsembleSeed plantWritable(DiskFile from, String name, Disk to) {
-        LoadedSnapshot loaded = LoadedSnapshot.read(from, name);
+    /** Raises the zxid above all that the old ensemble has given out. It may also have granted its first lock since the backup. */
+    private static void leap(LoadedSnapshot loaded, boolean wasFrozen, long timeMillis) {
+        ZooKeeperState state = loaded.zookeeper();
         LogApplier applier = loaded.applier();
-        boolean wasFrozen = loaded.zookeeper().shipping().isFrozen();
-        long timeMillis = endMirrorsAndFences(loaded);
+        LockHandover locks = Objects.requireNonNull(loaded.commands().locks());
+        boolean hasHandover = applier.featureLevel() >= FeatureLevel.SECOND;
         if (wasFrozen) {
             // The site of the backup may have been promoted since. The leap of a promotion would repeat its zxids.
-            StoppedServer.beginLaterEpoch(loaded.zookeeper(), applier.featureLevel(), timeMillis);
-            if (applier.featureLevel() >= FeatureLevel.SECOND) {
-                // That site may have granted its first lock since. Only a cell of another ensemble follows the leap
-                // with its tokens.
-                Objects.requireNonNull(loaded.commands().locks()).onReplaced(applier.identity());
+            StoppedServer.beginLaterEpoch(state, applier.featureLevel(), timeMillis);
+            if (hasHandover) {
+                locks.onReplaced(applier.identity());
+            }
+        } else if (!loaded.isSeed()) {
+            // The result of a recovery has leapt already, and an import continues the zxids of a stopped ZooKeeper.
+            StoppedServer.moveTo(state, Leaps.afterRestore(state.zxid()), timeMillis);
+            if (hasHandover) {
+                locks.onSeeded();
             }
         }
-        NewState.write(applier, SnapshotStore.open(to));
-        return of(loaded);
     }
 
     /** Changes a state as {@code synod mirror remove} and {@code fence --end} would, and returns the time of these commands. */
@@ -141,10 +195,12 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
                     + (mirror.config().filter().isWhole() ? "is read-only" : "the mirrored subtrees are read-only"));
         }
         for (SourceFence fence : shipping.activeFences()) {
-            reasons.add("the backup is fenced for " + fence.successor() + ": "
-                    + (fence.filter().isWhole()
-                            ? "the new ensemble is read-only"
-                            : "the fenced subtrees are read-only"));
+            if (fence.awaitedMirror() == null) {
+                reasons.add("the backup is fenced for " + fence.successor() + ": "
+                        + (fence.filter().isWhole()
+                                ? "the new ensemble is read-only"
+                                : "the fenced subtrees are read-only"));
+            }
         }
         return reasons;
     }
@@ -157,6 +213,7 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
                 state.tree().nodeCount(),
                 state.sessions().size(),
                 loaded.applier().identity(),
-                readOnly(state.shipping()));
+                readOnly(state.shipping()),
+                state.shipping().awaitedMirrors());
     }
 }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.JournalReader;
@@ -319,12 +320,31 @@ public final class StoppedServer implements DiskReader {
         return lostSnapshot != null && slot < SnapshotFile.slotOf(lostSnapshot);
     }
 
-    /** Returns the state of {@link #applyToContinue} as a new ensemble needs it, in a later epoch. */
+    /** Returns the state of {@link #applyToContinue} as a new ensemble needs it: in a later epoch, and waiting for its mirrors. */
     public LogApplier recover(SortedMap<Long, Entry> decided) {
-        return restore(applyToContinue(decided));
+        LogApplier recovered = recover(decided, ShippingState::mirrorsToAwait);
+        if (recovered.featureLevel() >= FeatureLevel.SECOND && ensembleOfLocks() == 0) {
+            // The lost writes may contain the first grant of a lock.
+            Objects.requireNonNull(services.commands().locks()).onReplaced(ensembleId());
+        }
+        return recovered;
     }
 
-    private LogApplier restore(LogApplier recovered) {
+    /** Does the same for a single server that continues under another number. It has lost nothing, so it begins no wait for its mirrors. */
+    public LogApplier renumber() {
+        return recover(undecidedWithoutGap(), ShippingState::awaitedMirrors);
+    }
+
+    private LogApplier recover(SortedMap<Long, Entry> decided, Function<ShippingState, List<String>> mirrors) {
+        LogApplier recovered = applyToContinue(decided);
+        ShippingState shipping = zookeeper().shipping();
+        List<String> awaited = mirrors.apply(shipping);
+        restore(recovered);
+        shipping.await(awaited, zookeeper().zxid());
+        return recovered;
+    }
+
+    private void restore(LogApplier recovered) {
         if (recovered.appliedSlot() == 0) {
             // A server that loses a snapshot of slot 0 would replay its journal on the empty state, and notice nothing.
             recovered.skip(1);
@@ -338,7 +358,6 @@ public final class StoppedServer implements DiskReader {
         } else {
             zookeeper().shipping().postponeLeap();
         }
-        return recovered;
     }
 
     /**
@@ -346,7 +365,11 @@ public final class StoppedServer implements DiskReader {
      * of them began an epoch.
      */
     static void beginLaterEpoch(ZooKeeperState zookeeper, int featureLevel, long timeMillis) {
-        long zxid = Leaps.afterRecovery(zookeeper.zxid(), featureLevel);
+        moveTo(zookeeper, Leaps.afterRecovery(zookeeper.zxid(), featureLevel), timeMillis);
+    }
+
+    /** Raises the zxid by a transaction that changes nothing. */
+    static void moveTo(ZooKeeperState zookeeper, long zxid, long timeMillis) {
         Txn nothing = new Txn.Failed(zxid, timeMillis, ErrorCode.RUNTIME_INCONSISTENCY);
         new OrderedTransactions(new ZooKeeperCommands(zookeeper))
                 .apply(new OrderedTransaction(0, 0, zxid, timeMillis, OpCode.ERROR, 0, nothing));

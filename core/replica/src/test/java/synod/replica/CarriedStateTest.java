@@ -72,7 +72,7 @@ final class CarriedStateTest {
         Ensemble.Node seeded = alone.node(1);
         seeded.crash();
         seeded.disk = new MemoryDisk();
-        EnsembleSeed.plant(source.disk.open(backup), backup, seeded.disk);
+        EnsembleSeed.plant(source.disk.open(backup), backup, seeded.disk, EnsembleSeed.Options.DEFAULT);
         seeded.start();
         alone.runUntilServing();
 

@@ -184,7 +184,7 @@ final class HttpPorts implements AutoCloseable {
         context.state().start();
         replicated.start();
         tokens.file().reload();
-        http.every(TOKEN_SECONDS, TimeUnit.SECONDS, () -> context.background().execute(tokens.file()::reload));
+        http.every(TOKEN_SECONDS, TimeUnit.SECONDS, () -> context.background().execute(tokens::reloadFile));
         http.every(PauseMeter.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, () -> pauses.tick(System.nanoTime()));
         if (admin != null) {
             adminPort = admin.start();

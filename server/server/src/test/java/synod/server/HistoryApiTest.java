@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import synod.feature.migration.SeedCommand;
 import synod.journal.DiskFile;
 import synod.kernel.Bytes;
+import synod.replica.EnsembleSeed;
 import synod.replica.LogReplay;
 import synod.server.disk.FileDisk;
 import synod.server.process.HostEnvironment;
@@ -443,8 +444,9 @@ final class HistoryApiTest extends ApiTestCase {
                 .asString()
                 .contains("mirror main", "is read-only");
         Path open = folder.resolve("open");
-        assertThat(SeedCommand.seed(backup, open, open, true))
-                .isEqualTo(SeedCommand.seed(backup, folder.resolve("twin"), folder.resolve("twin"), true));
+        EnsembleSeed.Options writable = EnsembleSeed.Options.DEFAULT.writable();
+        assertThat(SeedCommand.seed(backup, open, open, writable))
+                .isEqualTo(SeedCommand.seed(backup, folder.resolve("twin"), folder.resolve("twin"), writable));
         Server seeded = start(ZooCfg.of(open).with(sharedTokens()));
         await(seeded::isServing);
         ok(seeded, operator, "PUT tree/a?version=0", "two");

@@ -28,6 +28,7 @@ import synod.feature.migration.SavedState;
 import synod.feature.migration.SeedCommand;
 import synod.feature.migration.StoppedFolder;
 import synod.journal.JournalExtent;
+import synod.replica.EnsembleSeed;
 import synod.replica.StoppedServer;
 import synod.server.data.DataPaths;
 import synod.server.data.JournalMove;
@@ -327,7 +328,7 @@ final class OwnDataTest {
                     StoppedFolder.read(copy, null),
                     machine.paths().dataDirectory(),
                     machine.paths().journalDirectory(),
-                    false);
+                    EnsembleSeed.Options.DEFAULT);
         }
         start(staging);
         assertThat(staging.get(2).find(paths)).isEqualTo(paths);

@@ -147,7 +147,7 @@ class SeedIT {
                     Stat stat = new Stat();
                     zk.getData(made, false, stat);
                     zk.delete(made, -1);
-                    assertThat(stat.getCzxid()).isGreaterThan(lastZxid(before));
+                    assertThat(stat.getCzxid()).isGreaterThan(Math.max(lastZxid(before), 1L << 47));
                     before = walk(zk);
                 }
             }

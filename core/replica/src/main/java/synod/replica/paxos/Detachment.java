@@ -103,11 +103,12 @@ public final class Detachment implements AutoCloseable {
     /**
      * Records durably that this server is the only voter, and saves its state. Only an ensemble begins an epoch with each leadership. So
      * a replay of the same slots would give other zxids from now on, and other results for the requests that check them.
+     * The other voters may have given out later zxids, and a mirror may have been promoted, so the state leaps and waits as in a recovery.
      *
      * @param before the content of the disk before this call
      */
     public void detach(StoppedServer before, Disk snapshots) {
-        LogApplier state = before.applyToContinue(before.undecidedWithoutGap());
+        LogApplier state = before.recover(before.undecidedWithoutGap());
         NodeNumbers diskIds = NodeNumbers.NONE.with(self, identity.diskId());
         journal.append(JournalEntries.of(new Record.Identified(new ReplicaIdentity(
                 identity.diskId(), List.of(), diskIds, new MajorityQuorums(1), NodeNumbers.NONE, true))));

@@ -44,9 +44,14 @@ public final class Leaps {
         return leap(zxid, PROMOTION_EPOCHS);
     }
 
-    /** Returns the zxid with which the lock service continues restored data. */
+    /** Returns the zxid with which restored data continues. */
     public static long afterRestore(long zxid) {
         return leap(zxid, RESTORE_EPOCHS);
+    }
+
+    /** Returns true if a zxid is so far above another that the ensemble of that one cannot reach it by elections. */
+    public static boolean isFarAbove(long zxid, long other) {
+        return (zxid >>> EPOCH_SHIFT) - (other >>> EPOCH_SHIFT) >= RESTORE_EPOCHS / 2;
     }
 
     /** Returns the first zxid after a forced recovery. */

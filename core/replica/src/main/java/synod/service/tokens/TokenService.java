@@ -37,7 +37,7 @@ public final class TokenService implements Service<TokenTable> {
         return table.lastingEntries() == 0;
     }
 
-    /** Without its revocation, the token of a file would be valid again. */
+    /** Without its revocation, the token of a read-only file would be valid again. */
     @Override
     public List<String> obstaclesToZab(TokenTable table, Set<String> dropped) {
         return table.lastingEntries() == 0 || dropped.contains(NAME)

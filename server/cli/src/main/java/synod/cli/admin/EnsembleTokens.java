@@ -63,12 +63,12 @@ final class EnsembleTokens {
     void revoke(String name) throws InterruptedException {
         String route = ROUTE + "/" + name + "/revoke";
         JsonPart list = client.api(ROUTE, Map.of());
-        boolean isFound = isFound(client.post(route, Map.of(), ""));
+        boolean isFound = revokeAt(route, Map.of(), name);
         List<String> unconfirmed = new ArrayList<>();
         List<String> confirmed = new ArrayList<>(List.of(list.shown("server")));
         for (String member : others(list)) {
             try {
-                isFound |= isFound(client.post(route, Map.of("member", member), ""));
+                isFound |= revokeAt(route, Map.of("member", member), name);
                 confirmed.add(member);
             } catch (AdminException e) {
                 unconfirmed.add(member);
@@ -94,7 +94,13 @@ final class EnsembleTokens {
         out.println("Revoked the token of " + name + " on all servers.");
     }
 
-    private static boolean isFound(JsonPart answer) {
+    /** Returns false if the server knows no token of this name. */
+    private boolean revokeAt(String route, Map<String, String> member, String name) throws InterruptedException {
+        JsonPart answer = client.post(route, member, "");
+        if (answer.flag("isFileReadOnly")) {
+            err.println("synod: warning: server " + answer.shown("server") + " cannot change its token file. Remove "
+                    + name + " from it, or a restore from an older backup makes the token valid again");
+        }
         return !answer.is("code", "no_token") && accepted(answer).has("name");
     }
 
@@ -181,6 +187,9 @@ final class EnsembleTokens {
     }
 
     private static String state(JsonPart token) {
+        if (token.is("kind", "restored")) {
+            return "restored: may only fence, until you issue it again";
+        }
         boolean isLogin = token.is("kind", "login");
         String time = HumanText.time(token.number(isLogin ? "untilMillis" : "sinceMillis"), ZoneId.systemDefault());
         return (isLogin ? "valid until " : token.is("kind", "revoked") ? "revoked at " : "valid since ") + time;

@@ -183,7 +183,9 @@ public final class TokenVerb {
             footer = {"", "It refuses while the file of a server has a token of NAME, or cannot be read."})
     int forget(
             @Parameters(paramLabel = "NAME", description = "Owner of the revoked tokens.") String name,
-            @Option(names = "--force", description = "Skips the check of the files. A token in one is valid again.")
+            @Option(
+                            names = "--force",
+                            description = "Skips the check of the files. A token in one can become valid again.")
                     boolean isForced,
             @Mixin AdminOptions server)
             throws InterruptedException {
@@ -208,6 +210,11 @@ public final class TokenVerb {
             AdminTokens.Created created =
                     file.tokens().with(name, role, given == null ? AdminTokens.newSecret() : given);
             file.write(created.all());
+            if (created.all().revokes(created.secret())) {
+                // Not a failure: a pod adds the token of its secret at each start, and must start after a revocation
+                // too.
+                err().println("synod: warning: this secret is revoked, so the server refuses it: choose a new one");
+            }
             if (given == null) {
                 out().println("bearer:" + created.secret());
             }
@@ -220,7 +227,7 @@ public final class TokenVerb {
             @Parameters(paramLabel = "NAME", description = "Owner of the token.") String name,
             @Mixin Location location) {
         return change(location, file -> {
-            if (file.tokens().entries().stream().noneMatch(entry -> entry.name().equals(name))) {
+            if (file.tokens().lines().stream().noneMatch(entry -> entry.name().equals(name))) {
                 throw new IllegalArgumentException(
                         file.path() + " has no token of " + name + ". For an issued token, use synod token revoke");
             }
@@ -240,6 +247,9 @@ public final class TokenVerb {
         return change(location, file -> {
             for (AdminTokens.Entry entry : file.tokens().entries()) {
                 out().printf("%-20s %s%n", entry.name(), entry.role());
+            }
+            for (AdminTokens.Entry entry : file.tokens().revoked()) {
+                out().printf("%-20s %s, revoked%n", entry.name(), entry.role());
             }
         });
     }

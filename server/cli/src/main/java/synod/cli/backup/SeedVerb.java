@@ -8,9 +8,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 import synod.feature.migration.SeedCommand;
 import synod.feature.migration.StoppedFolder;
 import synod.replica.EnsembleSeed;
@@ -28,6 +30,10 @@ import synod.server.files.TransferException;
             "verifies it. Seed every voter of the new ensemble with the same backup before",
             "starting any, because other voters cannot join. Observers, and servers added to",
             "an existing ensemble, need no seed: they replicate from the others.",
+            "",
+            "Zxids jump ahead of those that the old ensemble gave out. If the backup has",
+            "mirrors, the new ensemble serves no clients until each has connected. Give all",
+            "voters the same options.",
             "",
             "Exit codes: 0 success, 1 the file is damaged or the directory is not empty,",
             "            2 invalid command line.",
@@ -71,8 +77,23 @@ public final class SeedVerb implements Callable<Integer> {
             description = "Drops the backup's mirrors and fences, which would make the new ensemble read-only.")
     private boolean isWritable;
 
+    @Option(
+            names = "--skip-mirror-wait",
+            description = "Serves clients without waiting for the backup's mirrors. Use it for a clone, or if you are"
+                    + " sure that no mirror was promoted.")
+    private boolean skipsMirrorWait;
+
+    @Option(
+            names = "--after",
+            paramLabel = "ZXID",
+            converter = Zxid.class,
+            description = "Continues well above this zxid. If the ensemble was restored since the backup, give its"
+                    + " last zxid, or else the one that seed printed.")
+    private long afterZxid;
+
     @Override
     public Integer call() {
+        EnsembleSeed.Options options = new EnsembleSeed.Options(isWritable, !skipsMirrorWait, afterZxid);
         PrintWriter out = spec.commandLine().getOut();
         Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
         try {
@@ -83,13 +104,20 @@ public final class SeedVerb implements Callable<Integer> {
                         "there is no directory " + copied + ": name the copy of dataLogDir with --from-log-dir");
             }
             EnsembleSeed seed = isCopy()
-                    ? SeedCommand.seed(StoppedFolder.read(from, fromJournal), dataDirectory, journal, isWritable)
-                    : SeedCommand.seed(BackupFiles.choose(from, err::println), dataDirectory, journal, isWritable);
+                    ? SeedCommand.seed(StoppedFolder.read(from, fromJournal), dataDirectory, journal, options)
+                    : SeedCommand.seed(BackupFiles.choose(from, err::println), dataDirectory, journal, options);
             out.printf(
                     "%s now contains %d znodes and %d sessions at zxid 0x%x (seed %016x)%n",
                     dataDirectory, seed.znodes(), seed.sessions(), seed.zxid(), seed.identity());
-            out.println(
-                    "Seed every other voter with the same " + (isCopy() ? "copy" : "file") + " before you start any.");
+            out.println("Seed every other voter with the same " + (isCopy() ? "copy" : "file")
+                    + " and options before you start any.");
+            if (!seed.awaitedMirrors().isEmpty()) {
+                out.println(
+                        "The new ensemble serves no clients until these mirrors have connected, because one may have"
+                                + " been promoted: " + String.join(", ", seed.awaitedMirrors()));
+                out.println("For a clone, delete " + dataDirectory.resolve("synod")
+                        + ", and seed every voter with --skip-mirror-wait.");
+            }
             seed.readOnly().forEach(reason -> err.println("synod: warning: " + reason));
             if (!seed.readOnly().isEmpty()) {
                 err.println("synod: for an ensemble that takes all writes, delete " + dataDirectory.resolve("synod")
@@ -104,6 +132,21 @@ public final class SeedVerb implements Callable<Integer> {
         } catch (SeedCommand.SeedException | TransferException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return ExitCode.SOFTWARE;
+        }
+    }
+
+    /** Reads a zxid as the commands print it, or in decimal as ZooKeeper's clients do. */
+    static final class Zxid implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String typed) {
+            try {
+                if (typed.matches("0x\\p{XDigit}+|[1-9][0-9]*")) {
+                    return Long.decode(typed);
+                }
+            } catch (NumberFormatException e) {
+                throw new TypeConversionException(typed + " is too large for a zxid");
+            }
+            throw new TypeConversionException("a zxid looks like 0x800100000000, unlike " + typed);
         }
     }
 

@@ -225,7 +225,7 @@ final class MirrorText {
                 row(
                         "WAITING",
                         "for the mirror " + fence.shown("awaitedMirror")
-                                + ", which may have been promoted before the recovery");
+                                + ", which may have been promoted before the recovery or restore");
                 row(
                         "",
                         "If it is gone and was not promoted, run synod mirror forget " + fence.shown("awaitedMirror")

@@ -434,7 +434,8 @@ public final class MirrorVerb {
             footer = {
                 "",
                 "The change log is dropped with the last subscriber. A mirror that is still",
-                "running subscribes again. A recovered source stops waiting for this mirror."
+                "running subscribes again. A recovered or restored source stops waiting for",
+                "this mirror."
             })
     int forget(
             @Parameters(paramLabel = "ID", description = "A subscriber, as synod mirror status prints it.") String id,

@@ -293,7 +293,7 @@ final class EnsembleTokensTest {
     }
 
     @Test
-    void copyFromABackupKeepsOnlyTheRevocations() throws IOException {
+    void copyFromABackupKeepsTheRevocationsAndNoIssuedToken() throws IOException {
         startAll(1);
         String issued = secret(at(1, "token issue ann --role admin"));
         String revoked = secret(inFile(1, "token create bob --role operator"));
@@ -318,6 +318,60 @@ final class EnsembleTokensTest {
         assertStatusAtAll(revoked, 401);
         ok(at(1, "token issue ann --role admin --from " + fileWith(issued)));
         assertStatusAtAll(issued, 200);
+    }
+
+    @Test
+    void revocationAfterTheBackupOutlastsTheRestore() throws IOException {
+        startAll(1);
+        String first = secret(inFile(1, "token create first --role admin"));
+        String kept = secret(inFile(1, "token create cy --role operator"));
+        ok(at(1, "backup save " + folder.resolve("backup")));
+        ok(at(1, "token revoke first"));
+
+        restore();
+        assertStatusAtAll(first, 401);
+        assertStatusAtAll(kept, 200);
+        assertThat(ok(at(1, "token status"))).containsPattern("first +admin +file of server 1 +revoked");
+        assertFails(at(1, "token issue first --role admin --from " + fileWith(first)), "this secret is revoked");
+        assertThat(ok(inFile(1, "token create first --role admin --from " + fileWith(first))))
+                .contains("is revoked");
+        assertStatusAtAll(first, 401);
+        assertStatusAtAll(secret(inFile(1, "token create first --role admin")), 200);
+        ok(inFile(1, "token delete first"));
+        assertThat(ok(inFile(1, "token list"))).doesNotContain("first");
+    }
+
+    /** Restores the only server as the manual does. Returns the output of {@code seed}. */
+    private String restore() throws IOException {
+        stop(1);
+        Files.move(folder.resolve("1/synod"), folder.resolve("1/synod.old"));
+        String output = ok(inFile(1, "seed --from " + folder.resolve("backup")));
+        start(1);
+        local.awaitServing();
+        return output;
+    }
+
+    @Test
+    void tokenOfAMirrorOnlyOpensItsLinkAfterARestore() throws IOException {
+        startAll(1);
+        String west = secret(at(1, "token issue west --role mirror"));
+        String north = secret(at(1, "token issue north --role mirror"));
+        String south = secret(at(1, "token issue south --role mirror"));
+        String admin = secret(at(1, "token issue ann --role admin"));
+        ok(at(1, "token revoke south"));
+        ok(at(1, "backup save " + folder.resolve("backup")));
+
+        restore();
+        ok(at(1, "token revoke north"));
+        // The endpoint answers 400 to a caller whom it admits, but who asks for no WebSocket.
+        assertThat(status(1, west, "/mirror")).isEqualTo(400);
+        assertThat(List.of(status(1, north, "/mirror"), status(1, south, "/mirror"), status(1, admin, "/mirror")))
+                .containsOnly(401);
+        assertThat(List.of(status(1, west, "/changes"), status(1, west, DATA))).containsOnly(401);
+        assertThat(ok(at(1, "token status"))).containsPattern("west +mirror +ensemble +restored");
+
+        ok(at(1, "token issue west --role mirror --from " + fileWith(west)));
+        assertStatusAtAll(west, 200);
     }
 
     @Test

@@ -17,7 +17,8 @@ import synod.server.state.PublishedState;
 public final class AvailabilityChecks {
     static final Problem FENCED = new Problem("fenced", "this ensemble is fenced, so it refuses writes");
     static final Problem AWAITS_MIRRORS = new Problem(
-            "awaits-mirrors", "after its recovery, this ensemble serves no clients until its mirrors have connected");
+            "awaits-mirrors",
+            "after its recovery or restore, this ensemble serves no clients until its mirrors have connected");
 
     private AvailabilityChecks() {}
 

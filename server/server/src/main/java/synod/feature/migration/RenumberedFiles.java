@@ -71,7 +71,7 @@ final class RenumberedFiles implements Renumbering.Transfer {
         // The seed loads the state again, and the heap may not hold it twice.
         stopped = null;
         try {
-            SavedState.writeRecovered(old, old.content().undecidedWithoutGap(), paths.renumberedState());
+            SavedState.writeState(old.content()::renumber, paths.renumberedState());
         } catch (TransferException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
@@ -125,8 +126,13 @@ public record SavedState(ZooKeeperState state, String source, List<String> losse
      */
     public static void writeRecovered(StoppedFolder folder, SortedMap<Long, Entry> decided, Path file)
             throws TransferException {
+        writeState(() -> folder.content().recover(decided), file);
+    }
+
+    /** Writes the state that a stopped server gives as a backup. The file must not exist. */
+    static void writeState(Supplier<LogApplier> state, Path file) throws TransferException {
         try {
-            LogApplier applier = folder.content().recover(decided);
+            LogApplier applier = state.get();
             write(file, store -> NewState.write(applier, store));
         } catch (UnusableStateException e) {
             throw new TransferException(String.valueOf(e.getMessage()));

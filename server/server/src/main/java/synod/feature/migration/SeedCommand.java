@@ -39,27 +39,27 @@ public final class SeedCommand {
      * @throws SeedException if the file is damaged, the folder was used or the disk is full; the folder is then unchanged
      */
     public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory) throws SeedException {
-        return seed(from, dataDirectory, journalDirectory, false);
+        return seed(from, dataDirectory, journalDirectory, EnsembleSeed.Options.DEFAULT);
     }
 
-    /** @param isWritable true to leave out the mirrors and fences of the snapshot */
-    public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory, boolean isWritable)
+    /** Prepares the folder, with other options than the default. */
+    public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory, EnsembleSeed.Options options)
             throws SeedException {
         Path file = from.toAbsolutePath().normalize();
         refuseOtherFiles(file);
         try (DiskFile source = FileDisk.readOnly(file)) {
             // Check the file before the folder is created.
             EnsembleSeed seed = EnsembleSeed.check(source, file.toString());
+            if (!options.isReachableFrom(seed.zxid())) {
+                throw new SeedException(
+                        "the data has the zxid 0x%x, so no restore of it has reached 0x%x: check --after"
+                                .formatted(seed.zxid(), options.afterZxid()));
+            }
             Path snapshots = DataFolder.forSeed(dataDirectory, journalDirectory);
             // The zxids of a backup of Synod say nothing about the files of ZooKeeper.
             new ImportSource(new DataPaths(dataDirectory, journalDirectory))
                     .onSeeded(seed.slot() == NewState.SLOT ? seed.zxid() : Long.MAX_VALUE);
-            return plant(
-                    source,
-                    file,
-                    snapshots,
-                    dataDirectory,
-                    isWritable && !seed.readOnly().isEmpty());
+            return plant(source, file, snapshots, dataDirectory, options);
         } catch (DamagedSnapshotException | UnusableFormatException | UnusableStateException e) {
             throw new SeedException(
                     e.getMessage() + ". Nothing was changed. Use another copy of the file, or another snapshot");
@@ -73,14 +73,15 @@ public final class SeedCommand {
      *
      * @param copy stays as it is
      */
-    public static EnsembleSeed seed(StoppedFolder copy, Path dataDirectory, Path journalDirectory, boolean isWritable)
+    public static EnsembleSeed seed(
+            StoppedFolder copy, Path dataDirectory, Path journalDirectory, EnsembleSeed.Options options)
             throws SeedException, TransferException {
         Path backup = dataDirectory.resolve("synod-seed.backup");
         try {
             Files.deleteIfExists(backup);
             SavedState.writeRecovered(copy, copy.content().undecidedWithoutGap(), backup);
             try {
-                return seed(backup, dataDirectory, journalDirectory, isWritable);
+                return seed(backup, dataDirectory, journalDirectory, options);
             } finally {
                 Files.delete(backup);
             }
@@ -103,12 +104,11 @@ public final class SeedCommand {
         }
     }
 
-    private static EnsembleSeed plant(DiskFile source, Path file, Path snapshots, Path dataDirectory, boolean opens)
+    private static EnsembleSeed plant(
+            DiskFile source, Path file, Path snapshots, Path dataDirectory, EnsembleSeed.Options options)
             throws SeedException {
         try (FileDisk target = FileDisk.open(snapshots)) {
-            return opens
-                    ? EnsembleSeed.plantWritable(source, file.toString(), target)
-                    : EnsembleSeed.plant(source, file.toString(), target);
+            return EnsembleSeed.plant(source, file.toString(), target, options);
         } catch (DamagedSnapshotException | DiskFailureException e) {
             // The reader of the good file also reports the failures of the copy.
             String reason = e.getCause() instanceof DiskFailureException disk ? disk.getMessage() : e.getMessage();

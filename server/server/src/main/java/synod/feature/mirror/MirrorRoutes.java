@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.http.AcceptedTokens;
@@ -27,6 +28,8 @@ import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.loop.MirrorInputs;
 import synod.server.loop.NodeView;
+import synod.service.mirror.tasks.MirrorLink;
+import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.clients.SessionlessCaller;
 import synod.tree.Identity;
@@ -74,7 +77,7 @@ final class MirrorRoutes {
                 LINK,
                 RouteRole.MIRROR,
                 "Opens the WebSocket of a mirror",
-                (request, then) -> then.accept(connection(request, this::acceptLink))));
+                (request, then) -> then.accept(link(request))));
         all.add(Route.of(
                 "/changes path=/app from=now format=jsonl values=true",
                 RouteRole.LOGIN,
@@ -98,12 +101,11 @@ final class MirrorRoutes {
     }
 
     /** Returns an answer that keeps the connection, until the caller's token is deleted or revoked. */
-    private AdminAnswer connection(AdminRequest request, Opening opening) {
+    private AdminAnswer connection(BooleanSupplier isAllowed, Opening opening) {
         MirrorInputs inputs = inputs();
         if (inputs == null) {
             return unavailable();
         }
-        BooleanSupplier isAllowed = tokens.whileValid(request.authorization());
         return AdminAnswer.ofConnection((http, channel) -> {
             ScheduledFuture<?> check = channel.eventLoop()
                     .scheduleAtFixedRate(
@@ -120,7 +122,22 @@ final class MirrorRoutes {
         });
     }
 
-    private void acceptLink(HttpRequest http, Channel channel, MirrorInputs inputs) {
+    private AdminAnswer link(AdminRequest request) {
+        String login = request.authorization();
+        return tokens.isInvalidToken(login)
+                ? connection(
+                        () -> tokens.restoredEntryOf(login) != null,
+                        (http, channel, inputs) -> acceptLink(http, channel, inputs, MirrorTasks::acceptForFencing))
+                : connection(
+                        tokens.whileValid(login),
+                        (http, channel, inputs) -> acceptLink(http, channel, inputs, MirrorTasks::accept));
+    }
+
+    private void acceptLink(
+            HttpRequest http,
+            Channel channel,
+            MirrorInputs inputs,
+            BiFunction<MirrorTasks, MirrorLink, MirrorLink> accept) {
         FullHttpRequest request = new DefaultFullHttpRequest(http.protocolVersion(), http.method(), http.uri());
         request.headers().set(http.headers());
         try {
@@ -135,11 +152,12 @@ final class MirrorRoutes {
         // Inputs run in order, so the dump task exists before the first message arrives.
         LinkRelay dump = new LinkRelay(Runnable::run);
         LinkChannel mirror = new LinkChannel(channel, inputs, dump, MAX_REQUEST_BYTES);
-        inputs.take(replica -> dump.connect(replica.mirrors().accept(LinkRelay.to(channel.eventLoop(), mirror))));
+        inputs.take(
+                replica -> dump.connect(accept.apply(replica.mirrors(), LinkRelay.to(channel.eventLoop(), mirror))));
     }
 
     private AdminAnswer changes(AdminRequest request) {
-        return connection(request, (http, channel, inputs) -> {
+        return connection(tokens.whileValid(request.authorization()), (http, channel, inputs) -> {
             try {
                 ChangeQuery query = ChangeQuery.of(
                         new AdminArguments(request.arguments()), http.headers().get("Last-Event-ID"));

@@ -68,7 +68,7 @@ final class TokenRoutes {
                             .with("untilMillis", isLogin ? Long.valueOf(stored.untilMillis()) : null));
                 }
             }
-            List<JsonObject> file = tokens.file().tokens().entries().stream()
+            List<JsonObject> file = tokens.file().tokens().lines().stream()
                     .map(entry -> JsonObject.of("name", entry.name())
                             .with("role", entry.role().toString())
                             .with("isRevoked", tokens.isRevoked(entry))
@@ -133,12 +133,15 @@ final class TokenRoutes {
     }
 
     private void requireUnused(String name, String secret) {
+        if (tokens.file().tokens().revokes(secret)) {
+            throw revoked();
+        }
         for (StoredToken stored : replicated.entries()) {
             if (AdminTokens.matches(stored.token(), secret)) {
                 if (stored.isRevoked()) {
                     throw revoked();
                 }
-                if (!stored.token().name().equals(name)) {
+                if (!stored.isRestored() && !stored.token().name().equals(name)) {
                     throw new ApiException(
                             ApiException.CONFLICT,
                             "in_use",
@@ -164,8 +167,20 @@ final class TokenRoutes {
                     new TokenCommand.Revoke(name, inFile),
                     name,
                     "revoked",
-                    answer -> call.answer(answer.with("isInFile", !inFile.isEmpty())));
+                    answer -> markInFile(call, answer.with("isInFile", !inFile.isEmpty())));
         });
+    }
+
+    /** Answers a revocation when the file has it too, because a restore keeps the file. */
+    private void markInFile(ApiCall call, JsonObject answer) {
+        boolean isQueued = background.offer(() -> {
+            boolean isMarked = tokens.reloadFile();
+            context.loop().execute(() -> call.answer(answer.with("isFileReadOnly", !isMarked)));
+        });
+        if (!isQueued) {
+            throw ApiException.unavailable(
+                    "the token is revoked, but this server is too busy to record that in its file: repeat the command");
+        }
     }
 
     private void forget(ApiCall call) {

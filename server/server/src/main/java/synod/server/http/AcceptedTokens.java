@@ -31,6 +31,16 @@ public final class AcceptedTokens {
         return file;
     }
 
+    /**
+     * Reads the file again, and records the revocations of its tokens in it. For the background thread.
+     *
+     * @return false if the file has a revoked token, and cannot be changed
+     */
+    public boolean reloadFile() {
+        file.reload();
+        return file.markRevoked(this::isRevoked);
+    }
+
     /** Returns the token in a header {@code Authorization}; null if there is none, or if it is not valid. */
     public AdminTokens.@Nullable Entry entryOf(@Nullable String authorization) {
         String secret = AdminTokens.secretOf(authorization);
@@ -39,7 +49,7 @@ public final class AcceptedTokens {
         }
         AdminTokens.Entry inFile = file.entryOf(authorization);
         AdminTokens.Entry issued = null;
-        boolean isRevoked = false;
+        boolean isRevoked = file.tokens().revokes(secret);
         // Compare all entries, so that the time says nothing about them.
         for (StoredToken stored : replicated.get()) {
             if (AdminTokens.matches(stored.token(), secret)) {
@@ -50,9 +60,24 @@ public final class AcceptedTokens {
         return isRevoked ? null : inFile != null ? inFile : issued;
     }
 
+    /** Returns the token in a header if it is only good for {@link StoredToken.Kind#RESTORED fencing}; otherwise null. */
+    public AdminTokens.@Nullable Entry restoredEntryOf(@Nullable String authorization) {
+        String secret = AdminTokens.secretOf(authorization);
+        if (secret == null || file.tokens().revokes(secret)) {
+            return null;
+        }
+        List<StoredToken> matches = replicated.get().stream()
+                .filter(stored -> AdminTokens.matches(stored.token(), secret))
+                .toList();
+        return matches.isEmpty() || !matches.stream().allMatch(StoredToken::isRestored)
+                ? null
+                : AdminTokens.Entry.of(matches.getFirst().token());
+    }
+
     /** A login of this server depends on the file, so that deleting its token there ends the session even without a quorum. */
     private boolean isValid(StoredToken stored) {
         return !stored.isRevoked()
+                && !stored.isRestored()
                 && !stored.isLoginOf(self.getAsInt())
                 && wallMillis.getAsLong() < stored.untilMillis();
     }
@@ -66,13 +91,19 @@ public final class AcceptedTokens {
         return () -> first != null && first.equals(entryOf(authorization));
     }
 
+    /** Returns true if a header has a token that gives no rights, except possibly those of {@link #restoredEntryOf}. */
+    public boolean isInvalidToken(@Nullable String authorization) {
+        return AdminTokens.secretOf(authorization) != null && entryOf(authorization) == null;
+    }
+
     /** Returns true if a revocation has the salt and hash of this token. Only its secret tells if one with another salt covers it. */
     public boolean isRevoked(AdminTokens.Entry token) {
-        return replicated.get().stream()
-                .filter(StoredToken::isRevoked)
-                .map(StoredToken::token)
-                .anyMatch(revoked ->
-                        revoked.salt().equals(token.salt()) && revoked.hash().equals(token.hash()));
+        return file.tokens().revoked().contains(token)
+                || replicated.get().stream()
+                        .filter(StoredToken::isRevoked)
+                        .map(StoredToken::token)
+                        .anyMatch(revoked -> revoked.salt().equals(token.salt())
+                                && revoked.hash().equals(token.hash()));
     }
 
     /** Returns true if this token is not known to be revoked, but a revocation of its owner may cover it with another salt. */

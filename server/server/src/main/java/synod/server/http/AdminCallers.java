@@ -197,6 +197,9 @@ public final class AdminCallers {
             return new Decision(refused(request, UNAUTHORIZED, "Auth info is missing for the command"), null);
         }
         AdminTokens.Entry token = tokens.entryOf(authorization);
+        if (token == null && needed.role == AdminRole.MIRROR) {
+            token = tokens.restoredEntryOf(authorization);
+        }
         if (token != null) {
             boolean isEnough = token.role().includes(needed.role);
             String error = "Not authorized: " + request.name() + " needs the role " + needed.role

@@ -7,21 +7,27 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.service.tokens.state.TokenHash;
 
 /**
  * The tokens with which callers log in at the HTTP port. Their file has one line for each token: {@code name role salt
  * hash}. It contains no token, only a salted SHA-256 hash. A token is 256 random bits, so a slow hash is not needed.
+ *
+ * <p>The line of a revoked token begins with {@code #revoked}. The file outlives the data, so without that mark a restore or a recovery
+ * that lacks the revocation would make the token valid again.
  */
 public final class AdminTokens {
     /** No tokens. */
-    public static final AdminTokens NONE = new AdminTokens(List.of(), List.of());
+    public static final AdminTokens NONE = new AdminTokens(List.of(), List.of(), List.of());
 
     /** The end of the names of the tokens in login links. It keeps a link from replacing the token of a script. */
     public static final String LOGIN_SUFFIX = "@console";
 
     private static final String BEARER = "bearer ";
+    private static final String REVOKED = "#revoked ";
     private static final int BYTES = 32;
     private static final String NAME = "[A-Za-z0-9._@-]{1,64}";
 
@@ -60,9 +66,11 @@ public final class AdminTokens {
     public record Created(String secret, AdminTokens all) {}
 
     private final List<Entry> entries;
+    private final List<Entry> revoked;
     private final List<String> problems;
 
-    private AdminTokens(List<Entry> entries, List<String> problems) {
+    private AdminTokens(List<Entry> entries, List<Entry> revoked, List<String> problems) {
+        this.revoked = List.copyOf(revoked);
         this.entries = List.copyOf(entries);
         this.problems = List.copyOf(problems);
     }
@@ -70,10 +78,12 @@ public final class AdminTokens {
     /** Reads the text of a file. Wrong lines give no access; {@link #problems} lists them. */
     public static AdminTokens parse(String text) {
         List<Entry> entries = new ArrayList<>();
+        List<Entry> revoked = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         String[] lines = text.split("\\R", -1);
         for (int i = 0; i < lines.length; i++) {
-            String line = lines[i].strip();
+            boolean isRevoked = lines[i].startsWith(REVOKED);
+            String line = lines[i].substring(isRevoked ? REVOKED.length() : 0).strip();
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
@@ -82,21 +92,47 @@ public final class AdminTokens {
             if (role == null || !fields[0].matches(NAME)) {
                 problems.add("line " + (i + 1) + " is not \"name role salt hash\"");
             } else {
-                entries.add(new Entry(fields[0], role, fields[2], fields[3]));
+                (isRevoked ? revoked : entries).add(new Entry(fields[0], role, fields[2], fields[3]));
             }
         }
-        return new AdminTokens(entries, problems);
+        return new AdminTokens(entries, revoked, problems);
     }
 
     /** Returns the text of the file. */
     public String text() {
         StringBuilder out = new StringBuilder("# Tokens for the admin port. Change this file with: synod token\n");
         entries.forEach(entry -> out.append(entry.line()).append('\n'));
+        revoked.forEach(entry -> out.append(REVOKED).append(entry.line()).append('\n'));
         return out.toString();
     }
 
+    /** Returns the tokens that the file does not mark as revoked. */
     public List<Entry> entries() {
         return entries;
+    }
+
+    /** Returns the tokens that the file marks as revoked. */
+    public List<Entry> revoked() {
+        return revoked;
+    }
+
+    /** Returns the tokens with and without that mark. */
+    public List<Entry> lines() {
+        return Stream.concat(entries.stream(), revoked.stream()).toList();
+    }
+
+    /** Returns these tokens with a mark on those that the test accepts. */
+    AdminTokens withRevoked(Predicate<Entry> isRevoked) {
+        return new AdminTokens(
+                entries.stream().filter(isRevoked.negate()).toList(),
+                Stream.concat(revoked.stream(), entries.stream().filter(isRevoked))
+                        .toList(),
+                problems);
+    }
+
+    /** Returns true if the file marks a token as revoked. */
+    public boolean revokes(String token) {
+        return revoked.stream().anyMatch(entry -> matches(entry.salt, entry.hash, token));
     }
 
     /** Returns one sentence for each line that cannot be read. */
@@ -115,7 +151,7 @@ public final class AdminTokens {
     }
 
     /**
-     * Adds a token that the operator has chosen, in place of an older one with this name.
+     * Adds a token that the operator has chosen, in place of an older one with this name. A revoked one stays revoked.
      *
      * @throws IllegalArgumentException if the name is not valid, or if the token is too short to be a good random one
      */
@@ -124,8 +160,10 @@ public final class AdminTokens {
         checkedName(name);
         String salted = randomText(BYTES / 2);
         List<Entry> more = new ArrayList<>(without(name).entries);
-        more.add(new Entry(name, role, salted, hash(salted, token)));
-        return new Created(token, new AdminTokens(more, List.of()));
+        if (!revokes(token)) {
+            more.add(new Entry(name, role, salted, hash(salted, token)));
+        }
+        return new Created(token, new AdminTokens(more, revoked, List.of()));
     }
 
     /** @throws IllegalArgumentException if the token is too short to be a good random one. The message does not contain it */
@@ -163,10 +201,12 @@ public final class AdminTokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Returns the tokens without the one of this owner. */
+    /** Returns the tokens without those of this owner, including revoked ones. */
     public AdminTokens without(String name) {
         return new AdminTokens(
-                entries.stream().filter(entry -> !entry.name.equals(name)).toList(), problems);
+                entries.stream().filter(entry -> !entry.name.equals(name)).toList(),
+                revoked.stream().filter(entry -> !entry.name.equals(name)).toList(),
+                problems);
     }
 
     /** Returns the entry of a token, or null if it does not exist. */

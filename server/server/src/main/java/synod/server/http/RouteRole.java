@@ -8,7 +8,7 @@ public enum RouteRole {
     OPEN("viewer"),
     /** Every token, and the super user. */
     LOGIN("login"),
-    /** See {@link AdminRole#MIRROR}. */
+    /** See {@link AdminRole#MIRROR}. Also admits {@link AcceptedTokens#restoredEntryOf}, to which the route must give no data. */
     MIRROR("mirror"),
     /** See {@link AdminRole#OPERATOR}. */
     OPERATOR("operator"),

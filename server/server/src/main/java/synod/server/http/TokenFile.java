@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ public final class TokenFile {
     private final Path path;
     private String text = "";
     private boolean isUnreadable;
+    private boolean isUnwritable;
     private volatile AdminTokens tokens = AdminTokens.NONE;
 
     public TokenFile(Path path) {
@@ -86,6 +88,30 @@ public final class TokenFile {
         DurableFile.secret(path)
                 .orNewLike(Files.isDirectory(ofServer) ? ofServer : path.resolveSibling("."))
                 .replace(all.text());
+    }
+
+    /**
+     * Marks the tokens that the test accepts as revoked, if the last {@link #reload} has found one. For the thread that reloads.
+     *
+     * @return false if the file cannot be changed
+     */
+    boolean markRevoked(Predicate<AdminTokens.Entry> isRevoked) {
+        try {
+            if (tokens.entries().stream().anyMatch(isRevoked)) {
+                write(read().withRevoked(isRevoked));
+                reload();
+            }
+            isUnwritable = false;
+        } catch (IOException e) {
+            if (!isUnwritable) {
+                log.warn(
+                        "cannot mark a revoked token in {} ({}). Remove its line, or a restore from an older backup makes it valid again",
+                        path,
+                        e.toString());
+            }
+            isUnwritable = true;
+        }
+        return !isUnwritable;
     }
 
     /** Returns the entry of the token in a header {@code Authorization}, or null. It may be revoked: see {@link AcceptedTokens}. */

@@ -35,6 +35,7 @@ import synod.feature.migration.SeedCommand;
 import synod.it.Commands;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
+import synod.replica.EnsembleSeed;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Ports;
@@ -203,7 +204,7 @@ class SiteLocksIT {
                     .contains("grants no locks for up to 2 min");
             assertWaitsForLongestLease(west.server(), fence);
 
-            SeedCommand.seed(backup, restored.data(), restored.data());
+            SeedCommand.seed(backup, restored.data(), restored.data(), EnsembleSeed.Options.CLONE);
             assertWaitsForLongestLease(restored.start().server(), fence);
         }
     }

@@ -31,8 +31,8 @@ final class ZnodeFences implements LockFences {
     }
 
     @Override
-    public long leap(long timeMillis) {
-        return zookeeper.get().leapFences(timeMillis);
+    public long leap(long timeMillis, boolean withZxid) {
+        return zookeeper.get().leapFences(timeMillis, withZxid);
     }
 
     @Override

@@ -30,8 +30,12 @@ public interface LockFences {
     /** The node of a lock was deleted. A later fence of this name must not repeat a version. */
     default void onDeleted(Bytes lock, long timeMillis) {}
 
-    /** Marks all fences as free, with versions above those that the origin of restored data can have used. Returns the new zxid. */
-    default long leap(long timeMillis) {
+    /**
+     * Marks all fences as free, with versions above those that the origin of restored data can have used. Returns the new zxid.
+     *
+     * @param withZxid false if the zxid has leapt already
+     */
+    default long leap(long timeMillis, boolean withZxid) {
         return 0;
     }
 

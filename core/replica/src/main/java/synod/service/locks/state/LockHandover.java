@@ -12,6 +12,9 @@ import synod.service.leaps.Leaps;
  * sessions, and the successor waits for their leases. Changes need feature level 2, and belong to the command that is being applied.
  */
 public final class LockHandover {
+    /** Stands for the ensemble of a backup whose seed has leapt. */
+    private static final long SEEDED = Long.MIN_VALUE;
+
     private final LockState state;
     private final LockFences fences;
     private final Consumer<LockSession> ended;
@@ -89,9 +92,12 @@ public final class LockHandover {
     }
 
     /** Restored data lack the later sessions and grants of their origin, so the delay is the longest one. */
-    LockStatus adopt(long ensemble, long timeMillis) {
+    LockStatus adopt(long ensemble, long timeMillis, int featureLevel) {
         if (state.ensemble != 0 && state.ensemble != ensemble) {
-            start(fences.leap(timeMillis), timeMillis, CellDelay.MAX_MILLIS);
+            // A second leap would reach the zxids of a promoted mirror, which must then end its lock sessions and leap
+            // again.
+            boolean hasLeapt = state.ensemble == SEEDED && featureLevel >= FeatureLevel.SEVENTH;
+            start(fences.leap(timeMillis, !hasLeapt), timeMillis, CellDelay.MAX_MILLIS);
         }
         state.ensemble = ensemble;
         return LockStatus.OK;
@@ -100,6 +106,11 @@ public final class LockHandover {
     /** Marks a stopped state as that of an ensemble which may have granted locks that the state lacks. */
     public void onReplaced(long ensemble) {
         state.ensemble = ensemble;
+    }
+
+    /** Does the same for a state whose zxid has taken the leap of a restore. */
+    public void onSeeded() {
+        onReplaced(SEEDED);
     }
 
     /** Returns the ensemble of the last {@link LockCommand.Adopt}; 0 if there was none. */

@@ -149,7 +149,7 @@ public final class LockTable implements StateMachine {
                 LockCommand.Fenced fenced = (LockCommand.Fenced) command;
                 yield isValid(fenced.sequencer()) ? apply(fenced.change()) : LockStatus.NOT_HELD;
             }
-            case ADOPT -> handover.adopt(((LockCommand.Adopt) command).ensemble(), timeMillis);
+            case ADOPT -> handover.adopt(((LockCommand.Adopt) command).ensemble(), timeMillis, featureLevel);
             case END_CELL_DELAY -> endCellDelay(((LockCommand.EndCellDelay) command).number());
             case MARK_CACHED -> markCached((LockCommand.MarkCached) command);
             case RENEW ->

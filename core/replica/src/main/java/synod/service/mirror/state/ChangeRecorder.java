@@ -163,9 +163,9 @@ final class ChangeRecorder implements TransactionListener {
         return state.leapZxid;
     }
 
-    /** Raises the zxid and the fences of restored data. */
-    void leapAfterRestore(long timeMillis) {
-        leapTo(Leaps.afterRestore(host.zxid()), timeMillis);
+    /** Raises the fences of restored data, and possibly its zxid. */
+    void leapAfterRestore(long timeMillis, boolean withZxid) {
+        leapTo(withZxid ? Leaps.afterRestore(host.zxid()) : host.zxid() + 1, timeMillis);
     }
 
     /** Raises the zxid and the fences above those of a source. */

@@ -61,10 +61,14 @@ public final class ShippingMachine {
         return registry;
     }
 
-    /** Raises the zxid and frees all fences after a restore, unless another ensemble writes them. */
-    public void leapAfterRestore(long timeMillis) {
+    /**
+     * Frees all fences after a restore, unless another ensemble writes them.
+     *
+     * @param withZxid false if the zxid has leapt already
+     */
+    public void leapAfterRestore(long timeMillis, boolean withZxid) {
         if (!state.isFrozen()) {
-            recorder.leapAfterRestore(timeMillis);
+            recorder.leapAfterRestore(timeMillis, withZxid);
         }
     }
 
@@ -228,7 +232,7 @@ public final class ShippingMachine {
                     && other.filter().includes().stream().anyMatch(request.filter()::selects)) {
                 return other.awaitedMirror() != null
                         ? "the source waits for the mirror " + other.awaitedMirror()
-                                + " after its recovery: see synod mirror status there"
+                                + " after its recovery or restore: see synod mirror status there"
                         : "the source has the successor " + other.successor() + " already: follow that one";
             }
         }

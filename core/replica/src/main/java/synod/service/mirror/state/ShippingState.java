@@ -112,7 +112,7 @@ public final class ShippingState {
 
     /** Returns the clients that this ensemble accepts. */
     public MirrorConfig.Serve serve() {
-        if (!closed.isEmpty() && closed.stream().anyMatch(fence -> fence.awaitsIn(formation))) {
+        if (!closed.isEmpty() && closed.stream().anyMatch(this::keepsClientsOut)) {
             // A client would see the zxid of the recovery, from which this ensemble goes back if it follows a promoted
             // mirror.
             return MirrorConfig.Serve.NONE;
@@ -125,7 +125,13 @@ public final class ShippingState {
         return isReadOnly() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
     }
 
-    /** Returns the ids of the mirrors that have not connected since a forced recovery. A whole mirror waits for none. */
+    /** Returns true for a wait for a mirror, while the data is still that of its recovery or restore. */
+    private boolean keepsClientsOut(SourceFence fence) {
+        // A seed has no formation. Its ensemble draws one when the first mirror connects.
+        return fence.awaitsIn(formation) || (whole == null && fence.awaitsIn(0));
+    }
+
+    /** Returns the ids of the mirrors that have not connected since a recovery or a restore. A whole mirror waits for none. */
     public List<String> awaitedMirrors() {
         return whole != null
                 ? List.of()
@@ -134,18 +140,21 @@ public final class ShippingState {
                         .toList();
     }
 
-    /** Returns the ids of the mirrors for which this state would wait after a forced recovery. */
+    /** Returns the ids of the mirrors for which this state would wait after a recovery or a restore. */
     public List<String> mirrorsToAwait() {
+        return isFrozen() ? List.of() : promotableMirrors();
+    }
+
+    /** Returns the ids of the mirrors that may be promoted without this state knowing it. */
+    public List<String> promotableMirrors() {
         Stream<String> known = subscribers.values().stream()
                 .filter(Subscriber::isMirror)
                 .map(Subscriber::id)
                 .filter(id -> !hasFenced(id));
-        return isFrozen()
-                ? List.of()
-                : Stream.concat(known, awaitedMirrors().stream())
-                        .distinct()
-                        .sorted()
-                        .toList();
+        return Stream.concat(known, awaitedMirrors().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The promotion of this mirror is known, and it will not connect again. */
@@ -304,10 +313,16 @@ public final class ShippingState {
     public void onRecovered(long zxid, long coin, List<String> awaited) {
         if (isUsed && whole == null) {
             formation = earlier.ends().isEmpty() ? 0 : ChangeRecorder.formationOf(coin);
-            if (!isFrozen()) {
-                fences.values().removeIf(SourceFence::isOfRecovery);
-            }
-            for (String mirror : awaited) {
+            await(awaited, zxid);
+            refresh();
+        }
+    }
+
+    /** Lets a stopped state wait for exactly these mirrors, after {@link #onRestored}. A frozen state takes no writes anyway. */
+    public void await(List<String> mirrorIds, long zxid) {
+        if (isUsed && !isFrozen()) {
+            fences.values().removeIf(SourceFence::isOfRecovery);
+            for (String mirror : mirrorIds) {
                 SourceFence pause = SourceFence.awaiting(mirror, formation, zxid);
                 fences.put(pause.successor(), pause);
             }

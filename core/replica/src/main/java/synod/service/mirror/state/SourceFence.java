@@ -46,8 +46,8 @@ public record SourceFence(String successor, long attempt, PathFilter filter, Sta
     }
 
     /**
-     * Returns the pause with which a recovered source waits for a mirror, which may have been promoted meanwhile. It is an ordinary fence in
-     * the log, so it changes no format. Its attempt is the formation that the recovery has begun.
+     * Returns the pause with which a recovered or restored source waits for a mirror, which may have been promoted meanwhile. It is an ordinary fence in
+     * the log, so it changes no format. Its attempt is the formation that the recovery has begun, or 0 in a seed.
      */
     static SourceFence awaiting(String mirror, int formation, long zxid) {
         return new SourceFence(

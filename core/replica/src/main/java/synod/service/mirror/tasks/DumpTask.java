@@ -29,8 +29,13 @@ final class DumpTask implements MirrorLink {
     /** One reader of changes gets one of this many parts of the memory of all readers, plus a batch. */
     private static final int READER_PARTS = 8;
 
+    private static final String TOKEN_OF_BACKUP =
+            "the source was restored, so it sends no data for the token that this mirror has. Run synod token issue there,"
+                    + " with --role mirror, and with --from to keep the secret";
+
     private final TaskContext context;
     private final MirrorLink mirror;
+    private final boolean mayRead;
     private final Supplier<@Nullable ChangeLog> changes;
     private final Function<PathFilter, List<Long>> chain;
     private final ArrayDeque<MirrorMessage.Ask> questions = new ArrayDeque<>();
@@ -55,14 +60,19 @@ final class DumpTask implements MirrorLink {
     private boolean isFencing;
     private boolean isClosed;
 
-    /** @param chain returns the ensembles through which the selected paths have come, this one included */
+    /**
+     * @param mayRead false if the mirror may only end the wait for it, and force a fence
+     * @param chain returns the ensembles through which the selected paths have come, this one included
+     */
     DumpTask(
             TaskContext context,
             MirrorLink mirror,
+            boolean mayRead,
             Supplier<@Nullable ChangeLog> changes,
             Function<PathFilter, List<Long>> chain) {
         this.context = context;
         this.mirror = mirror;
+        this.mayRead = mayRead;
         this.changes = changes;
         this.chain = chain;
         this.heardAt = context.now;
@@ -262,13 +272,18 @@ final class DumpTask implements MirrorLink {
             subscribe(request);
         } else {
             // The mirror may be refused for its branch, and the next recovery must still know it.
-            context.submit(
-                    new ShippingCommand.Subscribe(new Subscriber(idOf(request), Long.MAX_VALUE, false)),
-                    refusal -> endWaitFor(request, () -> subscribe(request)));
+            remember(request, () -> endWaitFor(request, () -> subscribe(request)));
         }
     }
 
-    /** A recovered source knows now whether this mirror was promoted. A mirror that has its answer may never connect again. */
+    /** Adds a subscriber for which no changes are kept. */
+    private void remember(MirrorMessage.Follow request, Runnable then) {
+        context.submit(
+                new ShippingCommand.Subscribe(new Subscriber(idOf(request), Long.MAX_VALUE, false)),
+                refusal -> then.run());
+    }
+
+    /** A recovered or restored source knows now whether this mirror was promoted. A mirror that has its answer may never connect again. */
     private void endWaitFor(MirrorMessage.Follow request, Runnable answer) {
         ShippingCommand end = context.state.endOfWaitFor(idOf(request));
         if (end == null) {
@@ -279,6 +294,10 @@ final class DumpTask implements MirrorLink {
     }
 
     private void subscribe(MirrorMessage.Follow request) {
+        if (!mayRead) {
+            refuse(Reason.DENIED, TOKEN_OF_BACKUP);
+            return;
+        }
         check(request);
         if (isClosed || context.state.subscribers().containsKey(idOf(request))) {
             accept(request);
@@ -434,7 +453,9 @@ final class DumpTask implements MirrorLink {
 
     private void fence(MirrorMessage.Fence request) {
         MirrorMessage.Follow from = request.mirror();
-        if (commonWith(from).isNone() || from.ensemble() == context.log.ensembleId()) {
+        if (!mayRead && request.step() != SourceFence.Step.FORCE) {
+            refuse(Reason.DENIED, TOKEN_OF_BACKUP);
+        } else if (commonWith(from).isNone() || from.ensemble() == context.log.ensembleId()) {
             if (request.step() == SourceFence.Step.FORCE) {
                 refusePromoted(from);
             } else {
@@ -445,15 +466,13 @@ final class DumpTask implements MirrorLink {
                 && context.state.hasLaterPromotion(request.leapZxid(), context.zookeeper.zxid())) {
             endWaitFor(from, () -> answerFence(request, "the source has a newer history than this promotion"));
         } else if (request.step() == SourceFence.Step.FORCE) {
-            context.submit(
-                    new ShippingCommand.Fence(idOf(from), request.attempt(), from.filter(), request.step()),
-                    refusal -> {
-                        if (refusal == null) {
-                            endWaitFor(from, () -> answerFence(request, null));
-                        } else {
-                            answerFence(request, refusal);
-                        }
-                    });
+            if (context.position().isNone()) {
+                // The first subscriber gives a restored ensemble a formation, by which the successor can name its
+                // branch.
+                remember(from, () -> force(request));
+            } else {
+                force(request);
+            }
         } else {
             String obstacle = registryObstacle(request);
             SourceFence.Step step = obstacle == null ? request.step() : SourceFence.Step.RESUME;
@@ -464,6 +483,18 @@ final class DumpTask implements MirrorLink {
                             request,
                             obstacle != null ? obstacle : refusal != null ? refusal : registryObstacle(request)));
         }
+    }
+
+    private void force(MirrorMessage.Fence request) {
+        MirrorMessage.Follow from = request.mirror();
+        context.submit(
+                new ShippingCommand.Fence(idOf(from), request.attempt(), from.filter(), request.step()), refusal -> {
+                    if (refusal == null) {
+                        endWaitFor(from, () -> answerFence(request, null));
+                    } else {
+                        answerFence(request, refusal);
+                    }
+                });
     }
 
     /** Returns the outcome registry if the request is part of a planned switch of the whole ensemble, or null. */

@@ -88,7 +88,16 @@ public final class MirrorTasks implements ServerTask {
 
     /** Takes a link from a mirror or reader that may read everything. Returns the receiver of its messages. */
     public MirrorLink accept(MirrorLink mirror) {
-        DumpTask dump = new DumpTask(context, mirror, () -> changes, this::chain);
+        return accept(mirror, true);
+    }
+
+    /** Takes a link as {@link #accept} does, from a mirror that may only end the wait for it, and fence this ensemble once it is promoted. */
+    public MirrorLink acceptForFencing(MirrorLink mirror) {
+        return accept(mirror, false);
+    }
+
+    private MirrorLink accept(MirrorLink mirror, boolean mayRead) {
+        DumpTask dump = new DumpTask(context, mirror, mayRead, () -> changes, this::chain);
         dumps.add(dump);
         context.wake(0);
         return dump;
@@ -161,7 +170,7 @@ public final class MirrorTasks implements ServerTask {
                 then);
     }
 
-    /** Stops keeping the change log for a subscriber, or stops waiting for a mirror after a recovery. Other fences stay. */
+    /** Stops keeping the change log for a subscriber, or stops waiting for a mirror after a recovery or a restore. Other fences stay. */
     public void forget(String id, Consumer<@Nullable String> then) {
         submit(Objects.requireNonNullElse(context.state.endOfWaitFor(id), new ShippingCommand.Forget(id)), then);
     }
@@ -334,8 +343,8 @@ public final class MirrorTasks implements ServerTask {
 
     private static String describe(SourceFence fence) {
         if (fence.awaitedMirror() != null) {
-            return "after its recovery, this ensemble serves no clients until the mirror " + fence.awaitedMirror()
-                    + " connects, because that one may have been promoted";
+            return "after its recovery or restore, this ensemble serves no clients until the mirror "
+                    + fence.awaitedMirror() + " connects, because that one may have been promoted";
         }
         return "writes to "
                 + fence.filter().includes().stream().map(Paths::text).toList() + " are "

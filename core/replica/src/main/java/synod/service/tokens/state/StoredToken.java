@@ -1,6 +1,7 @@
 package synod.service.tokens.state;
 
 import java.util.List;
+import java.util.Optional;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.MalformedBytesException;
@@ -15,6 +16,8 @@ import synod.kernel.MalformedBytesException;
 public record StoredToken(Kind kind, TokenHash token, long sinceMillis, long untilMillis, int server) {
     public static final long NEVER = Long.MAX_VALUE;
 
+    private static final String MIRROR_ROLE = "mirror";
+
     /** The kinds of entries. Snapshots contain their positions. */
     public enum Kind {
         /** A token that an admin has issued. */
@@ -22,7 +25,12 @@ public record StoredToken(Kind kind, TokenHash token, long sinceMillis, long unt
         /** The token of a console session. */
         LOGIN,
         /** A token that no server may accept, even if its file has it. */
-        REVOKED
+        REVOKED,
+        /**
+         * The token of a mirror in the cluster from which this one was restored. It may have been revoked since, so it gives no data. A
+         * promoted mirror needs it to fence this cluster. Snapshots have this kind from feature level 7 on.
+         */
+        RESTORED
     }
 
     static StoredToken lasting(Kind kind, TokenHash token, long sinceMillis) {
@@ -31,6 +39,22 @@ public record StoredToken(Kind kind, TokenHash token, long sinceMillis, long unt
 
     public boolean isRevoked() {
         return kind == Kind.REVOKED;
+    }
+
+    public boolean isRestored() {
+        return kind == Kind.RESTORED;
+    }
+
+    /** Returns what remains of this entry in another cluster. */
+    Optional<StoredToken> inOtherCluster() {
+        return switch (kind) {
+            case REVOKED, RESTORED -> Optional.of(this);
+            case ISSUED ->
+                token.role().equals(MIRROR_ROLE)
+                        ? Optional.of(lasting(Kind.RESTORED, token, sinceMillis))
+                        : Optional.empty();
+            case LOGIN -> Optional.empty();
+        };
     }
 
     /** Returns true if this server has begun the login. */

@@ -41,11 +41,13 @@ public final class TokenTable implements StateMachine {
         command.write(out);
     }
 
-    /** Returns the entries that count in a cluster: its own tokens and logins, and all revocations. Some logins may have expired. */
+    /** Returns the entries that count in a cluster: its own tokens and logins, all revocations, and restored tokens. Some logins may have expired. */
     public List<StoredToken> entriesOf(long cluster) {
         return cluster == owner
                 ? entries
-                : entries.stream().filter(StoredToken::isRevoked).toList();
+                : entries.stream()
+                        .flatMap(entry -> entry.inOtherCluster().stream())
+                        .toList();
     }
 
     /** Returns the number of issued tokens and revocations. */
@@ -73,6 +75,9 @@ public final class TokenTable implements StateMachine {
         long now = turn.timeMillis();
         List<StoredToken> next = new ArrayList<>(entriesOf(cluster));
         next.removeIf(entry -> entry.untilMillis() <= now);
+        if (turn.featureLevel() < FeatureLevel.SEVENTH) {
+            next.removeIf(StoredToken::isRestored);
+        }
         lastResult = change(next, command, now);
         set(cluster, next);
     }
@@ -99,6 +104,8 @@ public final class TokenTable implements StateMachine {
     private static TokenResult issue(List<StoredToken> all, TokenHash token, long now) {
         TokenResult result = add(all, StoredToken.lasting(Kind.ISSUED, token, now));
         if (result == TokenResult.DONE) {
+            // A revocation would also cover the new token if it has the same secret, which its other salt hides.
+            all.removeIf(entry -> entry.isRestored() && entry.token().name().equals(token.name()));
             all.replaceAll(entry -> entry.kind() == Kind.ISSUED
                             && entry.token().name().equals(token.name())
                             && !entry.token().hasHashOf(token)

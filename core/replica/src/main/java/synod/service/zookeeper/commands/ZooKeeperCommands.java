@@ -241,10 +241,10 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         return locks == null ? 0 : locks.firstFenceVersion();
     }
 
-    /** Frees all fences after a restore, unless another ensemble writes them. Returns the zxid after that. */
-    public long leapFences(long timeMillis) {
+    /** Runs {@link ShippingMachine#leapAfterRestore}, and returns the zxid after that. */
+    public long leapFences(long timeMillis, boolean withZxid) {
         long before = state.zxid();
-        shipping.leapAfterRestore(timeMillis);
+        shipping.leapAfterRestore(timeMillis, withZxid);
         state.history().onApplied(before, state);
         return state.zxid();
     }

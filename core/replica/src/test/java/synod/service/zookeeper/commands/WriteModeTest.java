@@ -133,7 +133,7 @@ final class WriteModeTest implements Turn, StateMachine {
         long frozen = commands.digest();
         commands.writeFence(LOCK, true, true, 0);
         commands.onLeadership(this);
-        commands.leapFences(0);
+        commands.leapFences(0, true);
         assertThat(commands.digest()).isEqualTo(frozen);
     }
 

@@ -213,7 +213,7 @@ public final class RecoveryWorkload implements Workload {
         if (state.shipping().isFrozen()) {
             requireUnseen(
                     file,
-                    EnsembleSeed.plantWritable(file.open(), name, new MemoryDisk())
+                    EnsembleSeed.plant(file.open(), name, new MemoryDisk(), EnsembleSeed.Options.DEFAULT.writable())
                             .zxid());
             if (loaded.applier().featureLevel() >= FeatureLevel.SIXTH) {
                 world.count("recovered state made writable");

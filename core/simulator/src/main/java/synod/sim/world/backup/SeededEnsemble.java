@@ -74,10 +74,10 @@ final class SeededEnsemble implements Workload {
     public void onCreated(World world) {
         for (SimServer node : world.nodes()) {
             if (seed.readOnly().isEmpty()) {
-                EnsembleSeed.plant(backup.open(), backup.name(), node.disk());
+                EnsembleSeed.plant(backup.open(), backup.name(), node.disk(), EnsembleSeed.Options.CLONE);
             } else {
                 old.count("seed made writable");
-                EnsembleSeed.plantWritable(backup.open(), backup.name(), node.disk());
+                EnsembleSeed.plant(backup.open(), backup.name(), node.disk(), EnsembleSeed.Options.CLONE.writable());
             }
         }
         SimClient client = world.clients().get(0);

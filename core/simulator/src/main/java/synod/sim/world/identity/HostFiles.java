@@ -22,6 +22,7 @@ import synod.replica.identity.data.Place;
 import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.Remains;
 import synod.replica.identity.data.Stamp;
+import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
 import synod.replica.members.list.ServerList;
 import synod.replica.snapshot.NewState;
@@ -108,7 +109,7 @@ final class HostFiles implements DataDirectory, Renumbering.Transfer {
 
     @Override
     public void save() {
-        SimDirectory state = seedOf(read());
+        SimDirectory state = seedOf(read().renumber());
         state.shown.or(data.shown);
         volumes.put(Renumbering.STATE, state);
         volumes.sync(Place.DATA_DIR);
@@ -128,8 +129,12 @@ final class HostFiles implements DataDirectory, Renumbering.Transfer {
 
     /** Returns the result of {@code synod seed --from} a directory. */
     SimDirectory seedOf(StoppedServer stopped) {
+        return seedOf(stopped.recover(stopped.undecidedWithoutGap()));
+    }
+
+    private SimDirectory seedOf(LogApplier state) {
         SimDirectory seeded = empty();
-        NewState.write(stopped.recover(stopped.undecidedWithoutGap()), SnapshotStore.open(seeded.disk));
+        NewState.write(state, SnapshotStore.open(seeded.disk));
         return seeded;
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -39,13 +40,16 @@ final class SiteLine {
     private final List<End> ends = new ArrayList<>();
     private Predicate<SiteServer> isCut = server -> false;
     private @Nullable Site lost;
+    private UnaryOperator<SiteServer> atAddress = UnaryOperator.identity();
+    private Predicate<SiteServer> takesTokens = server -> true;
 
     SiteLine(Sites sites, SplittableRandom random) {
         this.sites = sites;
         this.random = random;
     }
 
-    MirrorLink dial(SiteServer mirror, SiteServer source, MirrorLink receiver) {
+    MirrorLink dial(SiteServer mirror, SiteServer dialled, MirrorLink receiver) {
+        SiteServer source = atAddress.apply(dialled);
         ends.removeIf(end -> end.isClosed);
         SimSocket.Path path = new SimSocket.Path() {
             @Override
@@ -67,7 +71,9 @@ final class SiteLine {
         ends.add(near);
         ends.add(far);
         if (source.hasTasks()) {
-            near.carry(() -> far.receiver = source.tasks().accept(far));
+            near.carry(() -> far.receiver = takesTokens.test(source)
+                    ? source.tasks().accept(far)
+                    : source.tasks().acceptForFencing(far));
         } else {
             far.close("connection refused");
         }
@@ -82,6 +88,18 @@ final class SiteLine {
     /** Keeps all mirrors from a source until {@link #regain}. The source still serves its own clients. */
     void lose(Site source) {
         lost = source;
+    }
+
+    /** Gives the address of a lost source to the server that was restored from its backup. The mirrors have only their old tokens. */
+    void replace(Site source, SiteServer restored) {
+        atAddress = server -> server.site == source ? restored : server;
+        takesTokens = server -> server != restored;
+        heal();
+        reset();
+    }
+
+    void issueTokens() {
+        takesTokens = server -> true;
     }
 
     void regain() {

@@ -5,32 +5,17 @@ import static synod.sim.world.mirror.SitePair.WHOLE;
 import static synod.sim.world.mirror.SitePair.persistent;
 import static synod.sim.world.mirror.Sites.SECOND;
 
-import java.util.List;
-import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
-import synod.kernel.Bytes;
-import synod.kernel.Membership;
 import synod.replica.EnsembleSeed;
-import synod.replica.StoppedServer;
-import synod.replica.log.LogApplier;
-import synod.replica.snapshot.NewState;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.ShippingCommand;
-import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorTasks;
-import synod.sim.disk.SimDisk;
-import synod.sim.host.SimServer;
-import synod.sim.world.Workload;
-import synod.sim.world.World;
-import synod.sim.world.WorldSettings;
 import synod.sim.world.mirror.ScriptedLockClient.Grant;
-import synod.snapshot.SnapshotStore;
 
 /** A read-only site becomes writable, serves clients, and is lost. Its successor begins with data from the read-only time. */
 @Tag("full")
@@ -79,51 +64,12 @@ final class LostPromotionTest {
         return new Shown(first, new ScriptedLockClient(site).acquire("/lock", 0));
     }
 
-    private StoppedServer read(Site site) {
-        pair.sites.run(SECOND);
-        SimServer node = site.leader().node;
-        SimDisk disk = node.disk().copy(bound -> 0);
-        return StoppedServer.read(node.id, disk, disk, JournalSettings.tiny(), Bytes.EMPTY);
-    }
-
-    private MemoryDisk save(Site site, Function<StoppedServer, LogApplier> state) {
-        MemoryDisk file = new MemoryDisk();
-        NewState.write(state.apply(read(site)), SnapshotStore.open(file));
-        return file;
-    }
-
-    /** Unlike the result of a recovery, a backup names the members of its ensemble. */
-    private MemoryDisk backUp(Site site) {
-        StoppedServer stopped = read(site);
-        MemoryDisk file = new MemoryDisk();
-        NewState.write(stopped.apply(stopped.undecidedWithoutGap()), Membership.ofVoters(1), SnapshotStore.open(file));
-        return file;
-    }
-
     private MemoryDisk recover(Site site) {
-        return save(site, stopped -> stopped.recoverWithoutSessions(stopped.lastAccepted(), false, 1));
+        return SiteBackups.save(site, stopped -> stopped.recoverWithoutSessions(stopped.lastAccepted(), false, 1));
     }
 
     private Site seed(MemoryDisk file, boolean isWritable) {
-        String name = file.list().get(0);
-        Workload seeding = new Workload() {
-            @Override
-            public long seededSlot() {
-                return EnsembleSeed.check(file.open(name), name).slot();
-            }
-
-            @Override
-            public void onCreated(World world) {
-                if (isWritable) {
-                    EnsembleSeed.plantWritable(
-                            file.open(name), name, world.nodes().get(0).disk());
-                } else {
-                    EnsembleSeed.plant(
-                            file.open(name), name, world.nodes().get(0).disk());
-                }
-            }
-        };
-        return pair.sites.add(new WorldSettings(1, 0, 0, 0, 0, false, true), MirrorSettings.TINY, List.of(seeding));
+        return SiteBackups.seed(pair.sites, file, new EnsembleSeed.Options(isWritable, false, 0));
     }
 
     private static void assertAbove(Shown lost, Shown next) {
@@ -136,7 +82,7 @@ final class LostPromotionTest {
     @EnumSource
     void writableSeedContinuesAboveIt(Opening opening) {
         Site site = frozenFor(opening);
-        MemoryDisk backup = backUp(site);
+        MemoryDisk backup = SiteBackups.backUp(site);
         open(site, opening);
         Shown lost = use(site);
 
@@ -147,7 +93,7 @@ final class LostPromotionTest {
     @EnumSource
     void readOnlySeedContinuesAboveItOnceItIsWritable(Opening opening) {
         Site site = frozenFor(opening);
-        MemoryDisk backup = backUp(site);
+        MemoryDisk backup = SiteBackups.backUp(site);
         open(site, opening);
         Shown lost = use(site);
 
@@ -155,6 +101,23 @@ final class LostPromotionTest {
         open(next, opening);
 
         assertAbove(lost, use(next));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void secondSeedContinuesAboveTheFirst(boolean isWritable) {
+        MemoryDisk backup = SiteBackups.backUp(frozenFor(Opening.END_FENCE));
+        Shown lost = useSeed(backup, new EnsembleSeed.Options(isWritable, true, 0));
+
+        assertAbove(lost, useSeed(backup, new EnsembleSeed.Options(isWritable, true, lost.zxid)));
+    }
+
+    private Shown useSeed(MemoryDisk backup, EnsembleSeed.Options options) {
+        Site site = SiteBackups.seed(pair.sites, backup, options);
+        if (!options.isWritable()) {
+            open(site, Opening.END_FENCE);
+        }
+        return use(site);
     }
 
     private void switchOver(Site from, Site to) {
@@ -217,7 +180,7 @@ final class LostPromotionTest {
     @Test
     void offlineRecoveryLeapsOnlyAtTheFirstOpening() {
         Site site = frozenFor(Opening.END_FENCE);
-        MemoryDisk saved = save(site, stopped -> stopped.recover(stopped.undecidedWithoutGap()));
+        MemoryDisk saved = SiteBackups.save(site, stopped -> stopped.recover(stopped.undecidedWithoutGap()));
         open(site, Opening.END_FENCE);
         Shown lost = use(site);
         Site next = seed(saved, false);
