@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,18 +29,36 @@ import synod.wire.zookeeper.ReplyDecoder;
 import synod.wire.zookeeper.RequestEncoder;
 
 /**
- * Request to a server, together with the code that reads the reply.
+ * An immutable request, which {@link Client#call} or {@link Client#send} executes. {@link #watchedBy} adds a watch, and {@link #within} a
+ * deadline.
+ *
+ * <p>{@link #read}, {@link #stat} and {@link #childNames} give an empty result for a missing znode. All other calls fail with {@link
+ * ServerError#NO_NODE}. The watch of a call with {@code isWatching} reports to the {@link Client.Listener}.
  *
  * @param <T> type of the reply
  */
 public final class Call<T> {
     private static final Object NOTHING = new Object();
     private static final int INITIAL_BYTES = 128;
+    private static final int ANY_VERSION = -1;
 
     private final ClientRequest request;
     private final String path;
     private final Reader<T> reply;
     private final @Nullable WatchList watch;
+    private final Options<T> options;
+
+    /**
+     * @param watcher null for the listener of the client
+     * @param timeout null for that of the client
+     * @param ifMissing the result for a missing znode; null if that is an error
+     * @param onlyWatchesCreation true if the call leaves no watcher on a znode that exists
+     */
+    private record Options<T>(
+            @Nullable Watcher watcher,
+            @Nullable Duration timeout,
+            @Nullable T ifMissing,
+            boolean onlyWatchesCreation) {}
 
     /** Reads a reply, and gives its paths the form that the application sees. */
     private interface Reader<T> {
@@ -51,6 +70,11 @@ public final class Call<T> {
     }
 
     private Call(ClientRequest request, String path, Reader<T> reply, @Nullable WatchList watch) {
+        this(request, path, reply, watch, new Options<>(null, null, null, false));
+    }
+
+    private Call(ClientRequest request, String path, Reader<T> reply, @Nullable WatchList watch, Options<T> options) {
+        this.options = options;
         this.request = request;
         this.path = path;
         this.reply = reply;
@@ -111,7 +135,75 @@ public final class Call<T> {
             Stat stat,
             @Nullable String next) {}
 
-    /** Reads data. */
+    /**
+     * Result of one operation of a multi.
+     *
+     * @param path path of the znode; the server completes the path of a sequential znode
+     * @param stat the Stat after a write of data, and after a create if the server reports it; otherwise null
+     */
+    public record Result(String path, @Nullable Stat stat) {}
+
+    /** Reads the data of a znode. The result is empty if the znode is missing. */
+    public static Call<Optional<Data>> read(String path) {
+        return data(path, false).optional();
+    }
+
+    /** Reads the Stat of a znode. The result is empty if the znode is missing. */
+    public static Call<Optional<Stat>> stat(String path) {
+        return exists(path, false).optional();
+    }
+
+    /** Reads the names of the children, in one state and in no order. The result is empty if the znode is missing. */
+    public static Call<Optional<Children>> childNames(String path) {
+        return children(path, false).optional();
+    }
+
+    private Call<Optional<T>> optional() {
+        Reader<Optional<T>> present = (in, chroot) -> Optional.of(reply.read(in, chroot));
+        return new Call<>(request, path, present, watch, new Options<>(null, null, Optional.empty(), false));
+    }
+
+    /**
+     * Returns this read with a watch, which fires once: when the data or the children that were read change, or the znode is deleted. If
+     * the result is empty, it fires when the znode is created. A call that fails may set no watch.
+     *
+     * @throws IllegalArgumentException unless this call reads the data, the Stat or the children of one znode
+     */
+    public Call<T> watchedBy(Watcher watcher) {
+        ClientRequest watching = switch (request) {
+            case ClientRequest.GetData read -> new ClientRequest.GetData(read.path(), true);
+            case ClientRequest.Exists read -> new ClientRequest.Exists(read.path(), true);
+            case ClientRequest.GetChildren read -> new ClientRequest.GetChildren(read.path(), true, read.withStat());
+            case ClientRequest.ListPage page ->
+                new ClientRequest.ListPage(page.path(), true, page.after(), page.limit(), page.withStats());
+            case ClientRequest.ListChildren list ->
+                new ClientRequest.ListChildren(
+                        list.path(), true, list.filter(), list.hasDetails(), list.withStats(), list.withData());
+            default -> throw new IllegalArgumentException("only a read of data, a Stat or children can have a watch");
+        };
+        WatchList list = switch (watching) {
+            case ClientRequest.GetData _ -> WatchList.DATA;
+            case ClientRequest.Exists _ -> WatchList.EXISTS;
+            default -> WatchList.CHILDREN;
+        };
+        return new Call<>(watching, path, reply, list, options).reportingTo(watcher);
+    }
+
+    private Call<T> reportingTo(Watcher watcher) {
+        return with(new Options<>(Objects.requireNonNull(watcher), options.timeout(), options.ifMissing(), false));
+    }
+
+    /** Returns this call with another deadline than that of {@link Client.Builder#callTimeout}. The time starts when it is executed. */
+    public Call<T> within(Duration timeout) {
+        Deadline.requirePositive("the timeout", timeout);
+        return with(new Options<>(options.watcher(), timeout, options.ifMissing(), false));
+    }
+
+    private Call<T> with(Options<T> other) {
+        return new Call<>(request, path, reply, watch, other);
+    }
+
+    /** Reads the data of a znode that must exist. */
     public static Call<Data> data(String path, boolean isWatching) {
         return new Call<>(
                 new ClientRequest.GetData(bytes(path), isWatching),
@@ -138,7 +230,7 @@ public final class Call<T> {
         return values;
     }
 
-    /** Reads the Stat of a znode. */
+    /** Reads the Stat of a znode that must exist. A watch is set even if it does not. */
     public static Call<Stat> exists(String path, boolean isWatching) {
         return new Call<>(
                 new ClientRequest.Exists(bytes(path), isWatching),
@@ -147,7 +239,7 @@ public final class Call<T> {
                 isWatching ? WatchList.EXISTS : null);
     }
 
-    /** Reads the names of children. */
+    /** Reads the names of the children of a znode that must exist. */
     public static Call<Children> children(String path, boolean isWatching) {
         return new Call<>(
                 new ClientRequest.GetChildren(bytes(path), isWatching, true),
@@ -166,8 +258,17 @@ public final class Call<T> {
      *
      * @param after empty for the first page, and then {@link Page#next}
      * @param limit maximum number of children; a page also ends at 256 KiB
-     * @param isWatching true for a watch as that of {@link #children}; one on the first page covers the whole listing
      * @throws IllegalArgumentException if the limit is less than 1
+     */
+    public static Call<Page> page(String path, String after, int limit) {
+        return page(path, after, limit, false, false);
+    }
+
+    /**
+     * Reads one page of children as {@link #page(String, String, int)} does.
+     *
+     * @param withStats true to fill {@link Page#stats}
+     * @param isWatching true for a watch as that of {@link #children}; one on the first page covers the whole listing
      */
     public static Call<Page> page(String path, String after, int limit, boolean withStats, boolean isWatching) {
         if (limit < 1) {
@@ -193,11 +294,12 @@ public final class Call<T> {
         return new Call<>(
                 new ClientRequest.GetChildren(page.path(), page.watch(), true),
                 path,
-                in -> (T) PageReplies.readRest(in, Paths.text(page.after())),
-                watch);
+                (in, _) -> (T) PageReplies.readRest(in, Paths.text(page.after())),
+                watch,
+                options);
     }
 
-    /** Creates a znode. */
+    /** Creates a znode. Its parent must exist; see {@link Client#createParents}. */
     public static Call<Created> create(String path, byte @Nullable [] data, List<AccessRule> acl, CreateOptions mode) {
         return write(
                 new Request.Create(bytes(path), wrap(data), entries(acl), mode.mode(), mode.ttlMillis(), true),
@@ -213,6 +315,11 @@ public final class Call<T> {
                 (in, chroot) -> chroot.toClient(in.readString()));
     }
 
+    /** Replaces data, whatever its version is. */
+    public static Call<Stat> set(String path, byte @Nullable [] data) {
+        return set(path, data, ANY_VERSION);
+    }
+
     /**
      * Replaces data.
      *
@@ -220,6 +327,11 @@ public final class Call<T> {
      */
     public static Call<Stat> set(String path, byte @Nullable [] data, int version) {
         return write(new Request.SetData(bytes(path), wrap(data), version), path, ReplyDecoder::readStat);
+    }
+
+    /** Deletes a znode, whatever its version is. */
+    public static Call<Object> delete(String path) {
+        return delete(path, ANY_VERSION);
     }
 
     /**
@@ -381,7 +493,17 @@ public final class Call<T> {
         return new Call<>(new ClientRequest.GetAllChildrenNumber(bytes(path)), path, ReplyDecoder::readInt, null);
     }
 
-    /** Adds a persistent watch. */
+    /** Adds a persistent watch for all changes of a znode and of its list of children. The znode need not exist. */
+    public static Call<Object> watch(String path, Watcher watcher) {
+        return watch(path, false).reportingTo(watcher);
+    }
+
+    /** Adds a persistent watch for the creation, the deletion and the data of a znode and of all znodes below it. */
+    public static Call<Object> watchSubtree(String path, Watcher watcher) {
+        return watch(path, true).reportingTo(watcher);
+    }
+
+    /** Adds a persistent watch that reports to the {@link Client.Listener}. */
     public static Call<Object> watch(String path, boolean isRecursive) {
         return new Call<>(
                 new ClientRequest.AddWatch(bytes(path), isRecursive),
@@ -390,17 +512,18 @@ public final class Call<T> {
                 isRecursive ? WatchList.RECURSIVE : WatchList.PERSISTENT);
     }
 
-    /** Removes all watches of this connection on a path. */
+    /** Removes all watches of this client on a path. */
     public static Call<Object> removeWatches(String path) {
         return new Call<>(new ClientRequest.RemoveWatches(bytes(path), WatchKind.ANY), path, in -> NOTHING, null);
     }
 
     /**
-     * Executes several writes, all or none.
+     * Executes several writes, all or none. If one fails, so does the call: its {@link ServerErrorException} has the error, the path and the
+     * {@linkplain ServerErrorException#operationIndex index} of that operation.
      *
      * @param parts creates, deletes, sets of data, and checks
      */
-    public static Call<List<ReplyDecoder.PartResult>> multi(List<Call<?>> parts) {
+    public static Call<List<Result>> multi(List<Call<?>> parts) {
         List<Request> writes = new ArrayList<>();
         for (Call<?> part : parts) {
             if (!(part.request instanceof ClientRequest.Write write)) {
@@ -408,19 +531,26 @@ public final class Call<T> {
             }
             writes.add(write.request());
         }
-        return write(
-                new Request.Multi(writes),
-                "",
-                (in, chroot) -> in.readMulti().stream()
-                        .map(result -> toClient(result, chroot))
-                        .toList());
+        List<String> paths = parts.stream().map(Call::path).toList();
+        return write(new Request.Multi(writes), "", (in, chroot) -> results(in.readMulti(), paths, chroot));
     }
 
-    private static ReplyDecoder.PartResult toClient(ReplyDecoder.PartResult result, Chroot chroot) {
-        String created = result.path();
-        return created == null
-                ? result
-                : new ReplyDecoder.PartResult(result.error(), chroot.toClient(created), result.stat());
+    /** In a refused multi, the operations before the one that failed have no error. */
+    private static List<Result> results(List<ReplyDecoder.PartResult> parts, List<String> paths, Chroot chroot)
+            throws MalformedBytesException {
+        if (parts.size() != paths.size()) {
+            throw new MalformedBytesException(paths.size() + " operations have " + parts.size() + " results");
+        }
+        List<Result> results = new ArrayList<>(parts.size());
+        for (int i = 0; i < parts.size(); i++) {
+            ReplyDecoder.PartResult part = parts.get(i);
+            if (part.error() != 0) {
+                throw ServerErrorException.ofOperation(i, part.error(), paths.get(i));
+            }
+            String created = part.path();
+            results.add(new Result(created == null ? paths.get(i) : chroot.toClient(created), part.stat()));
+        }
+        return results;
     }
 
     /**
@@ -438,7 +568,11 @@ public final class Call<T> {
                 null);
     }
 
-    /** Sends a command to the outcome registry of a Synod ensemble. */
+    /**
+     * Sends a command to the outcome registry of a Synod ensemble.
+     *
+     * @hidden Only the transaction manager and its commands use it.
+     */
     public static Call<RegistryReply> registry(RegistryRequest request) {
         return new Call<>(
                 new ClientRequest.ServiceCall(RegistryRequest.SERVICE, request.encode()),
@@ -472,7 +606,7 @@ public final class Call<T> {
     }
 
     /** Sets the watches again after a reconnect. */
-    static Call<Object> restore(long lastZxid, RegisteredWatches watches) {
+    static Call<Object> restore(long lastZxid, Map<WatchList, List<String>> watches) {
         RearmedWatches lists = new RearmedWatches(
                 paths(watches, WatchList.DATA),
                 paths(watches, WatchList.EXISTS),
@@ -490,8 +624,8 @@ public final class Call<T> {
         return new Call<>(new ClientRequest.Write(request), path, reply, null);
     }
 
-    private static List<Bytes> paths(RegisteredWatches watches, WatchList kind) {
-        return watches.paths(kind).stream().map(Call::bytes).toList();
+    private static List<Bytes> paths(Map<WatchList, List<String>> watches, WatchList kind) {
+        return watches.getOrDefault(kind, List.of()).stream().map(Call::bytes).toList();
     }
 
     private static List<Acl> entries(List<AccessRule> acl) {
@@ -518,8 +652,50 @@ public final class Call<T> {
     }
 
     @Nullable
-    WatchList watch() {
-        return watch;
+    Watcher watcher() {
+        return options.watcher();
+    }
+
+    @Nullable
+    Duration timeout() {
+        return options.timeout();
+    }
+
+    /** Returns the list to which this call has added a watch if its reply has this error, or null. */
+    @Nullable
+    WatchList watchAfter(ServerError error) {
+        if (error != ServerError.OK) {
+            return watch == WatchList.EXISTS && error == ServerError.NO_NODE ? watch : null;
+        }
+        if (options.onlyWatchesCreation()) {
+            return null;
+        }
+        // For an existing znode, the server registers a watch on its data.
+        return watch == WatchList.EXISTS ? WatchList.DATA : watch;
+    }
+
+    /**
+     * Returns the request that must precede this one, or null. A server sets no watch if it finds no data or children to read, so the
+     * watcher of an empty result would never hear of the creation.
+     */
+    @Nullable
+    Call<?> creationWatch() {
+        if (options.ifMissing() == null || watch == null || watch == WatchList.EXISTS) {
+            return null;
+        }
+        Bytes target = request instanceof ClientRequest.GetData read
+                ? read.path()
+                : ((ClientRequest.GetChildren) request).path();
+        return new Call<>(
+                new ClientRequest.Exists(target, true),
+                path,
+                (_, _) -> NOTHING,
+                WatchList.EXISTS,
+                new Options<>(options.watcher(), null, NOTHING, true));
+    }
+
+    boolean removesWatches() {
+        return request instanceof ClientRequest.RemoveWatches;
     }
 
     /** Returns the features of ClickHouse Keeper that the request needs. */
@@ -564,7 +740,7 @@ public final class Call<T> {
     Call<T> below(Chroot chroot) {
         return chroot.root().isEmpty()
                 ? this
-                : new Call<>(chroot.toServer(request), path, (in, none) -> reply.read(in, chroot), watch);
+                : new Call<>(chroot.toServer(request), path, (in, none) -> reply.read(in, chroot), watch, options);
     }
 
     /** Returns the request as one frame, with its length. */
@@ -574,7 +750,18 @@ public final class Call<T> {
         return out.toBytes().toArray();
     }
 
+    /** Returns the result in a reply, or throws its error as a {@link ServerErrorException}. */
     T readReply(ReplyDecoder in) throws MalformedBytesException {
-        return reply.read(in, Chroot.NONE);
+        ServerError error = ServerError.of(in.error());
+        T ifMissing = options.ifMissing();
+        if (error == ServerError.OK) {
+            return reply.read(in, Chroot.NONE);
+        }
+        if (error == ServerError.NO_NODE && ifMissing != null) {
+            return ifMissing;
+        }
+        throw error == ServerError.THROTTLED && in.hasMore()
+                ? ServerErrorException.busy(this, in.readInt(), in.readInt())
+                : new ServerErrorException(in.error(), path);
     }
 }

@@ -1,80 +1,56 @@
 package synod.client;
 
-import java.io.EOFException;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import synod.client.internal.SaslMechanism;
 import synod.kernel.Bytes;
 import synod.resilience.Commands;
 import synod.wire.zookeeper.KeeperFlag;
 
 /**
- * Session with an ensemble. If a connection breaks, the client connects to another server, sends its credentials again and
- * sets its watches again. If the session has expired, the client starts a new one and reports that to its listener.
+ * A session with an ensemble of Synod or Apache ZooKeeper. Thread-safe, also for virtual threads.
  *
- * <p>If the {@link Servers} have a chroot, all paths of calls, replies, errors and events are relative to it. A path that does
- * not begin with a slash then causes an {@link IllegalArgumentException}.
+ * {@snippet :
+ * try (Client client = Client.builder(Servers.parse("a:2181,b:2181")).connect()) {
+ *     Optional<Call.Data> config = client.call(Call.read("/config").watchedBy(event -> reload()));
+ * }
+ * }
  *
- * <p>Thread-safe. The client calls the listener on its own thread, so the listener must not block or wait for replies. That
- * thread also sends the pings, and notices a lost connection.
+ * <p><b>Sessions.</b> If a connection breaks, the client connects to another server, sends its credentials again and sets its watches again.
+ * If the session has expired, its ephemeral znodes and watches are gone, and all calls fail until {@link #renewSession}.
  *
- * <p>{@link #call} has a budget: all calls together get one retry for ten calls, and one in each second. {@link #send} repeats nothing,
- * so it suits several requests in a fixed order.
+ * <p><b>Callbacks.</b> Watchers, the listener and the futures of {@link #send} are called one at a time, in the order in which the client
+ * learned their news. They may block, throw and use the client: none of that stops the pings. As in Apache's client, {@link #call} does not
+ * wait for them, so it can show a change whose watcher has not run yet. A change of the state overtakes a slow callback; see {@link Listener}.
  *
- * <p>Apache's client leaves the chroot in three places, and this one does not: in the list of ephemeral znodes, in the paths that a
- * multi returns, and for a sequential znode with the path {@code /}.
+ * <p><b>Chroot.</b> If the {@link Servers} have one, all paths of calls, replies, errors and events are relative to it. A path that does
+ * not begin with a slash then causes an {@link IllegalArgumentException}. Apache's client leaves the chroot in three places, and this one
+ * does not: in the list of ephemeral znodes, in the paths that a multi returns, and for a sequential znode with the path {@code /}.
  */
 public final class Client implements AutoCloseable {
-    private static final long CLOSING_MILLIS = 2_000;
-    private static final long PAUSE_MILLIS = 200;
-    private static final int CONNECT_MILLIS = 5_000;
-
-    private final Servers servers;
+    private final ClientSettings settings;
     private final Chroot chroot;
-    private final Transport transport;
-    private final int timeoutMillis;
-    private final Listener listener;
     private final RegisteredWatches watches = new RegisteredWatches();
-    private final CompletableFuture<State> started = new CompletableFuture<>();
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Object lock = new Object();
+    private final Callbacks callbacks;
+    private final Session session;
+    private final Requests requests;
     private final GuardedCalls calls;
-    private final ConnectionListener connectionListener = new ConnectionListener();
-    private final Thread thread = new Thread(null, this::run, "synod-client", 0, false);
-
-    // Guarded by lock.
-    private final List<Auth> auths = new ArrayList<>();
-    private State state = State.CONNECTING;
-    private @Nullable Connection connection;
-    private long sessionId;
-    private byte[] password = new byte[16];
-    private long lastZxid;
-
-    // Used only by the client's thread.
-    private int nextServer;
 
     /** State of the session. */
     public enum State {
-        /** The client has no connection and tries to connect. */
+        /** The client has no connection and tries to connect. The session may expire at any time, so stop using its locks. */
         CONNECTING,
-        /** The session has expired, and the client starts a new one. Only listeners see this value. */
+        /** The session has ended, with its watches. All calls fail until {@link Client#renewSession}. */
         EXPIRED,
         /** The client is connected. */
         CONNECTED,
@@ -82,116 +58,161 @@ public final class Client implements AutoCloseable {
         CLOSED
     }
 
-    /** Receives events and changes of the state. */
+    /** Receives the changes of the state, and the events of watches without a {@link Watcher}. */
+    @FunctionalInterface
     public interface Listener {
-        /** Called when a watch has fired. */
-        void onEvent(Event event);
+        /** Called when a watch has fired that was set with {@code isWatching}. It runs as {@link Watcher#onEvent} does. */
+        default void onEvent(Event event) {}
 
         /**
-         * Called when the state has changed.
+         * Called for each change of the state, in their order. It waits for earlier callbacks for at most a twelfth of the session timeout,
+         * and a second. After that it runs beside them, so a watcher that takes a lock must check {@link Client#state}.
+         *
+         * <p>Return soon, because the next change and all other callbacks wait. For that reason, a call from here does not wait for a
+         * connection.
          *
          * @param detail reason for the user, one sentence
          */
         void onState(State state, String detail);
     }
 
-    private Client(Servers servers, Transport transport, int timeoutMillis, List<Auth> auths, Listener listener) {
-        this.servers = servers;
-        this.chroot = new Chroot(servers.chroot());
-        this.transport = transport;
-        this.timeoutMillis = timeoutMillis;
-        this.auths.addAll(auths);
-        this.listener = listener;
-        this.calls = new GuardedCalls(Commands.create(), timeoutMillis, this::callOnce);
+    private Client(ClientSettings settings) {
+        ScheduledExecutorService timer = ClientThreads.timer();
+        this.settings = settings;
+        this.chroot = new Chroot(settings.servers().chroot());
+        this.callbacks = new Callbacks(settings.listener(), settings.maxQueuedEvents());
+        this.session = new Session(settings, watches, callbacks, timer);
+        this.requests = new Requests(settings, session, callbacks, timer);
+        this.calls = new GuardedCalls(Commands.create(), settings.sessionMillis(), requests::call);
+    }
+
+    /** Returns a builder for a client of these servers. */
+    public static Builder builder(Servers servers) {
+        return new Builder(servers);
     }
 
     /**
-     * Starts a session. If all addresses refuse the connection, the method fails at once. If a server accepts connections
-     * but does not serve clients yet, the method tries again until the timeout.
+     * Starts a session with these four settings of a {@link Builder}, and the defaults of the others.
      *
-     * @param transport TLS or plain TCP
-     * @param timeoutMillis requested session timeout, and maximum wait for a connection; at least 1
-     * @throws NotConnectedException if no server is available; the message lists each address with the reason
-     * @throws ServerErrorException if the server refuses the credentials
-     * @throws LoginFailedException if the login fails in the client
+     * @param timeoutMillis the session timeout
      */
     public static Client connect(
             Servers servers, Transport transport, int timeoutMillis, List<Auth> auths, Listener listener)
             throws InterruptedException {
-        Client client = new Client(servers, transport, timeoutMillis, auths, listener);
-        client.thread.setDaemon(true);
-        client.thread.start();
-        try {
-            await(client.started, Long.MAX_VALUE);
-            return client;
-        } catch (RuntimeException | InterruptedException e) {
-            client.closing.countDown();
-            throw e;
-        }
+        Builder builder = builder(servers).transport(transport).sessionTimeout(Duration.ofMillis(timeoutMillis));
+        auths.forEach(builder::auth);
+        return builder.listener(listener).connect();
     }
 
-    /** Waits for a reply. Throws the exception with which the request failed. */
+    /** Waits for a reply of {@link #send}. Throws the exception with which the request failed, without a wrapper. */
     public static <T> T await(CompletableFuture<T> reply, long millis) throws InterruptedException {
         try {
             return reply.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new NotConnectedException("no reply within " + millis + " ms; the result of a write is unknown");
+            throw NotConnectedException.afterSending(
+                    NotConnectedException.Reason.TIMED_OUT,
+                    "no reply within " + millis + " ms; the result of a write is unknown");
         } catch (ExecutionException e) {
-            Throwable cause = e.getCause();
-            if (cause instanceof RuntimeException failure) {
-                throw failure;
-            }
-            throw new IllegalStateException("unexpected failure of a request", cause);
+            throw Requests.failureOf(e);
         }
     }
 
     /**
-     * Sends a request. Replies arrive in the order of the requests. Without a connection it waits for one, except on the client's own
-     * thread, where the reply fails at once with {@link NotConnectedException}.
+     * Sends a request without blocking, and never repeats it. The server executes the requests in their order, but one that fails does not
+     * stop the later ones. The future fails with the exceptions of {@link #call}, at the latest at the deadline.
+     *
+     * <p>The event thread completes the future, after the callbacks of all earlier events. A callback may wait for this future, but not for
+     * one that is derived from it. At most 100,000 requests, with 128 MiB, can be open.
      */
-    public <T> CompletableFuture<T> send(Call<T> request) throws InterruptedException {
-        return wouldWaitForItself() ? notConnected() : awaitConnection().send(request.below(chroot), false);
+    public <T> CompletableFuture<T> send(Call<T> request) {
+        return requests.send(List.of(request.below(chroot))).getFirst();
     }
 
     /** Sends several requests as {@link #send} does, but with fewer system calls. */
-    public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> requests) throws InterruptedException {
-        if (wouldWaitForItself()) {
-            return requests.stream().map(request -> this.<T>notConnected()).toList();
-        }
-        return awaitConnection()
-                .sendAll(requests.stream().map(request -> request.below(chroot)).toList());
-    }
-
-    private boolean wouldWaitForItself() {
-        return Thread.currentThread().equals(thread) && state() == State.CONNECTING;
-    }
-
-    private <T> CompletableFuture<T> notConnected() {
-        return CompletableFuture.failedFuture(
-                new NotConnectedException("no connection to " + servers + "; the client keeps trying"));
+    public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> all) {
+        return requests.send(all.stream().map(request -> request.below(chroot)).toList());
     }
 
     /**
      * Sends a request and waits for the reply. Repeats a read if the connection breaks, and every request that a busy server has
-     * refused, up to two times.
+     * refused, up to two times. All calls together get one retry for ten calls, and one in each second.
      *
      * @throws ServerErrorException if the server replies with an error
-     * @throws NotConnectedException if there is no connection, or if it breaks
+     * @throws NotConnectedException if there is no reply by the deadline, no connection for a session timeout, or no session, or if the
+     *     connection breaks
+     * @throws RequestTooLargeException if the request exceeds {@link Builder#maxRequestBytes}
+     * @throws InterruptedException if the thread is interrupted. A write may still happen; other threads are not affected
      */
-    @SuppressWarnings("unchecked") // The reply belongs to this request.
     public <T> T call(Call<T> request) throws InterruptedException {
-        return (T) calls.call(request.below(chroot));
+        return execute(request.below(chroot));
+    }
+
+    @SuppressWarnings("unchecked") // The reply belongs to this request.
+    private <T> T execute(Call<T> request) throws InterruptedException {
+        Deadline deadline = requests.deadlineOf(request);
+        try {
+            return (T) calls.call(request, deadline);
+        } finally {
+            if (settings.callsAwaitCallbacks()) {
+                callbacks.awaitQueued(deadline);
+            }
+        }
+    }
+
+    /**
+     * Creates the missing ancestors of a znode, as persistent znodes without data. Other clients may do the same at the same time. Fails as
+     * {@link #call} does, and may then be repeated.
+     */
+    public void createParents(String path, List<AccessRule> acl) throws InterruptedException {
+        Deque<String> missing = new ArrayDeque<>();
+        // It searches from the bottom, because the client may have no rights above the first ancestor that exists.
+        for (int end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+            if (exists(path.substring(0, end))) {
+                break;
+            }
+            missing.push(path.substring(0, end));
+        }
+        for (String ancestor : missing) {
+            try {
+                call(Call.createWithoutStat(ancestor, null, acl));
+            } catch (ServerErrorException e) {
+                if (e.code() != ServerError.NODE_EXISTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean exists(String path) throws InterruptedException {
+        try {
+            return call(Call.stat(path)).isPresent();
+        } catch (ServerErrorException e) {
+            // Only a znode that exists has an access list.
+            if (e.code() == ServerError.NO_AUTH) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     /**
      * Reads the names of all children with {@link Call#page}, so no reply limit applies. Unlike {@link Call#children}, a wide directory is
-     * not read in one state. The Stat and the watch are those of the first page. Fails as {@link #call} does.
+     * not read in one state. The Stat is that of the first page. Fails as {@link #call} does.
+     */
+    public Call.Children children(String path) throws InterruptedException {
+        return children(path, false);
+    }
+
+    /**
+     * Reads the names of all children as {@link #children(String)} does.
+     *
+     * @param isWatching true for a watch that reports to the listener, and covers the whole listing
      */
     public Call.Children children(String path, boolean isWatching) throws InterruptedException {
         Call.Page first = call(Call.page(path, "", Integer.MAX_VALUE, false, isWatching));
         List<String> names = new ArrayList<>(first.names());
         for (String after = first.next(); after != null; ) {
-            Call.Page page = call(Call.page(path, after, Integer.MAX_VALUE, false, false));
+            Call.Page page = call(Call.page(path, after, Integer.MAX_VALUE));
             names.addAll(page.names());
             after = page.next();
         }
@@ -209,7 +230,7 @@ public final class Client implements AutoCloseable {
             return true;
         }
         try {
-            byte[] bits = ((Call.Data) calls.call(Call.data(KeeperFlag.PATH, false))).data();
+            byte[] bits = execute(Call.data(KeeperFlag.PATH, false)).data();
             return bits != null && KeeperFlag.decode(Bytes.wrap(bits)).containsAll(needed);
         } catch (ServerErrorException e) {
             if (e.code() == ServerError.NO_NODE || e.code() == ServerError.NO_AUTH) {
@@ -219,11 +240,6 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    private Object callOnce(Call<?> request) throws InterruptedException {
-        // No timeout: the client closes a silent connection, and the request then fails.
-        return await(awaitConnection().sendRefusable(request), Long.MAX_VALUE);
-    }
-
     /**
      * Sends credentials, now and after each reconnect.
      *
@@ -231,16 +247,20 @@ public final class Client implements AutoCloseable {
      * @throws LoginFailedException if the login fails in the client
      */
     public void authenticate(Auth auth) throws InterruptedException {
-        await(authenticate(awaitConnection(), auth), Long.MAX_VALUE);
-        synchronized (lock) {
-            auths.add(auth);
-        }
+        await(session.authenticate(auth), TimeUnit.MILLISECONDS.convert(settings.callTimeout()));
     }
 
-    /** Removes all watches on a path. */
+    /** Removes all watches on a path, also at the server. */
     public void removeWatches(String path) throws InterruptedException {
         call(Call.removeWatches(path));
-        watches.removeAll(path);
+    }
+
+    /**
+     * Takes a watcher off all its watches. It still gets the events that are queued. The server keeps sending those of a persistent watch
+     * until {@link #removeWatches} or a reconnect.
+     */
+    public void removeWatcher(Watcher watcher) {
+        watches.remove(watcher);
     }
 
     /** Returns the paths in one list of watches. */
@@ -248,312 +268,182 @@ public final class Client implements AutoCloseable {
         return watches.paths(list);
     }
 
-    /** Returns the state of the session. */
+    /** Returns the state of the session. It never waits for callbacks, and is not CONNECTED after a long pause of the process. */
     public State state() {
-        synchronized (lock) {
-            return state;
-        }
+        return session.state();
     }
 
-    /** Returns the number of the session, 0 before the first one. */
+    /**
+     * Waits until the client is connected, for at most the session timeout.
+     *
+     * @throws NotConnectedException if it is not connected by then, if the session has expired, or if the client is closed
+     */
+    public void awaitConnected() throws InterruptedException {
+        session.awaitConnection();
+    }
+
+    /**
+     * Starts a new session if the last one has expired, and otherwise does nothing. It does not block: further calls wait for the
+     * connection. The new session has the credentials of the old one, but no ephemeral znodes and no watches.
+     *
+     * @throws NotConnectedException if the client is closed
+     */
+    public void renewSession() {
+        session.renew();
+    }
+
+    /** Returns the id of the session. After an expiry, it changes when the new session is established. */
     public long sessionId() {
-        synchronized (lock) {
-            return sessionId;
-        }
+        return session.id();
     }
 
     /** Returns the session timeout that the server granted, 0 without a connection. */
     public int sessionTimeoutMillis() {
-        Connection now = connection();
+        Connection now = session.connection();
         return now == null ? 0 : now.timeoutMillis();
     }
 
     /** Returns the servers that the client can use. */
     public Servers servers() {
-        return servers;
+        return settings.servers();
     }
 
     /** Returns the transport to the servers: TLS or plain TCP. */
     public Transport transport() {
-        return transport;
+        return settings.transport();
     }
 
     /** Returns the connected server, or null without a connection. */
     public Servers.@Nullable Address server() {
-        Connection now = connection();
+        Connection now = session.connection();
         return now == null ? null : now.server();
     }
 
-    private @Nullable Connection connection() {
-        synchronized (lock) {
-            return state == State.CONNECTED ? connection : null;
-        }
-    }
-
-    private Connection awaitConnection() throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        synchronized (lock) {
-            while (true) {
-                if (state == State.CONNECTED && connection != null) {
-                    return connection;
-                }
-                long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-                if (state == State.CLOSED || left <= 0) {
-                    throw new NotConnectedException(
-                            "no connection to " + servers + " for " + timeoutMillis + " ms; the client keeps trying");
-                }
-                lock.wait(left);
-            }
-        }
-    }
-
-    /** Ends the session. If the client is connected, the server has deleted the ephemeral znodes when this returns. */
+    /**
+     * Ends the session, after it has told the listener. If the client is connected, the server has deleted the ephemeral znodes when this
+     * returns. Open calls end, later ones fail, and no further watcher is called. A callback may close the client.
+     */
     @Override
     public void close() {
-        Connection last;
-        synchronized (lock) {
-            last = state == State.CONNECTED ? connection : null;
-            state = State.CLOSED;
-            lock.notifyAll();
+        session.close();
+    }
+
+    /** The settings of a client. Not thread-safe. A builder can connect several clients. */
+    public static final class Builder {
+        /** The default of {@code jute.maxbuffer}. */
+        private static final int USUAL_REQUEST_BYTES = 0xfffff;
+
+        private final Servers servers;
+        private final List<Auth> auths = new ArrayList<>();
+        private Transport transport = Transport.PLAIN;
+        private int sessionMillis = 10_000;
+        private Duration callTimeout = Duration.ofSeconds(30);
+        private @Nullable Listener listener;
+        private int maxRequestBytes = USUAL_REQUEST_BYTES;
+        private int maxQueuedEvents = 100_000;
+        private boolean renewsSessions;
+        private boolean callsAwaitCallbacks;
+
+        private Builder(Servers servers) {
+            this.servers = Objects.requireNonNull(servers);
         }
-        if (last != null) {
-            try {
-                await(last.send(Call.close(), false), CLOSING_MILLIS);
-            } catch (NotConnectedException | ServerErrorException e) {
-                // The session then expires after its timeout.
-                last.close();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+
+        /** Sets the session timeout to ask for, which also limits each wait for a connection. The default is 10 s. */
+        public Builder sessionTimeout(Duration timeout) {
+            long millis = TimeUnit.MILLISECONDS.convert(timeout);
+            if (millis < 1 || millis > Integer.MAX_VALUE) {
+                throw new IllegalArgumentException("the session timeout must be from 1 ms to 24 days: " + timeout);
             }
-            last.close();
+            sessionMillis = (int) millis;
+            return this;
         }
-        closing.countDown();
-    }
 
-    /** Opens one connection after the other, on the client's thread. */
-    private void run() {
-        long startNanos = System.nanoTime();
-        try {
-            while (!isClosed()) {
-                Attempts attempts = new Attempts();
-                Connection next = open(attempts);
-                if (next == null) {
-                    boolean isOver = System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-                    if (!started.isDone() && (isOver || attempts.areAllPermanent())) {
-                        started.completeExceptionally(new NotConnectedException(attempts.message(servers)));
-                        return;
-                    }
-                    if (closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                        return;
-                    }
-                } else {
-                    use(next);
-                }
+        /** Sets the deadline of each call, with its retries. The default is 30 s. See also {@link Call#within}. */
+        public Builder callTimeout(Duration timeout) {
+            callTimeout = Deadline.requirePositive("the call timeout", timeout);
+            return this;
+        }
+
+        /** Sets the transport, for example TLS. The default is plain TCP. */
+        public Builder transport(Transport layer) {
+            transport = Objects.requireNonNull(layer);
+            return this;
+        }
+
+        /** Adds credentials, which the client sends on each connection. */
+        public Builder auth(Auth auth) {
+            auths.add(Objects.requireNonNull(auth));
+            return this;
+        }
+
+        /** Sets the listener. An application with ephemeral znodes or watches needs one, to learn that they may be lost. */
+        public Builder listener(Listener receiver) {
+            listener = Objects.requireNonNull(receiver);
+            return this;
+        }
+
+        /** Sets the size above which a request fails without being sent. Use the servers' {@code jute.maxbuffer}; both default to 1,048,575. */
+        public Builder maxRequestBytes(int bytes) {
+            maxRequestBytes = requirePositive("maxRequestBytes", bytes);
+            return this;
+        }
+
+        /**
+         * Sets how many events may wait for slow callbacks. One more ends the session as an expiry does, so no event is lost unnoticed. The
+         * default is 100,000. An event counts once more for each 256 characters of its path.
+         */
+        public Builder maxQueuedEvents(int count) {
+            maxQueuedEvents = requirePositive("maxQueuedEvents", count);
+            return this;
+        }
+
+        private static int requirePositive(String name, int value) {
+            if (value < 1) {
+                throw new IllegalArgumentException(name + " must be positive: " + value);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            started.completeExceptionally(new NotConnectedException("the client was closed before it was connected"));
-        }
-    }
-
-    private boolean isClosed() {
-        return closing.getCount() == 0 || state() == State.CLOSED;
-    }
-
-    /** Uses a connection until it breaks. */
-    private void use(Connection next) throws InterruptedException {
-        if (next.timeoutMillis() <= 0) {
-            next.close();
-            forgetSession();
-            return;
-        }
-        CompletableFuture<?> restored;
-        synchronized (lock) {
-            if (state == State.CLOSED) {
-                next.close();
-                return;
-            }
-            sessionId = next.sessionId();
-            password = next.password();
-            restored = restore(next);
-            connection = next;
-        }
-        CompletableFuture<?> unused = restored.whenComplete((nothing, failure) -> onRestored(next, failure));
-        try {
-            next.read();
-        } catch (IOException e) {
-            onBroken(next, Connection.reason(e));
-        }
-    }
-
-    private void forgetSession() {
-        long gone;
-        synchronized (lock) {
-            gone = sessionId;
-            sessionId = 0;
-            password = new byte[16];
-        }
-        watches.clear();
-        listener.onState(
-                State.EXPIRED,
-                "session 0x" + Long.toHexString(gone)
-                        + " has expired: the server has deleted its ephemeral znodes and watches");
-    }
-
-    /** Sends the credentials and then the watches, as ZooKeeper's clients do. Each step waits for the one before. */
-    private CompletableFuture<?> restore(Connection next) {
-        CompletableFuture<?> last = CompletableFuture.completedFuture(State.CONNECTING);
-        for (Auth auth : auths) {
-            last = last.thenCompose(done -> authenticate(next, auth));
-        }
-        return watches.isEmpty()
-                ? last
-                : last.thenCompose(
-                        done -> next.send(Call.restore(lastZxid, watches).below(chroot), false));
-    }
-
-    private static CompletableFuture<Object> authenticate(Connection to, Auth auth) {
-        return auth.scheme().equals(SaslMechanism.SCHEME) ? SaslLogin.start(to, auth) : to.send(Call.auth(auth), true);
-    }
-
-    private void onRestored(Connection now, @Nullable Throwable failure) {
-        if (failure != null) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause instanceof ServerErrorException || cause instanceof LoginFailedException) {
-                started.completeExceptionally(cause);
-                now.close();
-            }
-            return;
-        }
-        synchronized (lock) {
-            if (state == State.CLOSED || connection != now) {
-                return;
-            }
-            state = State.CONNECTED;
-            lock.notifyAll();
-        }
-        listener.onState(State.CONNECTED, "connected to " + now.server());
-        started.complete(State.CONNECTED);
-    }
-
-    private void onBroken(Connection broken, String reason) {
-        boolean wasConnected;
-        synchronized (lock) {
-            wasConnected = state == State.CONNECTED;
-            connection = null;
-            if (state != State.CLOSED) {
-                state = State.CONNECTING;
-            }
-        }
-        if (wasConnected) {
-            listener.onState(State.CONNECTING, "connection to " + broken.server() + " lost: " + reason);
-        }
-    }
-
-    /** Tries each server once, starting after the last one. */
-    private @Nullable Connection open(Attempts attempts) {
-        int count = servers.all().size();
-        for (int i = 0; i < count && !isClosed(); i++) {
-            Servers.Address server = servers.all().get(Math.floorMod(nextServer++, count));
-            try {
-                for (InetAddress address : InetAddress.getAllByName(server.host())) {
-                    Connection opened = open(server, address, attempts);
-                    if (opened != null) {
-                        return opened;
-                    }
-                }
-            } catch (UnknownHostException e) {
-                attempts.add(server.toString(), "cannot resolve the host name", true);
-            }
-        }
-        return null;
-    }
-
-    private @Nullable Connection open(Servers.Address server, InetAddress address, Attempts attempts) {
-        Socket socket = new Socket(Proxy.NO_PROXY);
-        boolean isConnected = false;
-        try {
-            socket.connect(new InetSocketAddress(address, server.port()), Math.min(CONNECT_MILLIS, timeoutMillis));
-            isConnected = true;
-            socket.setSoTimeout(timeoutMillis);
-            Connection opened = new Connection(server, transport.wrap(socket, server), connectionListener);
-            long seen;
-            long session;
-            byte[] secret;
-            synchronized (lock) {
-                seen = lastZxid;
-                session = sessionId;
-                secret = password;
-            }
-            opened.connect(seen, timeoutMillis, session, secret);
-            return opened;
-        } catch (EOFException e) {
-            String reason =
-                    "closes connections at once, for example because it has no quorum, expects TLS, or is not a client port";
-            attempts.add(server.toString(), reason, false);
-        } catch (ConnectException e) {
-            attempts.add(server.toString(), "no server listens there (" + e.getMessage() + ")", true);
-        } catch (SocketTimeoutException e) {
-            attempts.add(server.toString(), isConnected ? "does not reply" : "cannot be reached", false);
-        } catch (SSLException e) {
-            attempts.add(server.toString(), "TLS handshake failed: " + Connection.reason(e), true);
-            attempts.hasTlsFailed = true;
-        } catch (IOException e) {
-            attempts.add(server.toString(), Connection.reason(e), !isConnected);
-        }
-        try {
-            socket.close();
-        } catch (IOException e) {
-            attempts.add(server.toString(), Connection.reason(e), false);
-        }
-        return null;
-    }
-
-    /** Failed attempts to connect, with their reasons. */
-    private static final class Attempts {
-        private final List<String> lines = new ArrayList<>();
-        private boolean areAllPermanent = true;
-        private boolean hasTlsFailed;
-
-        void add(String server, String reason, boolean isPermanent) {
-            lines.add("  " + server + ": " + reason);
-            areAllPermanent &= isPermanent;
+            return value;
         }
 
-        /** Returns true if it is useless to try again. */
-        boolean areAllPermanent() {
-            return areAllPermanent;
+        /**
+         * Lets the client start a new session by itself after each expiry. Calls then succeed although the ephemeral znodes and watches are
+         * gone, also those that were made before the listener was told. Use it only if no write relies on an ephemeral znode.
+         */
+        public Builder renewExpiredSessions() {
+            renewsSessions = true;
+            return this;
         }
 
-        String message(Servers servers) {
-            String rest = areAllPermanent
-                    ? "Start a server with: synod server    or choose another one with: --server HOST:PORT"
-                    : "Check the servers with: synod status " + servers;
-            String tls =
-                    "Check that this is the secureClientPort. Name the issuer of the server with --tls-trust, and your certificate with --tls-key";
-            return "no connection\n" + String.join("\n", lines) + "\n" + (hasTlsFailed ? tls : rest);
-        }
-    }
-
-    private final class ConnectionListener implements Connection.Listener {
-        @Override
-        public void onEvent(Event ofServer) {
-            Event event = new Event(ofServer.kind(), chroot.toClient(ofServer.path()), ofServer.zxid());
-            watches.onEvent(event);
-            listener.onEvent(event);
+        /**
+         * Lets {@link Client#call} wait until the callbacks of earlier events have returned, but not beyond its deadline. The calling thread
+         * must then hold no lock that a callback needs.
+         */
+        public Builder callsAwaitCallbacks() {
+            callsAwaitCallbacks = true;
+            return this;
         }
 
-        @Override
-        public void onWatch(WatchList list, String path) {
-            watches.add(list, path);
-        }
-
-        @Override
-        public void onZxid(long zxid) {
-            synchronized (lock) {
-                lastZxid = Math.max(lastZxid, zxid);
-            }
+        /**
+         * Starts a session. If all addresses refuse the connection, the method fails at once. If a server accepts connections but does
+         * not serve clients yet, the method tries again until the session timeout.
+         *
+         * @throws NotConnectedException if no server is available; the message lists each address with the reason
+         * @throws ServerErrorException if the server refuses the credentials
+         * @throws LoginFailedException if the login fails in the client
+         */
+        public Client connect() throws InterruptedException {
+            Client client = new Client(new ClientSettings(
+                    servers,
+                    transport,
+                    sessionMillis,
+                    callTimeout,
+                    List.copyOf(auths),
+                    listener,
+                    maxRequestBytes,
+                    maxQueuedEvents,
+                    renewsSessions,
+                    callsAwaitCallbacks));
+            client.session.start();
+            return client;
         }
     }
 }

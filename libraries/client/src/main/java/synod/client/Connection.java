@@ -9,86 +9,60 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.client.NotConnectedException.Reason;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.wire.zookeeper.ConnectReply;
 import synod.wire.zookeeper.ConnectRequest;
-import synod.wire.zookeeper.PagedListing;
 import synod.wire.zookeeper.ReplyDecoder;
 import synod.wire.zookeeper.RequestEncoder;
 import synod.wire.zookeeper.Xid;
 
 /**
- * One connection of a session. Any thread can send requests. One thread reads the replies and sends the pings.
+ * One connection of a session. Any thread can queue requests. One thread writes them and the pings, and another one reads the replies.
  *
- * <p>A sender blocks while the server does not read. The reading thread never waits for senders, because the queues of open
- * requests have their own lock.
+ * <p>Senders never touch the socket: a write blocks while the server does not read, and the interrupt of a virtual thread would close it.
  */
 final class Connection {
     private static final int MAX_FRAME_BYTES = 1 << 29;
 
     private final Servers.Address server;
+    private final Socket plain;
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
     private final Listener listener;
-
-    private final Object writing = new Object();
-    private final Object queues = new Object();
-    private final Deque<Pending<?>> requests = new ArrayDeque<>();
-    private final Deque<Pending<?>> logins = new ArrayDeque<>();
-    private boolean isBroken;
-    private int lastXid;
+    private final RequestQueue queue = new RequestQueue();
 
     private long sessionId;
     private byte[] password = new byte[0];
     private int timeoutMillis;
+    private volatile long lastReceivedNanos;
+    private volatile boolean wasSilent;
 
-    /** Null until the server has answered. Guarded by {@link #writing}. */
-    private @Nullable Boolean hasPages;
-
-    /** The first page and all later requests, while the server is asked whether it has pages. Guarded by {@link #writing}. */
-    private @Nullable List<Pending<?>> held;
-
-    private volatile long lastSentNanos;
-    private long lastReceivedNanos;
-
-    /** Receives the events of a connection, on the reading thread. */
+    /** Receives what a connection learns, on the reading thread. An exception ends the connection. */
     interface Listener {
         /** Called when a watch has fired. */
-        void onEvent(Event event);
+        void onEvent(Event event) throws IOException;
 
-        /** Called when the server has registered a watch. */
-        void onWatch(WatchList list, String path);
-
-        /** Called with the zxid of each reply. */
-        void onZxid(long zxid);
+        /** Called with each reply, before its caller gets it. */
+        void onReply(Call<?> call, ServerError error, long zxid) throws IOException;
     }
 
-    /** An open request. Its call can change until it is written. */
-    private static final class Pending<T> {
-        final int xid;
-        final CompletableFuture<T> reply;
-        volatile Call<T> call;
-
-        Pending(int xid, Call<T> call, CompletableFuture<T> reply) {
-            this.xid = xid;
-            this.call = call;
-            this.reply = reply;
-        }
-    }
-
-    /** Creates a connection on a connected socket. {@link #connect} must follow. */
-    Connection(Servers.Address server, Socket socket, Listener listener) throws IOException {
+    /**
+     * Creates a connection on a connected socket. {@link #connect} must follow.
+     *
+     * @param socket the socket of the transport, which is {@code plain} or a layer above it
+     */
+    Connection(Servers.Address server, Socket plain, Socket socket, Listener listener) throws IOException {
         this.server = server;
+        this.plain = plain;
         this.socket = socket;
         this.listener = listener;
         socket.setTcpNoDelay(true);
@@ -99,28 +73,22 @@ final class Connection {
     /**
      * Requests a session.
      *
-     * @param oldSession number of the session to resume, 0 for a new one
      * @throws EOFException if the server closes the connection at once, for example because it has no quorum
      */
-    void connect(long lastZxid, int requestedMillis, long oldSession, byte[] oldPassword) throws IOException {
-        ByteWriter request = new ByteWriter(64);
-        RequestEncoder.connect(
-                request,
-                new ConnectRequest(0, lastZxid, requestedMillis, oldSession, Bytes.wrap(oldPassword), false, true)
-                        .withRefusals());
-        socket.setSoTimeout(requestedMillis);
-        out.write(request.array(), 0, request.length());
+    void connect(ConnectRequest request, int waitMillis) throws IOException {
+        ByteWriter frame = new ByteWriter(64);
+        RequestEncoder.connect(frame, request);
+        socket.setSoTimeout(waitMillis);
+        out.write(frame.array(), 0, frame.length());
         out.flush();
         try {
-            ConnectReply reply = ConnectReply.decode(Bytes.wrap(readFrame(false)));
+            ConnectReply reply = ConnectReply.decode(Bytes.wrap(readFrame()));
             timeoutMillis = reply.timeoutMillis();
             sessionId = reply.sessionId();
             password = reply.password().toArray();
         } catch (MalformedBytesException e) {
             throw new IOException("this is not a ZooKeeper server: unknown protocol", e);
         }
-        lastSentNanos = System.nanoTime();
-        lastReceivedNanos = lastSentNanos;
     }
 
     Servers.Address server() {
@@ -140,154 +108,91 @@ final class Connection {
         return timeoutMillis;
     }
 
-    /** Sends a request that a busy server may refuse. */
-    <T> CompletableFuture<T> sendRefusable(Call<T> call) {
-        return send(call, false, ConnectRequest.REFUSABLE_XID);
-    }
-
-    /** Sends a request. It fails with {@link NotConnectedException} if the connection breaks before the reply. */
-    <T> CompletableFuture<T> send(Call<T> call, boolean isAuth) {
-        return send(call, isAuth, 0);
-    }
-
-    private <T> CompletableFuture<T> send(Call<T> call, boolean isAuth, int mark) {
-        synchronized (writing) {
-            CompletableFuture<T> reply = enqueue(call, isAuth, mark);
-            flush();
-            return reply;
-        }
-    }
-
-    /** Sends requests with as few packets as possible. */
-    <T> List<CompletableFuture<T>> sendAll(List<Call<T>> calls) {
-        synchronized (writing) {
-            List<CompletableFuture<T>> replies =
-                    calls.stream().map(call -> enqueue(call, false, 0)).toList();
-            flush();
-            return replies;
-        }
-    }
-
-    private <T> CompletableFuture<T> enqueue(Call<T> call, boolean isAuth, int mark) {
-        if (call.isPage() && hasPages == null && held == null) {
-            askForPages();
-        }
-        CompletableFuture<T> reply = new CompletableFuture<>();
-        Pending<T> pending;
-        synchronized (queues) {
-            if (isBroken) {
-                reply.completeExceptionally(lost());
-                return reply;
-            }
-            pending = new Pending<>(isAuth ? Xid.AUTH : nextXid() | mark, call, reply);
-            (isAuth ? logins : requests).add(pending);
-        }
-        if (held == null) {
-            writeAdapted(pending);
-        } else {
-            held.add(pending);
-        }
-        return reply;
-    }
-
     /**
-     * Asks whether this server has paged listing, which differs between connections during an upgrade or a migration. The sender must not
-     * wait for the answer, because it may be the reading thread.
+     * Returns true if nothing was read for two thirds of the timeout. After a pause of the process, the reading thread may not have noticed
+     * that yet. The answer is final, so the connection ends.
      */
-    private void askForPages() {
-        CompletableFuture<Call.Data> version = enqueue(Call.data(PagedListing.PATH, false), false, 0);
-        List<Pending<?>> waiting = new ArrayList<>();
-        held = waiting;
-        // A server stops reading while its replies are unread, so the reading thread must not write these requests.
-        CompletableFuture<?> unused =
-                version.whenCompleteAsync((answer, failure) -> release(waiting, answer, failure), task -> {
-                    Thread thread = new Thread(null, task, "synod-client-send", 0, false);
-                    thread.setDaemon(true);
-                    thread.start();
-                });
+    boolean isSilent() {
+        if (timeoutMillis > 0 && silenceMillis() > maxSilenceMillis()) {
+            wasSilent = true;
+        }
+        return wasSilent;
     }
 
-    /** Writes the held requests. After another failure than a missing znode, they use getChildren, and the next page asks again. */
-    private void release(List<Pending<?>> waiting, Call.@Nullable Data answer, @Nullable Throwable failure) {
-        synchronized (writing) {
-            if (answer != null) {
-                byte[] version = answer.data();
-                hasPages = version != null && Bytes.wrap(version).equals(PagedListing.VERSION);
-            } else if (failure instanceof ServerErrorException refused
-                    && (refused.code() == ServerError.NO_NODE || refused.code() == ServerError.NO_AUTH)) {
-                hasPages = false;
+    private long silenceMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastReceivedNanos);
+    }
+
+    private int maxSilenceMillis() {
+        return Math.max(1, timeoutMillis / 3 * 2);
+    }
+
+    /** Queues requests. Each fails with {@link NotConnectedException} if the connection breaks before its reply. */
+    void send(List<OpenRequest<?>> requests) {
+        if (!queue.add(requests)) {
+            fail(requests);
+        }
+    }
+
+    /** Queues a request of the client itself. */
+    <T> CompletableFuture<T> send(Call<T> call, OpenRequest.Kind kind) {
+        OpenRequest<T> request = new OpenRequest<>(call, kind);
+        send(List.of(request));
+        return request.reply();
+    }
+
+    /** Starts to write requests, and a ping after each sixth of the timeout without one. */
+    void startWriting() {
+        ClientThreads.create("synod-client-send", this::write).start();
+    }
+
+    private void write() {
+        Duration idle = Duration.ofMillis(Math.max(1, timeoutMillis / 6));
+        try {
+            for (byte[] frame = queue.await(idle); frame != null; frame = queue.await(idle)) {
+                for (; frame != null; frame = queue.poll()) {
+                    out.write(frame);
+                }
+                out.flush();
             }
-            held = null;
-            waiting.forEach(this::writeAdapted);
-            flush();
-        }
-    }
-
-    private <T> void writeAdapted(Pending<T> pending) {
-        if (pending.call.isPage() && !Boolean.TRUE.equals(hasPages)) {
-            pending.call = pending.call.withoutPages();
-        }
-        write(pending.call.frame(pending.xid));
-    }
-
-    private int nextXid() {
-        lastXid = lastXid == ConnectRequest.REFUSABLE_XID - 1 ? 1 : lastXid + 1;
-        return lastXid;
-    }
-
-    private void write(byte[] frame) {
-        try {
-            out.write(frame);
-            lastSentNanos = System.nanoTime();
-        } catch (IOException e) {
-            // The reading thread then fails all open requests.
+        } catch (IOException | InterruptedException ignored) {
+            // The reading thread finds the socket closed, reports that, and fails all open requests.
+        } finally {
             close();
         }
-    }
-
-    private void flush() {
-        try {
-            out.flush();
-        } catch (IOException e) {
-            close();
-        }
-    }
-
-    private NotConnectedException lost() {
-        return NotConnectedException.afterSending("the connection to " + server
-                + " broke before the reply; the result of a write is unknown: check it before you repeat the write");
     }
 
     /**
-     * Reads replies until the connection ends. Then fails all open requests.
+     * Reads replies until the connection ends. {@link #end} must follow.
      *
      * @throws IOException always, with the reason for the end
      */
     void read() throws IOException {
         try {
-            socket.setSoTimeout(Math.max(1, timeoutMillis / 6));
+            socket.setSoTimeout(maxSilenceMillis());
+            lastReceivedNanos = System.nanoTime();
             while (true) {
-                onFrame(readFrame(true));
-                keepAlive();
+                onFrame(readFrame());
             }
+        } catch (SocketTimeoutException e) {
+            throw new IOException(server + " has sent nothing for " + silenceMillis() + " ms", e);
         } catch (MalformedBytesException e) {
             throw new IOException("cannot decode a reply from " + server + ": " + e.getMessage(), e);
-        } finally {
-            close();
-            failAll();
         }
     }
 
-    private void failAll() {
-        Deque<Pending<?>> open = new ArrayDeque<>();
-        synchronized (queues) {
-            isBroken = true;
-            open.addAll(logins);
-            open.addAll(requests);
-            logins.clear();
-            requests.clear();
-        }
-        open.forEach(pending -> pending.reply.completeExceptionally(lost()));
+    /** Closes the connection, and fails all open requests. Only for the reading thread, which alone removes replies. */
+    void end() {
+        close();
+        fail(queue.close());
+    }
+
+    private void fail(List<OpenRequest<?>> requests) {
+        NotConnectedException lost = NotConnectedException.afterSending(
+                Reason.CONNECTION_LOST,
+                "the connection to " + server
+                        + " broke before the reply; the result of a write is unknown: check it before you repeat the write");
+        requests.forEach(request -> request.reply().completeExceptionally(lost));
     }
 
     private void onFrame(byte[] frame) throws IOException, MalformedBytesException {
@@ -300,22 +205,18 @@ final class Connection {
             }
             case Xid.NOTIFICATION -> onEvent(reply);
             default -> {
-                Pending<?> pending;
-                synchronized (queues) {
-                    pending = (xid == Xid.AUTH ? logins : requests).poll();
-                }
-                if (pending == null || pending.xid != xid) {
+                OpenRequest<?> request = queue.oldest(xid);
+                if (request == null || request.xid() != xid) {
                     throw new IOException(server + " replied to the wrong request");
                 }
-                if (xid > 0 && reply.zxid() > 0) {
-                    listener.onZxid(reply.zxid());
-                }
-                onReply(pending, reply);
+                // If this throws, the request is still in the queue, and fails with the connection.
+                onReply(request, reply);
+                queue.removeOldest(xid);
             }
         }
     }
 
-    private void onEvent(ReplyDecoder reply) throws MalformedBytesException {
+    private void onEvent(ReplyDecoder reply) throws IOException, MalformedBytesException {
         ReplyDecoder.WatchEvent event = reply.readEvent();
         Event.Kind[] kinds = Event.Kind.values();
         if (event.type() >= 1 && event.type() <= kinds.length) {
@@ -323,96 +224,57 @@ final class Connection {
         }
     }
 
-    private <T> void onReply(Pending<T> pending, ReplyDecoder reply) throws MalformedBytesException {
-        Call<T> call = pending.call;
-        WatchList watch = call.watch();
-        if (reply.error() != 0) {
-            ServerErrorException refused = error(pending, reply);
-            if (watch == WatchList.EXISTS && refused.code() == ServerError.NO_NODE) {
-                listener.onWatch(WatchList.EXISTS, call.path());
-            }
-            pending.reply.completeExceptionally(refused);
-            return;
-        }
+    private <T> void onReply(OpenRequest<T> request, ReplyDecoder reply) throws IOException, MalformedBytesException {
+        Call<T> call = request.call();
+        listener.onReply(call, ServerError.of(reply.error()), request.xid() > 0 ? reply.zxid() : 0);
         try {
-            T value = call.readReply(reply);
-            if (watch != null) {
-                // For an existing znode, the server registers a watch on its data.
-                listener.onWatch(watch == WatchList.EXISTS ? WatchList.DATA : watch, call.path());
-            }
-            pending.reply.complete(value);
-        } catch (MalformedBytesException e) {
-            pending.reply.completeExceptionally(lost());
-            throw e;
+            request.reply().complete(call.readReply(reply));
+        } catch (ServerErrorException e) {
+            request.reply().completeExceptionally(e);
         }
     }
 
-    private ServerErrorException error(Pending<?> pending, ReplyDecoder reply) throws MalformedBytesException {
-        if (ServerError.of(reply.error()) != ServerError.THROTTLED || !reply.hasMore()) {
-            return new ServerErrorException(reply.error(), pending.call);
-        }
-        try {
-            return ServerErrorException.busy(pending.call, reply.readInt(), reply.readInt());
-        } catch (MalformedBytesException e) {
-            pending.reply.completeExceptionally(lost());
-            throw e;
-        }
-    }
-
-    private byte[] readFrame(boolean isPinging) throws IOException {
+    private byte[] readFrame() throws IOException {
         byte[] head = new byte[Integer.BYTES];
-        fill(head, isPinging);
+        fill(head);
         int length = ByteBuffer.wrap(head).getInt();
         if (length < 0 || length > MAX_FRAME_BYTES) {
             throw new IOException("this is not a ZooKeeper server: unknown protocol");
         }
         byte[] frame = new byte[length];
-        fill(frame, isPinging);
-        lastReceivedNanos = System.nanoTime();
+        fill(frame);
         return frame;
     }
 
-    private void fill(byte[] bytes, boolean isPinging) throws IOException {
+    private void fill(byte[] bytes) throws IOException {
         int at = 0;
         while (at < bytes.length) {
-            try {
-                int read = in.read(bytes, at, bytes.length - at);
-                if (read < 0) {
-                    throw new EOFException(server + " closed the connection");
-                }
-                at += read;
-                lastReceivedNanos = System.nanoTime();
-            } catch (SocketTimeoutException e) {
-                if (!isPinging) {
-                    throw e;
-                }
-                keepAlive();
+            int read = in.read(bytes, at, bytes.length - at);
+            if (read < 0) {
+                throw new EOFException(server + " closed the connection");
             }
+            if (isSilent()) {
+                // These bytes may have waited during a pause of the process, so they do not show that the session is
+                // alive.
+                throw new IOException("the client has read nothing for " + silenceMillis() + " ms");
+            }
+            at += read;
+            lastReceivedNanos = System.nanoTime();
         }
     }
 
-    /** Sends a ping after a sixth of the timeout without a request. Fails after two thirds without data from the server. */
-    private void keepAlive() throws IOException {
-        long now = System.nanoTime();
-        long third = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 3;
-        if (now - lastReceivedNanos > 2 * third) {
-            throw new IOException(
-                    server + " has sent nothing for " + TimeUnit.NANOSECONDS.toMillis(now - lastReceivedNanos) + " ms");
-        }
-        if (now - lastSentNanos > third / 2) {
-            synchronized (writing) {
-                write(Call.ping().frame(Xid.PING));
-                flush();
-            }
-        }
-    }
-
+    /** Ends both threads. Any thread may call it, and it does not block. */
     void close() {
+        // TLS would wait for a writer that is blocked, so the socket below it closes first.
+        closeQuietly(plain);
+        closeQuietly(socket);
+    }
+
+    private static void closeQuietly(Socket socket) {
         try {
             socket.close();
-        } catch (IOException e) {
-            // The socket is unusable, so the next read fails.
-            lastReceivedNanos = 0;
+        } catch (IOException ignored) {
+            // The socket is unusable either way, so the next read fails.
         }
     }
 

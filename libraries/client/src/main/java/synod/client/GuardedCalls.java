@@ -18,30 +18,33 @@ import synod.resilience.RefusedException;
 final class GuardedCalls {
     /** Sends a request once and waits for the reply. */
     interface Sender {
-        Object send(Call<?> request) throws InterruptedException;
+        Object send(Call<?> request, Deadline deadline) throws InterruptedException;
     }
 
+    /** All attempts share the deadline. */
+    private record Job(Call<?> request, Deadline deadline) {}
+
     private final Sender sender;
-    private final Command<Call<?>, Object> reads;
-    private final Command<Call<?>, Object> writes;
+    private final Command<Job, Object> reads;
+    private final Command<Job, Object> writes;
 
     /** @param timeoutMillis the session timeout; a request that takes half of it is slow */
     GuardedCalls(Commands commands, int timeoutMillis, Sender sender) {
         this.sender = sender;
-        this.reads = commands.<Call<?>, Object>named("synod.read")
+        this.reads = commands.<Job, Object>named("synod.read")
                 .timeout(Duration.ofMillis(timeoutMillis))
                 .maxConcurrent(Integer.MAX_VALUE)
                 .withoutInterrupt()
                 .idempotent()
-                .calls(request -> send(request, true));
-        this.writes = commands.<Call<?>, Object>named("synod.write")
+                .calls(job -> send(job, true));
+        this.writes = commands.<Job, Object>named("synod.write")
                 .timeout(Duration.ofMillis(timeoutMillis))
                 .maxConcurrent(Integer.MAX_VALUE)
                 // An interrupt would count as a timeout, and the command would repeat a write that may have run.
                 .withoutInterrupt()
                 .idempotent()
                 .withoutBreaker()
-                .calls(request -> send(request, false));
+                .calls(job -> send(job, false));
     }
 
     /** A busy server has refused a request. */
@@ -55,16 +58,17 @@ final class GuardedCalls {
     }
 
     /** Returns the reply, or the exception for the caller if a retry would not help. */
-    private Object send(Call<?> request, boolean isRead) throws InterruptedException {
+    private Object send(Job job, boolean isRead) throws InterruptedException {
         try {
-            return sender.send(request);
+            return sender.send(job.request(), job.deadline());
         } catch (ServerErrorException e) {
-            if (e.code() == ServerError.THROTTLED) {
+            if (e.code() == ServerError.THROTTLED
+                    && e.retryAfter().toNanos() < job.deadline().leftNanos()) {
                 throw new ServerBusyException(e);
             }
             return e;
         } catch (NotConnectedException e) {
-            if (isRead && e.wasSent()) {
+            if (isRead && e.reason() == NotConnectedException.Reason.CONNECTION_LOST) {
                 throw e;
             }
             return e;
@@ -75,10 +79,10 @@ final class GuardedCalls {
     }
 
     /** Sends a request and waits for the reply; see {@link Client#call}. */
-    Object call(Call<?> request) throws InterruptedException {
+    Object call(Call<?> request, Deadline deadline) throws InterruptedException {
         Object reply;
         try {
-            reply = (request.isWrite() ? writes : reads).get(request);
+            reply = (request.isWrite() ? writes : reads).get(new Job(request, deadline));
         } catch (CommandException e) {
             reply = reason(e);
         }

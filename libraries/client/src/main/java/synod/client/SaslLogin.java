@@ -43,7 +43,7 @@ final class SaslLogin {
 
     /** Sends one token, and then the answer to each token of the server, until the login is complete. */
     private CompletableFuture<Object> sendToken(byte[] token) {
-        return connection.send(Call.sasl(token), false).thenCompose(reply -> {
+        return connection.send(Call.sasl(token), OpenRequest.Kind.ORDINARY).thenCompose(reply -> {
             try {
                 if (!mechanism.isComplete() && reply.length == 0) {
                     throw new SaslException("the server does not accept logins with SASL");

@@ -1,32 +1,38 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.OptionalInt;
 import synod.tree.ErrorCode;
 
-/** A server replied to a request with an error. */
+/** A server replied to a request with an error. For a multi, the error and the path are those of the operation that failed. */
 public final class ServerErrorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The pause before a retry if the server names none, as Apache ZooKeeper does. */
     private static final int USUAL_RETRY_MILLIS = 100;
 
+    private static final int NO_INDEX = -1;
+
     private final ServerError code;
     private final int number;
     private final String path;
+    private final int index;
     private final int retryAfterMillis;
     private final int overloadStep;
 
-    ServerErrorException(int number, Call<?> request) {
-        this(number, request.path());
-    }
-
-    /** Creates the error of one operation of a multi. */
+    /**
+     * Creates an error, for example for a test.
+     *
+     * @param number number of the error in the protocol
+     */
     public ServerErrorException(int number, String path) {
-        this(number, path, USUAL_RETRY_MILLIS, 0);
+        this(number, path, NO_INDEX, USUAL_RETRY_MILLIS, 0);
     }
 
-    private ServerErrorException(int number, String path, int retryAfterMillis, int overloadStep) {
-        super(ServerError.of(number).apiName() + " (" + number + ") for " + path);
+    private ServerErrorException(int number, String path, int index, int retryAfterMillis, int overloadStep) {
+        super(ServerError.of(number).apiName() + " (" + number + ") for " + path
+                + (index == NO_INDEX ? "" : ", at index " + index + " of a multi, which has changed nothing"));
+        this.index = index;
         this.code = ServerError.of(number);
         this.number = number;
         this.path = path;
@@ -37,7 +43,17 @@ public final class ServerErrorException extends RuntimeException {
     /** Returns the error for a request that a Synod server has refused. */
     static ServerErrorException busy(Call<?> request, int retryAfterMillis, int overloadStep) {
         return new ServerErrorException(
-                ErrorCode.THROTTLED_OP.code(), request.path(), Math.max(0, retryAfterMillis), overloadStep);
+                ErrorCode.THROTTLED_OP.code(), request.path(), NO_INDEX, Math.max(0, retryAfterMillis), overloadStep);
+    }
+
+    /** Returns the error for a multi that was refused because of one operation. */
+    static ServerErrorException ofOperation(int index, int number, String path) {
+        return new ServerErrorException(number, path, index, USUAL_RETRY_MILLIS, 0);
+    }
+
+    /** Returns the index, from 0, of the operation of a multi that failed. It is empty if the error concerns the whole request. */
+    public OptionalInt operationIndex() {
+        return index == NO_INDEX ? OptionalInt.empty() : OptionalInt.of(index);
     }
 
     /** Returns the time before which a retry has no chance. Only for {@link ServerError#THROTTLED}. */

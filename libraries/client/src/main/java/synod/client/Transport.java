@@ -9,8 +9,8 @@ public interface Transport {
     Transport PLAIN = (connected, server) -> connected;
 
     /**
-     * Returns the socket that the client uses. The method does the handshake, within the timeout of the socket. The caller
-     * closes only the returned socket.
+     * Returns the socket that the client uses. The method does the handshake, within the timeout of the socket. The client
+     * closes both sockets.
      *
      * @throws IOException if one side does not accept the other
      */

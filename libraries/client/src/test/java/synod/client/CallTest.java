@@ -11,6 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests and watches of the client. {@code RequestEncoderTest} checks the bytes of each request. */
 final class CallTest {
+    private static final Watcher IGNORING = _ -> {};
+
     @ParameterizedTest
     @CsvSource({
         "false, false, false, 0, 15, 0",
@@ -51,25 +53,28 @@ final class CallTest {
         RegisteredWatches relative = new RegisteredWatches();
         RegisteredWatches absolute = new RegisteredWatches();
         for (WatchList list : WatchList.values()) {
-            relative.add(list, "/");
-            relative.add(list, "/" + list);
-            absolute.add(list, "/solr");
-            absolute.add(list, "/solr/" + list);
+            relative.add(list, "/", IGNORING);
+            relative.add(list, "/" + list, IGNORING);
+            absolute.add(list, "/solr", IGNORING);
+            absolute.add(list, "/solr/" + list, IGNORING);
         }
-        assertThat(Call.restore(7, relative).below(new Chroot("/solr")).frame(1))
-                .isEqualTo(Call.restore(7, absolute).frame(1));
+        assertThat(Call.restore(7, relative.batches(0, 1_000).getFirst())
+                        .below(new Chroot("/solr"))
+                        .frame(1))
+                .isEqualTo(
+                        Call.restore(7, absolute.batches(0, 1_000).getFirst()).frame(1));
     }
 
     @Test
     void forgetsOneShotWatchesAfterTheirEvent() {
         RegisteredWatches watches = new RegisteredWatches();
         for (WatchList list : WatchList.values()) {
-            watches.add(list, "/a");
+            watches.add(list, "/a", IGNORING);
         }
-        watches.onEvent(new Event(Event.Kind.CHILDREN_CHANGED, "/a", 1));
+        watches.fire(new Event(Event.Kind.CHILDREN_CHANGED, "/a", 1));
         assertThat(watches.paths(WatchList.CHILDREN)).isEmpty();
         assertThat(watches.paths(WatchList.DATA)).containsExactly("/a");
-        watches.onEvent(new Event(Event.Kind.DATA_CHANGED, "/a", 1));
+        watches.fire(new Event(Event.Kind.DATA_CHANGED, "/a", 1));
         assertThat(watches.paths(WatchList.DATA)).isEmpty();
         assertThat(watches.paths(WatchList.EXISTS)).isEmpty();
         assertThat(watches.paths(WatchList.PERSISTENT)).containsExactly("/a");

@@ -3,6 +3,7 @@ package synod.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,12 +15,13 @@ class GuardedCallsTest {
     private static final Call<?> READ = Call.data("/a", false);
     private static final Call<?> WRITE = Call.set("/a", null, -1);
     private final RuntimeException busy = new ServerErrorException(-127, "/a");
-    private final RuntimeException lost = NotConnectedException.afterSending("lost");
+    private final RuntimeException lost =
+            NotConnectedException.afterSending(NotConnectedException.Reason.CONNECTION_LOST, "lost");
 
     private final ArrayDeque<Object> replies = new ArrayDeque<>();
     private int sent;
     private final VirtualTime time = new VirtualTime(1);
-    private final GuardedCalls calls = new GuardedCalls(Commands.with(time), 10_000, request -> {
+    private final GuardedCalls calls = new GuardedCalls(Commands.with(time), 10_000, (_, _) -> {
         sent++;
         Object reply = replies.removeFirst();
         if (reply instanceof RuntimeException failure) {
@@ -35,7 +37,7 @@ class GuardedCallsTest {
         replies.clear();
         replies.addAll(List.of(answers));
         sent = 0;
-        return calls.call(request);
+        return calls.call(request, Deadline.after(Duration.ofMinutes(1)));
     }
 
     @Test
@@ -62,6 +64,16 @@ class GuardedCallsTest {
         assertThat(call(WRITE, ServerErrorException.busy(WRITE, 700, 2), "done"))
                 .isEqualTo("done");
         assertThat((time.nanoTime() - began) / 1_000_000).isBetween(700L, 1_050L);
+    }
+
+    @Test
+    void repeatsNothingBeyondTheDeadline() {
+        ServerErrorException longBusy = ServerErrorException.busy(WRITE, 700, 2);
+        replies.addAll(List.of(longBusy, "done"));
+        assertThatThrownBy(() -> calls.call(WRITE, Deadline.after(Duration.ofMillis(600))))
+                .isSameAs(longBusy);
+        RuntimeException late = NotConnectedException.afterSending(NotConnectedException.Reason.TIMED_OUT, "late");
+        assertThatThrownBy(() -> call(READ, late, "data")).isSameAs(late);
     }
 
     @Test

@@ -19,7 +19,6 @@ import synod.registry.RegistryRequest;
 
 /** A session with the ensemble. An ephemeral znode below the znode of the realm tells other managers when to look. */
 final class EnsembleConnection implements RegistryConnection, Client.Listener {
-    private static final CreateOptions EPHEMERAL = new CreateOptions(true, false, false, 0);
     private static final AccessRule CREATOR = AccessRule.parse("auth::cdrwa");
     private static final AccessRule NEW_REALMS = AccessRule.parse("world:anyone:cr");
 
@@ -35,12 +34,14 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
     EnsembleConnection(TransactionSettings settings) throws InterruptedException, SystemException {
         this.settings = settings;
         try {
-            client = Client.connect(
-                    settings.servers(),
-                    settings.transport(),
-                    (int) settings.sessionTimeout().toMillis(),
-                    settings.auths(),
-                    this);
+            // No write relies on the ephemeral znode, and the manager joins its realm again in each new session.
+            Client.Builder builder = Client.builder(settings.servers())
+                    .transport(settings.transport())
+                    .sessionTimeout(settings.sessionTimeout())
+                    .listener(this)
+                    .renewExpiredSessions();
+            settings.auths().forEach(builder::auth);
+            client = builder.connect();
         } catch (NotConnectedException e) {
             throw SynodTransaction.failure(
                     "cannot connect to Synod at " + settings.servers() + " within the session timeout of "
@@ -84,7 +85,7 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
                 CreateOptions.PERSISTENT);
         List<AccessRule> acl = isKnown ? List.of(CREATOR) : AccessRule.OPEN;
         createIfMissing(realm, acl, CreateOptions.PERSISTENT);
-        createIfMissing(realm + "/" + Long.toHexString(client.sessionId()), acl, EPHEMERAL);
+        createIfMissing(realm + "/" + Long.toHexString(client.sessionId()), acl, CreateOptions.EPHEMERAL);
         client.call(Call.children(realm, false));
         client.call(Call.watch(realm, false));
     }
@@ -170,7 +171,8 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
 
     @Override
     public void onState(Client.State state, String detail) {
-        TransactionRuntime.LOG.log(state == Client.State.CONNECTED ? Level.DEBUG : Level.WARNING, "Synod: " + detail);
+        boolean isExpected = state == Client.State.CONNECTED || state == Client.State.CLOSED;
+        TransactionRuntime.LOG.log(isExpected ? Level.DEBUG : Level.WARNING, "Synod: " + detail);
         if (state == Client.State.CONNECTED) {
             lostNanos = null;
             onChange.run();

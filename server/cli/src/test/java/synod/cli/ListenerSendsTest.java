@@ -22,7 +22,7 @@ import synod.server.Server;
 import synod.testkit.ZooCfg;
 import synod.wire.zookeeper.PagedListing;
 
-/** Requests that the client's own thread sends. Only that thread can read a reply, or connect again. */
+/** Requests that a listener sends. */
 @Tag("full")
 final class ListenerSendsTest {
     private static final int WAIT_MILLIS = 15_000;
@@ -41,16 +41,12 @@ final class ListenerSendsTest {
         }
 
         private void list() {
-            try {
-                Client own = client.join();
-                CompletableFuture<?> before = own.send(create("/a/before"));
-                CompletableFuture<Call.Page> listed = own.send(Call.page("/a", "", 10, true, false));
-                CompletableFuture<?> after =
-                        own.sendAll(List.of(create("/a/after"))).get(0);
-                page.complete(CompletableFuture.allOf(before, after).thenCompose(done -> listed));
-            } catch (InterruptedException e) {
-                page.completeExceptionally(e);
-            }
+            Client own = client.join();
+            CompletableFuture<?> before = own.send(create("/a/before"));
+            CompletableFuture<Call.Page> listed = own.send(Call.page("/a", "", 10, true, false));
+            CompletableFuture<?> after =
+                    own.sendAll(List.of(create("/a/after"))).get(0);
+            page.complete(CompletableFuture.allOf(before, after).thenCompose(done -> listed));
         }
 
         @Override

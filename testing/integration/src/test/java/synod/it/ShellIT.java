@@ -19,10 +19,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.client.Servers;
 import synod.it.Commands.Outcome;
+import synod.testkit.Await;
 import synod.testkit.JavaCommand;
 import synod.testkit.Product;
+import synod.testkit.Relay;
 import synod.testkit.Shape;
 
 /** The commands of {@code bin/synod} and its shell as a user runs them: processes with arguments, pipes and exit codes. */
@@ -254,6 +259,34 @@ class ShellIT extends ClusterTestCase {
             assertThat(lines.readLine()).isNull();
         }
         assertThat(process.waitFor()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete LOCK\nset LOCK late\n", ""})
+    void aScriptStopsWhenItsSessionHasEnded(String rest) throws Exception {
+        ZooKeeper zk = connect();
+        String lock = root + "/lock";
+        try (Relay link = new Relay(
+                Servers.parse(cluster.connectString()).all().getFirst().port())) {
+            Process process =
+                    new Commands(folder, "127.0.0.1:" + link.port()).start("shell", "--keep-going", "--timeout", "4s");
+            try (BufferedReader lines = reader(process)) {
+                try (OutputStream stdin = process.getOutputStream()) {
+                    stdin.write(bytes("create -e " + lock + "\n"));
+                    stdin.flush();
+                    assertThat(lines.readLine()).isEqualTo(lock);
+                    link.requests().hold(true);
+                    Await.until(() -> zk.exists(lock, false) == null);
+                    zk.create(lock, bytes("next holder"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+                    link.requests().hold(false);
+                    assertThat(lines.readLine()).contains("lost");
+                    stdin.write(bytes(rest.replace("LOCK", lock)));
+                }
+                assertThat(process.waitFor()).isEqualTo(3);
+            }
+        }
+        assertThat(Files.readString(folder.resolve("err"))).contains("has expired");
+        assertThat(text(zk.getData(lock, false, null))).isEqualTo("next holder");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package synod.cli.client;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -191,14 +193,33 @@ public final class ConnectionOptions {
         return millis(usual == null ? ensemble.replyMillis(SESSION_MILLIS) : usual);
     }
 
-    /** Opens a session with any server of the ensemble. */
+    /** Opens a session with any server of the ensemble. All requests fail after it has expired. */
     public Client connect(Client.Listener listener) throws IOException, InterruptedException {
         return connect(servers(), listener);
     }
 
     /** Opens a session with other servers than those of the option. */
     public Client connect(Servers others, Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(others, transport(), sessionMillis(), credentials(logins()), listener);
+        return builder(others).listener(listener).connect();
+    }
+
+    /** Returns the settings for a session with these servers. */
+    public Client.Builder builder(Servers others) throws IOException {
+        Client.Builder builder =
+                commandClient(others).transport(transport()).sessionTimeout(Duration.ofMillis(sessionMillis()));
+        credentials(logins()).forEach(builder::auth);
+        return builder;
+    }
+
+    /**
+     * Returns the settings that all commands share. A command waits as long as its server answers pings, because a rate limit can delay it
+     * for long. It does not know the server's limit for a request. It handles events before the replies that follow them.
+     */
+    public static Client.Builder commandClient(Servers servers) {
+        return Client.builder(servers)
+                .callTimeout(ChronoUnit.FOREVER.getDuration())
+                .maxRequestBytes(Integer.MAX_VALUE)
+                .callsAwaitCallbacks();
     }
 
     /** Opens a session that stays with one server. */

@@ -16,12 +16,15 @@ import synod.client.Transport;
 
 /** Context of a single command: a session that ends with the command. */
 public final class SingleCommand implements VerbContext, AutoCloseable {
+    /** If the output is slower than the events, further ones wait in the client, which reports an overflow. */
+    private static final int MAX_NOTICES = 1_000;
+
     private final ConnectionOptions options;
     private final InputStream in;
     private final Printer out;
     private final Printer err;
     private final boolean isTerminal;
-    private final BlockingQueue<Notice> notices = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Notice> notices = new LinkedBlockingQueue<>(MAX_NOTICES);
     private @Nullable Client client;
 
     /** Event, or the reason why no more events can arrive. */
@@ -41,7 +44,11 @@ public final class SingleCommand implements VerbContext, AutoCloseable {
         Client known = client;
         if (known == null) {
             try {
-                known = options.connect(new Listener());
+                // No command writes under the protection of an ephemeral znode, and awaitEvent reports an expiry.
+                known = options.builder(options.servers())
+                        .listener(new Listener())
+                        .renewExpiredSessions()
+                        .connect();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -122,13 +129,21 @@ public final class SingleCommand implements VerbContext, AutoCloseable {
     private final class Listener implements Client.Listener {
         @Override
         public void onEvent(Event event) {
-            notices.add(new Notice(event, ""));
+            put(new Notice(event, ""));
+        }
+
+        private void put(Notice notice) {
+            try {
+                notices.put(notice);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException("nothing interrupts the threads of the client", e);
+            }
         }
 
         @Override
         public void onState(Client.State state, String detail) {
             if (state == Client.State.EXPIRED) {
-                notices.add(new Notice(null, detail));
+                put(new Notice(null, detail));
             } else if (state == Client.State.CONNECTING) {
                 err.line("synod: " + detail + "; reconnecting");
                 err.flush();

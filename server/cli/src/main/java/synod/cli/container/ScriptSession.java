@@ -1,33 +1,35 @@
 package synod.cli.container;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import synod.cli.client.ConnectionOptions;
 import synod.client.Auth;
 import synod.client.Call;
 import synod.client.Client;
-import synod.client.Event;
 import synod.client.Servers;
-import synod.client.Transport;
 import synod.server.Logs;
 
 /** Opens the sessions of the scripts in a container. Their requests report a lost connection. */
-final class ScriptSession implements Client.Listener {
+final class ScriptSession {
     static final String MEMBERS = "/zookeeper/config";
 
     private ScriptSession() {}
 
-    /** See {@link Client#connect}. */
+    /** Opens a session for a caller without ephemeral znodes and watches, so an expiry only starts a new one. */
     static Client open(String servers, int timeoutMillis, List<Auth> logins) throws InterruptedException {
-        return open(servers, timeoutMillis, logins, new ScriptSession());
+        return builder(servers, timeoutMillis, logins).renewExpiredSessions().connect();
     }
 
-    /** Opens a session that can have watches. */
-    static Client open(String servers, int timeoutMillis, List<Auth> logins, Client.Listener listener)
-            throws InterruptedException {
+    /** Returns the settings of a session. */
+    static Client.Builder builder(String servers, int timeoutMillis, List<Auth> logins) {
         // The libraries of the client would log to standard output, which the scripts read.
         Logs.installForCommand();
-        return Client.connect(Servers.parse(servers), Transport.PLAIN, timeoutMillis, logins, listener);
+        Client.Builder builder = ConnectionOptions.commandClient(Servers.parse(servers))
+                .sessionTimeout(Duration.ofMillis(timeoutMillis));
+        logins.forEach(builder::auth);
+        return builder;
     }
 
     /** Returns the login of Bitnami's variables for clients, if they have one. */
@@ -54,10 +56,4 @@ final class ScriptSession implements Client.Listener {
     static void pause() throws InterruptedException {
         TimeUnit.SECONDS.sleep(1);
     }
-
-    @Override
-    public void onEvent(Event event) {}
-
-    @Override
-    public void onState(Client.State state, String detail) {}
 }

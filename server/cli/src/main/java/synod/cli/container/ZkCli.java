@@ -85,7 +85,9 @@ final class ZkCli implements Client.Listener {
 
     private void connect() throws InterruptedException {
         close();
-        client = ScriptSession.open(server, timeoutMillis, logins, this);
+        client = ScriptSession.builder(server, timeoutMillis, logins)
+                .listener(this)
+                .connect();
     }
 
     private void close() {
@@ -101,7 +103,9 @@ final class ZkCli implements Client.Listener {
         } catch (ServerErrorException e) {
             err.println(ZkCliException.text(e));
         } catch (NotConnectedException e) {
-            err.println("KeeperErrorCode = ConnectionLoss: " + e.getMessage());
+            boolean hasExpired = e.reason() == NotConnectedException.Reason.SESSION_EXPIRED;
+            err.println(
+                    "KeeperErrorCode = " + (hasExpired ? "Session expired: " : "ConnectionLoss: ") + e.getMessage());
         } catch (ZkCliException e) {
             err.println(e.getMessage());
         }
@@ -158,7 +162,7 @@ final class ZkCli implements Client.Listener {
     @Override
     public void onState(Client.State state, String detail) {
         if (state == Client.State.EXPIRED) {
-            err.println("The session has expired. The next commands use a new one.");
+            err.println("The session has expired. The next commands fail, until \"connect\" opens a new one.");
         }
     }
 }

@@ -173,7 +173,12 @@ record ZkCliZnodes(Client client, PrintStream out, PrintStream err) {
             if (size <= 0) {
                 client.call(batch.remove(0));
             } else if (batch.size() == size || i == 0) {
-                if (client.call(Call.multi(batch)).stream().anyMatch(part -> part.error() != 0)) {
+                try {
+                    client.call(Call.multi(batch));
+                } catch (ServerErrorException e) {
+                    if (e.operationIndex().isEmpty()) {
+                        throw e;
+                    }
                     err.println("Failed to delete some node(s) in the subtree!");
                     return;
                 }

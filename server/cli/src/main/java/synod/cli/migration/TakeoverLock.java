@@ -13,7 +13,6 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
-import synod.feature.migration.LiveEnsemble;
 import synod.feature.migration.StoppedException;
 import synod.tree.Stat;
 
@@ -38,7 +37,7 @@ final class TakeoverLock implements AutoCloseable {
         if (servers.all().size() < 3) {
             return new TakeoverLock(null);
         }
-        Client client = connection.connect(servers, LiveEnsemble.NO_EVENTS);
+        Client client = connection.builder(servers).connect();
         try {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             long awaited = 0;
@@ -62,13 +61,15 @@ final class TakeoverLock implements AutoCloseable {
     }
 
     private static boolean take(Client client, PrintWriter out) throws InterruptedException {
+        // Nothing is held yet, so a new session is as good as the old one.
+        client.renewSession();
         try {
             // An earlier attempt may have lost only its reply.
             Stat held = owner(client);
             if (held != null) {
                 return held.ephemeralOwner() == client.sessionId();
             }
-            client.call(Call.create(PATH, null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
+            client.call(Call.create(PATH, null, AccessRule.OPEN, CreateOptions.EPHEMERAL));
             return true;
         } catch (NotConnectedException e) {
             // The other takeover has stopped the server of this session.

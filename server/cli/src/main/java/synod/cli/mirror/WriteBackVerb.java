@@ -134,8 +134,8 @@ final class WriteBackVerb implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             return fail(e.getMessage(), AdminException.USAGE);
         }
-        try (Client synod = connection.connect(connection.servers().requireNoChroot("a write-back"), changed);
-                Client old = connection.connect(oldServers, changed)) {
+        try (Client synod = connect(connection.servers().requireNoChroot("a write-back"), changed);
+                Client old = connect(oldServers, changed)) {
             WriteBack writeBack = new WriteBack(synod, old);
             writeBack.begin(this::switchZxid);
             if (isOnce) {
@@ -158,6 +158,15 @@ final class WriteBackVerb implements Callable<Integer> {
             String advice = e.code() == ServerError.NO_AUTH ? ". Log in as the super user, with --auth-file" : "";
             return fail(e.getMessage() + advice, AdminException.FAILED);
         }
+    }
+
+    /** A new session is safe: the marker's version guards each write, and each change of the state starts a full comparison. */
+    private Client connect(Servers servers, ChangedPaths changed) throws IOException, InterruptedException {
+        return connection
+                .builder(servers)
+                .listener(changed)
+                .renewExpiredSessions()
+                .connect();
     }
 
     private int fail(@Nullable String text, int exitCode) {

@@ -37,7 +37,6 @@ import synod.tree.Acl;
 import synod.tree.Lifetime;
 import synod.tree.Paths;
 import synod.tree.Stat;
-import synod.wire.zookeeper.ReplyDecoder;
 
 /** Makes a subtree of the ensemble equal to saved znodes, with the requests of a usual client. */
 final class SubtreeUpdate {
@@ -369,19 +368,18 @@ final class SubtreeUpdate {
     private static List<RestoreStep> sendMarks(Client client, Map<RestoreStep, Integer> counters, boolean isFirst)
             throws InterruptedException {
         List<RestoreStep> marked = new ArrayList<>();
-        Pipeline<RestoreStep, List<ReplyDecoder.PartResult>> multis =
-                new Pipeline<>(client, (step, results, refused) -> {
-                    if (results == null) {
-                        throw Objects.requireNonNull(refused);
-                    }
-                    if (results.stream().anyMatch(result -> result.error() != 0)) {
-                        throw new AdminException(
-                                AdminException.FAILED,
-                                "the server refused a child of " + step.path()
-                                        + ", which raises its counter for sequential names:"
-                                        + " check its ACL and its quota");
-                    }
-                });
+        Pipeline<RestoreStep, List<Call.Result>> multis = new Pipeline<>(client, (step, results, refused) -> {
+            if (refused != null && refused.operationIndex().isEmpty()) {
+                throw refused;
+            }
+            if (refused != null) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        "the server refused a child of " + step.path()
+                                + ", which raises its counter for sequential names:"
+                                + " check its ACL and its quota");
+            }
+        });
         for (Map.Entry<RestoreStep, Integer> counter : counters.entrySet()) {
             RestoreStep step = counter.getKey();
             int count = RestorePlan.marks(step, counter.getValue(), isFirst);

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.client.FailureHandler;
 import synod.cli.client.Tokenizer;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
@@ -16,6 +17,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.Printer;
 import synod.client.Client;
 import synod.client.Event;
+import synod.client.NotConnectedException;
 import synod.client.Servers;
 import synod.client.Transport;
 
@@ -50,18 +52,22 @@ final class Shell implements VerbContext, Client.Listener {
     }
 
     /**
-     * Runs all lines.
+     * Runs all lines. A script stops when its session has ended.
      *
      * @param keepsGoing true to continue after a line that failed
      * @return exit code of the last line that failed, or 0
      */
-    int run(LineSource source, Client connected, boolean keepsGoing) throws IOException {
+    int run(LineSource source, Client connected, boolean keepsGoing) throws IOException, InterruptedException {
         lines = source;
         client = connected;
         int lastFailure = 0;
         int number = 0;
         while (!isLeaving) {
             String line = source.next(prompt(connected));
+            if (source instanceof PipedLines && !confirmSession(connected, line == null ? 0 : number + 1)) {
+                lastFailure = FailureHandler.NOT_CONNECTED;
+                break;
+            }
             if (line == null) {
                 break;
             }
@@ -72,8 +78,12 @@ final class Shell implements VerbContext, Client.Listener {
             err.flush();
             if (code != 0) {
                 lastFailure = code;
-                if (!keepsGoing) {
-                    err.line("synod: stopped at line " + number + "; use --keep-going to continue after errors");
+                boolean hasExpired = source instanceof PipedLines && connected.state() == Client.State.EXPIRED;
+                if (hasExpired || !keepsGoing) {
+                    err.line("synod: stopped at line " + number
+                            + (hasExpired
+                                    ? ", because the session has expired"
+                                    : "; use --keep-going to continue after errors"));
                     err.flush();
                     break;
                 }
@@ -81,6 +91,26 @@ final class Shell implements VerbContext, Client.Listener {
         }
         lines = null;
         return lastFailure;
+    }
+
+    /**
+     * Returns true if the session is alive, and otherwise says why the script stops. Without a connection that is unknown, and some commands
+     * would not notice, because they use the admin port.
+     *
+     * @param line the number of the next line; 0 at the end of the script
+     */
+    private boolean confirmSession(Client connected, int line) throws InterruptedException {
+        try {
+            connected.awaitConnected();
+            return true;
+        } catch (NotConnectedException e) {
+            String reason = e.reason() == NotConnectedException.Reason.NO_CONNECTION
+                    ? "the session may have expired: no connection to " + connected.servers()
+                    : e.getMessage();
+            err.line("synod: " + (line == 0 ? "" : "stopped before line " + line + ": ") + reason);
+            err.flush();
+            return false;
+        }
     }
 
     private String prompt(Client client) {

@@ -37,6 +37,7 @@ import synod.client.text.UnreadableTextException;
             "Tab completes commands, options and paths. help lists the commands, and help",
             "COMMAND shows examples. Ctrl-C cancels a line or a command, and Ctrl-D exits. #",
             "starts a comment. The history omits addauth and lines that start with a space.",
+            "Piped commands stop with exit code 3 if the session expires.",
             "",
             "Examples:",
             "  synod shell",
@@ -78,7 +79,7 @@ final class ShellVerb implements Callable<Integer> {
         Printer err = new Printer(
                 TerminalStream.of(new FileOutputStream(FileDescriptor.err), TerminalStream.isTerminal('e')));
         Shell shell = new Shell(verbs, connection, out, err, isTerminal);
-        try (Client client = connection.connect(shell);
+        try (Client client = connect(shell);
                 LineSource lines = lines(shell, client, out)) {
             int code = shell.run(lines, client, isInteractive || keepsGoing);
             // A user who leaves the shell has seen the errors.
@@ -94,6 +95,12 @@ final class ShellVerb implements Callable<Integer> {
         } catch (UsageException | UnreadableTextException e) {
             return report(err, CommandLine.ExitCode.USAGE, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** A person sees that the session has expired. A script would continue without its ephemeral znodes, such as a lock. */
+    private Client connect(Shell shell) throws IOException, InterruptedException {
+        Client.Builder builder = connection.builder(connection.servers()).listener(shell);
+        return (isInteractive ? builder.renewExpiredSessions() : builder).connect();
     }
 
     private static int report(Printer err, int code, String message) {

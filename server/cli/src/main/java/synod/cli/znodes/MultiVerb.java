@@ -20,7 +20,6 @@ import synod.client.ServerErrorException;
 import synod.client.text.TypedText;
 import synod.server.json.Json;
 import synod.tree.Stat;
-import synod.wire.zookeeper.ReplyDecoder;
 
 /** Implements {@code multi}, which executes several writes as one transaction. */
 @Command(
@@ -63,10 +62,7 @@ public final class MultiVerb implements Callable<Integer> {
         if (operations.isEmpty()) {
             throw new UsageException("there are no operations; multi --help describes them");
         }
-        List<Call<?>> calls = new ArrayList<>();
-        operations.forEach(operation -> calls.add(operation.call()));
-        List<ReplyDecoder.PartResult> results = context.client().call(Call.multi(calls));
-        refuse(operations, results);
+        List<Call.Result> results = execute(operations);
         if (!context.isShell() && operations.stream().anyMatch(MultiScript.Operation::isEphemeral)) {
             context.warn("the ephemeral znodes end with this command; synod shell keeps them until it ends");
         }
@@ -96,38 +92,34 @@ public final class MultiVerb implements Callable<Integer> {
         return TypedText.decode(name, bytes).lines().toList();
     }
 
-    /** Throws if the server refused the multi. Its first result with an error belongs to the operation that failed. */
-    private static void refuse(List<MultiScript.Operation> operations, List<ReplyDecoder.PartResult> results) {
-        if (results.size() != operations.size()) {
-            throw new IllegalStateException(results.size() + " results for " + operations.size() + " operations");
-        }
-        for (int i = 0; i < results.size(); i++) {
-            ReplyDecoder.PartResult result = results.get(i);
-            if (result.error() != 0) {
-                MultiScript.Operation at = operations.get(i);
-                ServerErrorException cause =
-                        new ServerErrorException(result.error(), at.call().path());
-                throw new MultiRefusedException(at.line(), at.words().get(0), cause);
-            }
+    private List<Call.Result> execute(List<MultiScript.Operation> operations) throws InterruptedException {
+        List<Call<?>> calls = new ArrayList<>();
+        operations.forEach(operation -> calls.add(operation.call()));
+        try {
+            return context.client().call(Call.multi(calls));
+        } catch (ServerErrorException e) {
+            MultiScript.Operation at = operations.get(e.operationIndex().orElseThrow(() -> e));
+            // The message names the line, so it needs no index.
+            throw new MultiRefusedException(
+                    at.line(), at.words().get(0), new ServerErrorException(e.number(), e.path()));
         }
     }
 
-    private static String line(MultiScript.Operation operation, ReplyDecoder.PartResult result) {
-        String path = result.path() == null ? operation.call().path() : result.path();
+    private static String line(MultiScript.Operation operation, Call.Result result) {
         Stat stat = result.stat();
         String version = stat == null || operation.words().get(0).equals("create") ? "" : ", version " + stat.version();
-        return operation.words().get(0) + " " + HumanText.inline(path) + version;
+        return operation.words().get(0) + " " + HumanText.inline(result.path()) + version;
     }
 
-    private static String json(List<MultiScript.Operation> operations, List<ReplyDecoder.PartResult> results) {
+    private static String json(List<MultiScript.Operation> operations, List<Call.Result> results) {
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
             MultiScript.Operation operation = operations.get(i);
-            ReplyDecoder.PartResult result = results.get(i);
+            Call.Result result = results.get(i);
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             object.put("line", operation.line());
             object.put("operation", operation.words().get(0));
-            object.put("path", result.path() == null ? operation.call().path() : result.path());
+            object.put("path", result.path());
             Stat stat = result.stat();
             object.put("stat", stat == null ? null : JsonText.stat(stat));
             all.add(object);

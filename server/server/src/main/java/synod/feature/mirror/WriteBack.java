@@ -24,7 +24,6 @@ import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.tree.Stat;
-import synod.wire.zookeeper.ReplyDecoder;
 
 /**
  * Makes the persistent znodes of an old ensemble of ZooKeeper equal to those of the Synod ensemble that has replaced it. It uses
@@ -463,16 +462,16 @@ public final class WriteBack {
         while (true) {
             List<Call<?>> calls = new ArrayList<>(List.of(Call.set(MARKER, marker.data(), marker.version())));
             parts.forEach(part -> calls.add(callOf(part, plan)));
-            List<ReplyDecoder.PartResult> results = old.call(Call.multi(calls));
-            int failed = 0;
-            while (failed < results.size() && results.get(failed).error() == 0) {
-                failed++;
-            }
-            if (failed == results.size()) {
-                marker = marker.written(Objects.requireNonNull(results.get(0).stat()));
+            int failed;
+            ServerError error;
+            try {
+                marker = marker.written(Objects.requireNonNull(
+                        old.call(Call.multi(calls)).getFirst().stat()));
                 return;
+            } catch (ServerErrorException e) {
+                failed = e.operationIndex().orElseThrow(() -> e);
+                error = e.code();
             }
-            ServerError error = ServerError.of(results.get(failed).error());
             if (failed == 0) {
                 throw new StoppedException("ZooKeeper has refused a write to " + MARKER + ": " + error.apiName()
                         + ". Does another write-back run?");

@@ -1,5 +1,7 @@
 package synod.feature.mirror.apache;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -18,7 +20,6 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
-import synod.client.Transport;
 import synod.server.process.SpareMemory;
 
 /**
@@ -58,12 +59,13 @@ final class ApacheSession implements AutoCloseable {
 
     /** Connects and logs in. */
     void open(String address, List<Auth> logins) throws InterruptedException {
-        client = Client.connect(
-                Servers.parse(address).requireNoChroot("a mirror"),
-                Transport.PLAIN,
-                TIMEOUT_MILLIS,
-                logins,
-                new Events());
+        // The client fails all requests if the server is silent, and a large batch may take long.
+        Client.Builder builder = Client.builder(Servers.parse(address).requireNoChroot("a mirror"))
+                .sessionTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
+                .callTimeout(ChronoUnit.FOREVER.getDuration())
+                .listener(new Events());
+        logins.forEach(builder::auth);
+        client = builder.connect();
     }
 
     /** Sets a recursive watch, if the server has them. From now on, the loss of the connection ends the session. */
@@ -97,7 +99,14 @@ final class ApacheSession implements AutoCloseable {
     /** Uses up zxids with transactions that change nothing. */
     void skipZxids(int count) throws InterruptedException {
         for (var reply : sendAll(Collections.nCopies(count, Call.multi(List.of(Call.check("/", -1)))))) {
-            await(reply);
+            try {
+                await(reply);
+            } catch (ServerErrorException e) {
+                // A refused check uses up a zxid too.
+                if (e.operationIndex().isEmpty()) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -118,12 +127,12 @@ final class ApacheSession implements AutoCloseable {
         }
     }
 
-    private <T> CompletableFuture<T> send(Call<T> call) throws InterruptedException {
+    private <T> CompletableFuture<T> send(Call<T> call) {
         return sendAll(List.of(call)).get(0);
     }
 
     /** Sends requests without waiting for replies. */
-    <T> List<CompletableFuture<T>> sendAll(List<Call<T>> calls) throws InterruptedException {
+    <T> List<CompletableFuture<T>> sendAll(List<Call<T>> calls) {
         check();
         Client connected = client;
         if (connected == null) {
@@ -145,7 +154,7 @@ final class ApacheSession implements AutoCloseable {
     }
 
     private <T> T await(CompletableFuture<T> reply) throws InterruptedException {
-        // The client fails all requests if the server is silent.
+        // Such a reply comes after the callbacks of all earlier events and states.
         T value = Client.await(reply, Long.MAX_VALUE);
         check();
         return value;
@@ -245,7 +254,7 @@ final class ApacheSession implements AutoCloseable {
         public void onState(Client.State state, String detail) {
             if (state == Client.State.CONNECTED) {
                 connections.release();
-            } else if (isWatching || state == Client.State.EXPIRED) {
+            } else if (state == Client.State.EXPIRED || (state == Client.State.CONNECTING && isWatching)) {
                 abort(detail);
                 // There is no connection, so this does not wait.
                 close();
