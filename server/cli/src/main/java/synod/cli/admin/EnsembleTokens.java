@@ -152,6 +152,15 @@ final class EnsembleTokens {
 
     void status(boolean isJson) throws InterruptedException {
         Lists lists = lists();
+        print(lists, isJson);
+        if (!lists.missing.isEmpty()) {
+            out.flush();
+            throw new AdminException(
+                    AdminException.FAILED, "the list is incomplete: it lacks the file of " + servers(lists.missing));
+        }
+    }
+
+    private void print(Lists lists, boolean isJson) {
         if (isJson) {
             Map<String, @Nullable Object> files = new LinkedHashMap<>();
             lists.answers.forEach(answer ->

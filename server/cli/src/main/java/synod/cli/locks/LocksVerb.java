@@ -41,8 +41,8 @@ import synod.tree.Paths;
             "stuck client's locks, see synod expire. With a chroot, it lists only the",
             "recipes below it, because the lock service has none.",
             "",
-            "Exit codes: 0 success, 1 authentication failed, 2 invalid command line, 3 no",
-            "answer from the lock service.",
+            "Exit codes: 0 success, 1 authentication failed or too many recipes to list,",
+            "2 invalid command line, 3 no answer from the lock service.",
             "",
             "Examples:",
             "  synod locks",
@@ -81,6 +81,8 @@ public final class LocksVerb implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
+    private boolean isCut;
+
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -98,7 +100,7 @@ public final class LocksVerb implements Callable<Integer> {
                 printAll(out);
             }
             out.flush();
-            return 0;
+            return isCut ? AdminException.FAILED : 0;
         } catch (AdminException e) {
             return fail(e.exitCode(), e);
         } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
@@ -133,6 +135,7 @@ public final class LocksVerb implements Callable<Integer> {
         RecipeLocks found =
                 RecipeLocks.below(servers.admin(admin), new ChrootPaths(servers.chroot()), root, this::warn);
         if (!found.isComplete()) {
+            isCut = true;
             warn("znodes have more than " + RecipeLocks.MAX_RECIPES + " locks: name a subtree with --recipes");
         }
         return found;

@@ -36,8 +36,8 @@ import synod.server.json.Json;
             "One server queries the other members, as in synod top. It needs a viewer token.",
             "SILENT is the time since the last reply. For details, see synod session ID.",
             "",
-            "Exit codes: 0 success, 1 the server refused or a member is missing, 2 invalid",
-            "command line, 3 no answer from the server.",
+            "Exit codes: 0 success, 1 the server refused, a member is missing, or the default",
+            "limit has cut the list, 2 invalid command line, 3 no answer from the server.",
             "",
             "Examples:",
             "  synod sessions",
@@ -98,7 +98,12 @@ public final class SessionsVerb implements Callable<Integer> {
         int code = 0;
         for (String member : members) {
             try {
-                fetch(client, member, member.equals(own), rows);
+                // Whoever sets a limit, or asks for recently ended sessions, expects a part.
+                if (!fetch(client, member, member.equals(own), rows)
+                        && !isEnded
+                        && !spec.commandLine().getParseResult().hasMatchedOption("--limit")) {
+                    code = AdminException.FAILED;
+                }
             } catch (AdminException e) {
                 warn("the sessions of server " + member + " are missing: " + e.getMessage());
                 code = AdminException.FAILED;
@@ -108,7 +113,9 @@ public final class SessionsVerb implements Callable<Integer> {
         return code;
     }
 
-    private void fetch(AdminClient client, String member, boolean isOwn, List<Row> rows) throws InterruptedException {
+    /** Returns false if the server has more sessions than the limit. */
+    private boolean fetch(AdminClient client, String member, boolean isOwn, List<Row> rows)
+            throws InterruptedException {
         Map<String, String> arguments =
                 new HashMap<>(Map.of("ended", Boolean.toString(isEnded), "match", isEnded ? "" : filter));
         if (!isOwn) {
@@ -122,11 +129,11 @@ public final class SessionsVerb implements Callable<Integer> {
             sessions.forEach(session -> rows.add(new Row(member, session)));
             left -= sessions.size();
             if (!page.has("next")) {
-                return;
+                return true;
             }
             if (left <= 0 || sessions.isEmpty()) {
                 warn("server " + member + " has " + page.shown("total") + " sessions: raise --limit, or use --filter");
-                return;
+                return false;
             }
             arguments.put("after", page.shown("next"));
         }

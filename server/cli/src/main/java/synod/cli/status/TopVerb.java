@@ -36,8 +36,8 @@ import synod.cli.output.TerminalStream;
             "Keys: c clients, p paths, w watches, s sessions, o sort order, t time window, +",
             "expand paths, - collapse paths, / filter, Space pause, q quit.",
             "",
-            "Exit codes: 0 success, 1 the server refused, 2 invalid command line,",
-            "3 no answer from the server.",
+            "Exit codes: 0 success, 1 the server refused or --once lacks a member, 2 invalid",
+            "command line, 3 no answer from the server.",
             "",
             "Examples:",
             "  synod top --auth-file my.auth",
@@ -111,7 +111,9 @@ public final class TopVerb implements Callable<Integer> {
             if (isOnce || isJson || !isTerminal || !showLive(client, first)) {
                 print(client, first);
             }
-            return 0;
+            return isOnce && first.members().stream().anyMatch(member -> member.error() != null)
+                    ? AdminException.FAILED
+                    : 0;
         } catch (AdminException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return e.exitCode();

@@ -199,7 +199,9 @@ final class EnsembleTokensTest {
         assertStatusAtAll(old, 401);
         assertStatusAtAll(ofFile, 401);
         assertFails(at(1, "token revoke prometheus"), "nothing was changed, because this server has no quorum");
-        assertThat(ok(at(1, "token status"))).contains("may be stale", "prometheus");
+        for (String text : List.of("may be stale", "prometheus", "the list is incomplete")) {
+            assertFails(at(1, "token status"), text);
+        }
     }
 
     @Test

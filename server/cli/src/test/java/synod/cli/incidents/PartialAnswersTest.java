@@ -7,11 +7,13 @@ import static synod.cli.incidents.Site.run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.Client;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
@@ -99,6 +101,41 @@ final class PartialAnswersTest {
 
             assertThat(awaitText("member list --server " + site.address(last) + asSuper(), "knows no leader"))
                     .contains(last + " voter follows no leader", "There is none now");
+        }
+    }
+
+    @Test
+    void reportsWithoutOneMemberFail() throws IOException {
+        try (Site site = new Site(folder, 3, false, id -> "synod.stop.patienceMillis=0")) {
+            List<Integer> followers = site.followers();
+            String server = " --server " + site.address(followers.get(0)) + asSuper();
+            List<String> reports = List.of("top --once", "token status", "sessions");
+            for (String report : reports) {
+                Await.until(() -> run(report + server).code() == 0);
+            }
+
+            site.stop(followers.get(1));
+
+            for (String report : reports) {
+                assertThat(run(report + server).code()).as(report).isOne();
+            }
+        }
+    }
+
+    @Test
+    void sessionsFailsIfItsDefaultLimitCutsTheList() throws Exception {
+        List<Client> clients = new ArrayList<>();
+        try (Site site = new Site(folder, 1, false, id -> "maxClientCnxns=0")) {
+            String sessions = "sessions --server " + site.address(1) + asSuper();
+            try {
+                while (clients.size() <= 1_000) {
+                    clients.add(site.connect(1));
+                }
+                assertThat(run(sessions).code()).isOne();
+                assertThat(run(sessions + " --limit 5").code()).isZero();
+            } finally {
+                clients.forEach(Client::close);
+            }
         }
     }
 
