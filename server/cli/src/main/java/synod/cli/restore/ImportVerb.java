@@ -51,7 +51,7 @@ public final class ImportVerb implements Callable<Integer> {
             description = "Takes the file for the whole subtree, even without a valid end mark.")
     private boolean isAssumedComplete;
 
-    @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)
+    @Option(names = "--seen", paramLabel = "CODE", description = SubtreeUpdate.SEEN)
     private @Nullable String seen;
 
     @Mixin

@@ -32,10 +32,10 @@ record Moment(String argument) {
         return new Moment(Long.toString(millis));
     }
 
-    /** Reads the zxid of a preview. */
+    /** Reads the zxid or the {@link PlanCode} of a preview. */
     static long seen(String typed) {
         if (!ZXID.matcher(typed).matches()) {
-            throw new UsageException("--seen needs the zxid that the preview prints, such as 0x10000002a");
+            throw new UsageException("--seen needs the value that the preview prints, such as 0x10000002a");
         }
         return Long.decode(typed);
     }

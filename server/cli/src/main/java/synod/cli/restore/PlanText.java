@@ -36,7 +36,7 @@ final class PlanText {
     static void warnOfMemory(VerbContext context, String command, JsonPart plan) {
         long missing = plan.at("missingBytes").number(0);
         if (missing > 0) {
-            context.warn("the " + command + " may stop partway at the memory limit: it adds about "
+            context.warn("the " + command + " will be refused at the memory limit: it adds about "
                     + HumanText.size(plan.number("addedBytes")) + ", which is " + HumanText.size(missing)
                     + " more than is free. Delete other data or raise -Xmx first");
         }

@@ -73,7 +73,7 @@ public final class RestoreVerb implements Callable<Integer> {
             description = "Backup file, or a directory (uses this ensemble's newest backup).")
     private @Nullable Path from;
 
-    @Option(names = "--seen", paramLabel = "ZXID", description = SubtreeUpdate.SEEN)
+    @Option(names = "--seen", paramLabel = "CODE", description = SubtreeUpdate.SEEN)
     private @Nullable String seen;
 
     @Option(names = "--json", description = "Prints one JSON object.")

@@ -1,6 +1,7 @@
 package synod.cli.restore;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,23 +42,28 @@ import synod.tree.Stat;
 /** Makes a subtree of the ensemble equal to saved znodes, with the requests of a usual client. */
 final class SubtreeUpdate {
     /** Help for the option {@code --seen}. */
-    static final String SEEN = "Zxid from the preview. Aborts if another client has changed an affected znode since.";
+    static final String SEEN =
+            "Value from the preview. Aborts if the command would make a change that the preview has not shown.";
 
     private final VerbContext context;
-    private final OptionalLong seenZxid;
+    private final OptionalLong seenCode;
     private final boolean isJson;
     private final Progress progress;
     private Map<String, Stat> stats = Map.of();
+
+    /** The znodes whose ACL this update has set, with its version afterwards. Only for a plan that is bound to a preview. */
+    private final Map<String, Integer> ownAversions = new HashMap<>();
+
     private @Nullable ServerErrorException firstRefusal;
     private @Nullable String doubt;
     private boolean hasKinds = true;
     private int done;
     private int total;
 
-    /** @param seen the newest zxid of the preview, or null */
+    /** @param seen the {@link PlanCode} of the preview, or null */
     SubtreeUpdate(VerbContext context, @Nullable String seen, boolean isJson) {
         this.context = context;
-        this.seenZxid = seen == null ? OptionalLong.empty() : OptionalLong.of(Moment.seen(seen));
+        this.seenCode = seen == null ? OptionalLong.empty() : OptionalLong.of(Moment.seen(seen));
         this.isJson = isJson;
         this.progress = new Progress(context, "changes");
     }
@@ -117,10 +123,9 @@ final class SubtreeUpdate {
             requireParent(client, root);
         }
         requireUnguarded(client, changes);
-        requireSeen(changes);
+        long code = PlanCode.of(changes, stats);
+        requireSeen(changes, code);
         checkDeletes(changes, isApplied);
-        String newest = JsonText.hex(
-                stats.values().stream().mapToLong(Stat::mzxid).max().orElse(0));
         if (!isJson) {
             changes.forEach(step -> context.out().line(word(step) + " " + HumanText.inline(step.path())));
             context.out().flush();
@@ -137,10 +142,10 @@ final class SubtreeUpdate {
             kinds.requireTtlSupport(changes);
             apply(client, plan, rights);
         } else if (!changes.isEmpty()) {
-            context.err().line("synod: nothing was changed; add --seen " + newest + " --apply to do this");
+            context.err().line("synod: nothing was changed; add --seen " + JsonText.hex(code) + " --apply to do this");
         }
         if (isJson) {
-            context.out().line(Json.compact(json(root, plan, newest, isApplied)));
+            context.out().line(Json.compact(json(root, plan, JsonText.hex(code), isApplied)));
         }
         if (isApplied && unrestored > 0) {
             throw new AdminException(
@@ -232,23 +237,29 @@ final class SubtreeUpdate {
         }
     }
 
-    /** The writes of an interrupted run leave no difference, so only those of other clients can stop a repetition. */
-    private void requireSeen(List<RestoreStep> changes) {
-        for (RestoreStep step : changes) {
-            Stat stat = replaced(step);
-            if (stat != null && stat.mzxid() > seenZxid.getAsLong()) {
-                throw new AdminException(
-                        AdminException.FAILED,
-                        "another client has changed " + HumanText.inline(step.path())
-                                + " since the preview: preview it again");
-            }
+    private void requireSeen(List<RestoreStep> changes, long code) {
+        if (seenCode.isPresent() && seenCode.getAsLong() != code && !changes.isEmpty()) {
+            throw new AdminException(
+                    AdminException.FAILED,
+                    "nothing was changed, because the znodes or the file have changed since the preview: preview it again");
         }
     }
 
-    /** Returns the znode whose data a step destroys, if the step is bound to a preview; otherwise null. */
-    private @Nullable Stat replaced(RestoreStep step) {
-        boolean destroys = step.action() == RestoreStep.Action.DELETE || step.action() == RestoreStep.Action.SET;
-        return destroys && seenZxid.isPresent() ? stats.get(step.path()) : null;
+    /** Returns the version that makes a step fail if another client is faster; -1 unless the plan is bound to a preview. */
+    private int version(RestoreStep step) {
+        Stat stat = stats.get(step.path());
+        if (seenCode.isEmpty()) {
+            return -1;
+        }
+        return switch (step.action()) {
+            case DELETE, SET -> Objects.requireNonNull(stat).version();
+            case OPEN, ACL, CLOSE -> {
+                int aversion = ownAversions.getOrDefault(step.path(), stat == null ? 0 : stat.aversion());
+                ownAversions.put(step.path(), aversion + 1);
+                yield aversion;
+            }
+            case CREATE, SEQUENCE -> -1;
+        };
     }
 
     /** Leaves out the subtrees that an earlier run can have completed, and then closed to this session. */
@@ -289,7 +300,11 @@ final class SubtreeUpdate {
             progress.end();
             context.err()
                     .line("synod: " + done + " of " + total + " changes were made"
-                            + (done < total ? "; repeat the command for the rest" : ""));
+                            + (done == total
+                                    ? ""
+                                    : seenCode.isEmpty()
+                                            ? "; repeat the command for the rest"
+                                            : "; preview the rest again"));
         }
     }
 
@@ -321,8 +336,7 @@ final class SubtreeUpdate {
     }
 
     private Call<?> call(RestoreStep step) {
-        Stat replaced = replaced(step);
-        int version = replaced == null ? -1 : replaced.version();
+        int version = version(step);
         SavedZnode znode = step.znode();
         Bytes content = znode.data();
         byte[] data = content == null ? null : content.toArray();
@@ -331,7 +345,7 @@ final class SubtreeUpdate {
         return switch (step.action()) {
             case DELETE -> Call.delete(step.path(), version);
             case SET -> Call.set(step.path(), data, version);
-            case OPEN, ACL, CLOSE -> Call.setAcl(step.path(), acl, -1);
+            case OPEN, ACL, CLOSE -> Call.setAcl(step.path(), acl, version);
             case CREATE ->
                 Call.create(
                         step.path(),

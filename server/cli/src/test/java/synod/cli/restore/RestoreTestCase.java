@@ -23,13 +23,14 @@ import synod.testkit.Await;
 import synod.testkit.Http;
 import synod.testkit.ZooCfg;
 
-/** Runs whole command lines as the super user, against servers in this process. */
+/** Runs whole command lines against servers in this process. */
 @Timeout(300)
 abstract class RestoreTestCase {
     @TempDir
     Path folder;
 
     final LocalServers servers = new LocalServers();
+    String login = "digest:super:test";
     private final List<Client> clients = new ArrayList<>();
 
     @AfterEach
@@ -60,8 +61,8 @@ abstract class RestoreTestCase {
      * @param server null for a command that works on files
      */
     String run(int code, @Nullable Server server, String line) throws IOException {
-        Path login = Files.writeString(folder.resolve("super.auth"), "digest:super:test");
-        String options = server == null ? "" : " --server 127.0.0.1:" + server.clientPort() + " --auth-file " + login;
+        Path file = Files.writeString(folder.resolve("login.auth"), login);
+        String options = server == null ? "" : " --server 127.0.0.1:" + server.clientPort() + " --auth-file " + file;
         CommandRun run = CommandRun.of(List.of((line + options).split(" ", -1)));
         assertThat(run.code()).as("%s: %s", line, run.text()).isEqualTo(code);
         return run.text();

@@ -214,7 +214,10 @@ final class UndoVerbsTest {
 
         for (String command : commands) {
             assertThat(run(1, server, SUPER, RestoreVerb::new, command.split(" ", -1)))
-                    .contains("another client has changed /a/order since the preview");
+                    .contains(
+                            command.contains("--at")
+                                    ? "another client has changed /a/order since the preview"
+                                    : "have changed since the preview");
         }
 
         assertThat(send(client, Call.count("/a"))).isOne();
@@ -440,7 +443,7 @@ final class UndoVerbsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void previewsWarnIfTheDataDoesNotFitIntoTheMemory(boolean deletes) throws Exception {
+    void nothingIsWrittenIfTheDataDoesNotFitIntoTheMemory(boolean deletes) throws Exception {
         Server server = alone("one", "synod.memory.dataMiB=4");
         Client client = context(server, SUPER).client();
         long full = fill(client, "/a");
@@ -459,10 +462,14 @@ final class UndoVerbsTest {
         long before = send(client, Call.exists("/a", false)).czxid();
         fill(client, "/b");
 
-        assertThat(run(server, SUPER, UndoVerb::new, undo)).contains("the undo may stop partway", "about 3.");
-        assertThat(run(server, SUPER, RestoreVerb::new, restore)).contains("the restore may stop partway", "about 3.");
+        assertThat(run(server, SUPER, UndoVerb::new, undo)).contains("the undo will be refused", "about 3.");
+        assertThat(run(server, SUPER, RestoreVerb::new, restore)).contains("the restore will be refused", "about 3.");
         assertThat(run(1, server, SUPER, UndoVerb::new, (undo + " --apply").split(" ", -1)))
-                .contains("The undo has stopped after");
+                .contains("nothing was written", "memory limit");
+        assertThat(run(1, server, SUPER, RestoreVerb::new, (restore + " --apply").split(" ", -1)))
+                .contains("nothing was written", "memory limit");
+        assertThat(send(client, Call.count("/a"))).isEqualTo(deletes ? 0 : LARGE_VALUES);
+        assertThat(run(server, SUPER, HistoryVerb::new, "/a")).doesNotContain("restore", "undo");
         assertThat(run(server, SUPER, RestoreVerb::new, "/b --at " + JsonText.hex(before)))
                 .as("a restore that frees memory")
                 .doesNotContain("memory");

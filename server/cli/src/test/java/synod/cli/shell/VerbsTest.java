@@ -61,7 +61,7 @@ final class VerbsTest {
             find    | / --name a/b                     | which has no slash
             guard   | remove app                       | a path starts with a slash
             history | / --page 7                       | --page needs the cursor
-            import  | /dev/null --seen 7               | --seen needs the zxid
+            import  | /dev/null --seen 7               | --seen needs the value
             export  | /zookeeper                       | belongs to the servers
             restore | /a --cancel --apply              | --cancel takes only PATH
             undo    | /a                               | name the changes

@@ -122,11 +122,13 @@ final class RestoreRoute {
                     answer.with("splits", json(rewind.actionAt(moment.value, moment.isGiven)));
                 }
                 RestoreSummary summary = rewind.plan(limit);
-                run.describeMemory(summary, answer);
+                run.checkMemory(summary, answer);
                 RestoreRuns.describe(summary, answer.with("deletesRoot", rewind.deletesRoot()), "totalKept", "kept");
-                return run.isPreview()
-                        ? null
-                        : run.write(RestoreRuns.Kind.RESTORE, target.marker(), rewind.writes(), summary);
+                if (run.isPreview()) {
+                    return null;
+                }
+                rewind.requireUnchanged(run.view());
+                return run.write(RestoreRuns.Kind.RESTORE, target.marker(), rewind.writes(), summary);
             }
         });
     }

@@ -141,6 +141,7 @@ final class RestoreRuns {
             case CHANGED -> new ApiException(ApiException.CONFLICT, "changed", reason);
             case SEQUENCE -> new ApiException(ApiException.CONFLICT, "sequence", reason);
             case TOO_MANY_MULTIS -> new ApiException(ApiException.CONFLICT, "too_many_multis", reason);
+            case NO_ROOM -> new ApiException(ApiException.CONFLICT, "quota_exceeded", reason);
             case CANCELLED -> new ApiException(ApiException.CONFLICT, "cancelled", reason);
         };
     }
@@ -198,11 +199,18 @@ final class RestoreRuns {
             return !job.call.request().method().equals("POST");
         }
 
-        /** Adds the memory that a plan needs, and the part of it that is not free. Call it before the writes. */
-        void describeMemory(RestoreSummary summary, JsonObject answer) {
+        /**
+         * Adds the memory that a plan needs, and the part of it that is not free. Call it before the writes.
+         *
+         * @throws RestoreException if the writes would stop at the memory limit, unless this is a preview
+         */
+        void checkMemory(RestoreSummary summary, JsonObject answer) {
             long room = access.onLoop(state -> state.memory().roomForRestore());
             long added = summary.addedBytes();
             answer.with("addedBytes", added).with("missingBytes", added > room ? added - room : 0);
+            if (added > room && !isPreview()) {
+                throw RestoreException.noRoom(added - room);
+            }
         }
 
         /** Returns all changes so far. */

@@ -30,7 +30,7 @@ record UndoRoute(History history, RestoreRuns runs, int maxFrameBytes) {
             try (Revert revert =
                     new Revert(selection, view, run, history.files().scratch(), settings)) {
                 RestoreSummary summary = revert.plan();
-                run.describeMemory(summary, answer);
+                run.checkMemory(summary, answer);
                 AdminAnswer failure = run.isPreview()
                         ? null
                         : run.write(RestoreRuns.Kind.UNDO, revert.marker(), revert.writes(run.view()), summary);

@@ -93,7 +93,7 @@ const outcomeOf = ({total, totalConflicts}) => total === 0 ? 'Nothing was undone
     : `${totalConflicts > 0 ? 'Partly undone' : 'Undone'} with ${plural(total, 'change')}.`;
 
 const MissingMemory = ({plan: {addedBytes, missingBytes}}) => missingBytes > 0 && h(Notice, {level: 'warning'},
-    `This may stop partway at the memory limit: it adds about ${bytes(addedBytes)}, which is ${bytes(missingBytes)} more than is free. Delete other data or raise -Xmx first.`);
+    `This will be refused at the memory limit: it adds about ${bytes(addedBytes)}, which is ${bytes(missingBytes)} more than is free. Delete other data or raise -Xmx first.`);
 
 const Caveats = ({plan: {authors, changedAcls, totalSkipped}}) => [
     authors.map(({identities, address}) => h('p', `Made by ${[...identities, address].filter(Boolean).join(', ') || 'an unknown client'}.`)),

@@ -23,6 +23,8 @@ public final class RestoreException extends RuntimeException {
         NO_CHANGE,
         /** An undo cannot keep track of its multis. */
         TOO_MANY_MULTIS,
+        /** The result would exceed the memory limit. */
+        NO_ROOM,
         /** A person has stopped it. */
         CANCELLED
     }
@@ -53,6 +55,15 @@ public final class RestoreException extends RuntimeException {
                                 ? "this server has no history, because "
                                 : "the history of this server does not reach that moment: ")
                         + limit.reason() + ". Ask another server, or restore from a backup");
+    }
+
+    /** Returns the refusal for writes that would stop at the memory limit. */
+    public static RestoreException noRoom(long missingBytes) {
+        return new RestoreException(
+                Code.NO_ROOM,
+                "nothing was written, because the result would exceed the memory limit by about "
+                        + Math.ceilDiv(missingBytes, 1024)
+                        + " KiB: delete other data, raise -Xmx, or bring back a smaller subtree");
     }
 
     /** Returns the reason why a cancelled request ends. */

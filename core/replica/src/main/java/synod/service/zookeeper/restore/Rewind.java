@@ -1,5 +1,6 @@
 package synod.service.zookeeper.restore;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,9 +14,11 @@ import synod.service.zookeeper.restore.RestoreStep.Action;
 import synod.service.zookeeper.restore.SubtreeComparison.Kind;
 import synod.service.zookeeper.restore.SubtreeComparison.Stage;
 import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Identity;
+import synod.tree.Lifetime;
 import synod.tree.Paths;
 
 /**
@@ -48,12 +51,19 @@ public final class Rewind implements AutoCloseable {
     /** A znode of the comparison; {@code changed} is null for an ancestor that has not changed. */
     private record Visit(Bytes path, @Nullable Changed changed) {}
 
+    /** The state in which the comparison has found a znode. */
+    private record Compared(Bytes path, RestoreWrites.Stamp stamp) {}
+
     private final Target target;
     private final Restorer client;
     private final HistoryView history;
     private final LiveTree tree;
     private final Scratch scratch;
     private final RestoreWrites writes;
+
+    /** The existing znodes whose steps are still to come: the last compared one and its ancestors. */
+    private final ArrayDeque<Compared> unfinished = new ArrayDeque<>();
+
     private List<Bytes> guarded = List.of();
     private @Nullable String firstLate;
     private long lateSteps;
@@ -145,7 +155,15 @@ public final class Rewind implements AutoCloseable {
             return found;
         });
         for (int i = 0; i < batch.size(); i++) {
-            comparison.add(pair(batch.get(i), rows.get(i)));
+            Bytes path = batch.get(i).path;
+            ZnodeRow row = rows.get(i);
+            comparison.add(pair(batch.get(i), row));
+            while (!unfinished.isEmpty() && !Paths.contains(unfinished.getLast().path, path)) {
+                unfinished.removeLast();
+            }
+            if (row != null && target.seenZxid != Target.UNSEEN) {
+                unfinished.addLast(new Compared(path, RestoreWrites.Stamp.of(row)));
+            }
         }
     }
 
@@ -256,6 +274,32 @@ public final class Rewind implements AutoCloseable {
         return found[0];
     }
 
+    /**
+     * Checks the changes that other clients have made during the {@link #plan}. A row shows a newer value by its zxid, but not a delete or
+     * another ACL.
+     *
+     * @param later a view from after the plan
+     * @throws RestoreException if the plan may revert one of them, and is bound to a preview
+     */
+    public void requireUnchanged(HistoryView later) {
+        if (target.seenZxid == Target.UNSEEN) {
+            return;
+        }
+        later.scan(change -> {
+            boolean isNew = change.zxid() > history.zxid();
+            if (isNew
+                    && (change.op() == TreeRows.Op.DELETE || change.op() == TreeRows.Op.ACL)
+                    && !Lifetime.isSession(change.znode().lifetime())
+                    && Paths.contains(target.root, change.path())) {
+                throw RestoreException.changed("a znode at or below " + Paths.text(target.root));
+            }
+            return isNew;
+        });
+        if (later.reach().zxid() > history.zxid()) {
+            throw RestoreException.tooEarly(later);
+        }
+    }
+
     /** Returns the writes of the {@link #plan}. */
     public RestoreWrites writes() {
         return writes;
@@ -275,6 +319,13 @@ public final class Rewind implements AutoCloseable {
     private record PreviewBinding(long newestZxid) implements RestoreWrites.Binding {
         @Override
         public List<RestoreWrites.Task> admit(List<RestoreWrites.Task> piece, Tree present) {
+            for (RestoreWrites.Task task : piece) {
+                RestoreWrites.Stamp stamp = task.stamp();
+                ZnodeRow row = stamp == null ? null : present.rows().find(task.path());
+                if (stamp != null && (row == null || row.aversion() != stamp.aversion())) {
+                    throw RestoreException.changed(Paths.text(task.path()));
+                }
+            }
             return piece;
         }
 
@@ -322,7 +373,35 @@ public final class Rewind implements AutoCloseable {
             if (step.action().isShown()) {
                 summary.add(step.action(), step.path());
             }
-            writes.add(stage, step, null);
+            writes.add(stage, step, stamp(step));
+        }
+
+        /** Returns the state that a step for an ACL expects; null for other steps, and without a preview. */
+        private RestoreWrites.@Nullable Stamp stamp(RestoreStep step) {
+            Bytes path = Paths.of(step.path());
+            Compared found = unfinished.stream()
+                    .filter(each -> each.path.equals(path))
+                    .findFirst()
+                    .orElse(null);
+            if (found == null) {
+                return null;
+            }
+            RestoreWrites.Stamp stamp = found.stamp;
+            return switch (step.action()) {
+                case OPEN -> {
+                    unfinished.removeIf(each -> Paths.contains(path, each.path));
+                    unfinished.addLast(new Compared(
+                            path, new RestoreWrites.Stamp(stamp.czxid(), stamp.mzxid(), stamp.aversion() + 1)));
+                    yield stamp;
+                }
+                case DELETE -> {
+                    // It can be created again, with another type.
+                    unfinished.remove(found);
+                    yield null;
+                }
+                case ACL, CLOSE -> stamp;
+                case CREATE, SET, SEQUENCE -> null;
+            };
         }
 
         @Override

@@ -229,6 +229,36 @@ final class RewindTest implements Restorer, LiveTree {
     }
 
     @Test
+    void deleteOrAclOfAnotherClientDuringThePlanStopsTheRestore() {
+        server.create("/a", "/a/x", "/a/y");
+        long zxid = server.zxid();
+        server.set("/a/x", "wrong");
+        server.set("/a/y", "wrong");
+        for (Request write : List.of(
+                new Request.SetAcl(Paths.of("/a/x"), Acl.READ_ONLY, -1), new Request.Delete(Paths.of("/a/y"), -1))) {
+            Rewind rewind = rewind(zxid, server.zxid());
+            server.write(write);
+            rewind.plan(0);
+
+            assertThatThrownBy(() -> rewind.requireUnchanged(server.view())).hasMessageContaining("since the preview");
+        }
+    }
+
+    @Test
+    void aclOfAnotherClientDuringTheWritesIsNotReplaced() {
+        server.create("/a");
+        long zxid = server.zxid();
+        server.write(new Request.SetAcl(Paths.of("/a"), Acl.READ_ONLY, -1));
+        Rewind rewind = rewind(zxid, server.zxid());
+        rewind.plan(0);
+        rewind.requireUnchanged(server.view());
+
+        server.write(new Request.SetAcl(Paths.of("/a"), Acl.READ_ONLY, -1));
+
+        assertThatThrownBy(rewind.writes()::next).hasMessageContaining("changed /a since the preview");
+    }
+
+    @Test
     void boundRestoreCanBeRepeatedAfterEachPiece() {
         for (int pieces = 0; pieces < 5; pieces++) {
             server = new RecordedTree();

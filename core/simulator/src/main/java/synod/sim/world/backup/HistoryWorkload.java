@@ -234,7 +234,7 @@ public final class HistoryWorkload implements Workload {
                 root == null
                         || root.isEphemeral()
                         || String.valueOf(refusal.getMessage()).contains("does not exist either");
-            case CHANGED, SEQUENCE, NO_CHANGE, TOO_MANY_MULTIS, CANCELLED -> false;
+            case CHANGED, SEQUENCE, NO_CHANGE, TOO_MANY_MULTIS, NO_ROOM, CANCELLED -> false;
         };
         if (!isExpected) {
             throw new ViolationException("a restore from the history of a server is refused: " + refusal.getMessage());
