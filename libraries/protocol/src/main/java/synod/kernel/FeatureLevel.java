@@ -54,7 +54,10 @@ public final class FeatureLevel {
      */
     public static final int SIXTH = 6;
 
-    /** The level of version 0.5.0. Its results are those of the sixth level. */
+    /**
+     * The level of version 0.5.0. A planned switch carries the files of the lock service. A restored cluster keeps the tokens of its mirrors
+     * for fencing, and its lock service does not repeat the leap of its seed.
+     */
     public static final int SEVENTH = 7;
 
     /** The levels whose commands this release can apply. */

@@ -295,6 +295,9 @@ final class MirrorText {
                 text.row(
                         "locks", "none is granted for two minutes. If the old source still runs, its holders continue");
                 text.row(
+                        "lock files",
+                        "the source's files and ACLs of the lock service are LOST. This site's own apply");
+                text.row(
                         "XA",
                         "the decisions of transaction managers are LOST. Finish their prepared branches at the databases");
             }

@@ -149,7 +149,7 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             case BATCH -> onBatch(((MirrorMessage.Batch) message).batch());
             case CHUNK -> onChunk(((MirrorMessage.Chunk) message).chunk());
             case HEARTBEAT -> onHeartbeat(((MirrorMessage.Heartbeat) message).position());
-            case FOLLOW, ACK, PING, ASK, FENCE, FENCED ->
+            case FOLLOW, ACK, PING, ASK, FENCE, FENCED, FENCED_WITH_LOCK_FILES ->
                 throw new IllegalStateException("a dump task has sent " + message.kind());
         }
     }

@@ -18,12 +18,19 @@ public final class LockHandover {
     private final LockState state;
     private final LockFences fences;
     private final Consumer<LockSession> ended;
+    private final LockFileCopies files;
     private WriteMode mode = WriteMode.WRITABLE;
 
     LockHandover(LockState state, LockFences fences, Consumer<LockSession> ended) {
         this.state = state;
         this.fences = fences;
         this.ended = ended;
+        this.files = new LockFileCopies(state);
+    }
+
+    /** Returns the part that moves files and access lists. */
+    public LockFileCopies files() {
+        return files;
     }
 
     void onWriteMode(Turn turn, WriteMode next) {
@@ -98,6 +105,7 @@ public final class LockHandover {
             // again.
             boolean hasLeapt = state.ensemble == SEEDED && featureLevel >= FeatureLevel.SEVENTH;
             start(fences.leap(timeMillis, !hasLeapt), timeMillis, CellDelay.MAX_MILLIS);
+            files.disown();
         }
         state.ensemble = ensemble;
         return LockStatus.OK;

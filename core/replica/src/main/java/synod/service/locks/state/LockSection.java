@@ -11,7 +11,7 @@ import synod.kernel.SnapshotSection;
  *
  * <pre>
  * first block = version:1  sessions opened:8  last instance:8  sessions:4  nodes:4  (cell state  (handover))
- * handover    = ensemble:8  number of the delay:8  delay:4  (first generation:8)
+ * handover    = ensemble:8  number of the delay:8  delay:4  (first generation:8  (count:4  predecessor:8*))
  * then        = blocks of complete items: the sessions, then the nodes, each followed by its content
  * last block  = digest:8
  * </pre>
@@ -46,8 +46,11 @@ final class LockSection implements SnapshotSection {
             out.writeLong(state.delay.number());
             out.writeInt(state.delay.millis());
         }
-        if (state.firstGeneration != 0) {
+        if (state.firstGeneration != 0 || !state.predecessors.isEmpty()) {
             out.writeLong(state.firstGeneration);
+        }
+        if (!state.predecessors.isEmpty()) {
+            out.writeList(state.predecessors, (id, to) -> to.writeLong(id));
         }
         header = out.toBytes();
     }

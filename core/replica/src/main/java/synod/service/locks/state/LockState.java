@@ -25,7 +25,7 @@ final class LockState {
     private static final int MARK_BYTES = 20;
 
     /** Orders paths by their number of components, and then by their bytes. So siblings are neighbours. */
-    private static final Comparator<Bytes> BY_DEPTH = Comparator.comparingInt(LockState::depth)
+    static final Comparator<Bytes> BY_DEPTH = Comparator.comparingInt(LockState::depth)
             .thenComparing((one, other) -> Arrays.compareUnsigned(
                     one.array(),
                     one.offset(),
@@ -52,6 +52,9 @@ final class LockState {
 
     /** The highest generation of a lock whose node the master has deleted. New locks begin there. */
     long firstGeneration;
+
+    /** The ensembles whose files this cell has taken over in planned switches, oldest first. Empty below feature level 7. */
+    List<Long> predecessors = List.of();
 
     private CellState cell = CellState.NEW;
     private int requests;
@@ -144,6 +147,9 @@ final class LockState {
 
     long digest() {
         long digest = Hash64.fold(Hash64.fold(sum + firstGeneration, sessionsOpened), lastInstance);
+        for (long predecessor : predecessors) {
+            digest = Hash64.fold(digest, predecessor);
+        }
         return hasHandover()
                 ? Hash64.fold(Hash64.fold(Hash64.fold(digest, ensemble), delay.number()), delay.millis())
                 : digest;
@@ -151,7 +157,7 @@ final class LockState {
 
     /** Returns true if the fields that feature level 1 lacks are in use. */
     boolean hasHandover() {
-        return ensemble != 0 || delay.number() != 0 || firstGeneration != 0;
+        return ensemble != 0 || delay.number() != 0 || firstGeneration != 0 || !predecessors.isEmpty();
     }
 
     @Nullable

@@ -58,6 +58,9 @@ public final class LockTableLoader implements SectionLoader<LockTable> {
         if (in.remaining() > 0) {
             state.firstGeneration = in.readLong();
         }
+        if (in.remaining() > 0) {
+            state.predecessors = in.readList(ByteReader::readLong);
+        }
         if (sessionsLeft < 0 || nodesLeft < 1) {
             throw new MalformedBytesException(sessionsLeft + " sessions and " + nodesLeft + " nodes for locks");
         }

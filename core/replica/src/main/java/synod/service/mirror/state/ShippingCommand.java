@@ -28,7 +28,8 @@ public sealed interface ShippingCommand {
         FAIL,
         ADVANCE,
         DRAINED,
-        FINISH
+        FINISH,
+        FINISH_WITH_LOCK_FILES
     }
 
     /** Returns the kind. */
@@ -241,11 +242,13 @@ public sealed interface ShippingCommand {
      * @param lockDelayMillis the time for which clients of the source may still rely on their locks; -1 if it is unknown
      * @param registry the copy of the source's outcome registry; empty for none
      * @param ensemble the id of this ensemble
+     * @param lockFiles the copy of the files of the source's lock service; empty for none. Needs feature level 7
      */
-    record Finish(Advance step, int lockDelayMillis, Bytes registry, long ensemble) implements ShippingCommand {
+    record Finish(Advance step, int lockDelayMillis, Bytes registry, long ensemble, Bytes lockFiles)
+            implements ShippingCommand {
         @Override
         public Kind kind() {
-            return Kind.FINISH;
+            return lockFiles.length() == 0 ? Kind.FINISH : Kind.FINISH_WITH_LOCK_FILES;
         }
 
         @Override
@@ -254,6 +257,9 @@ public sealed interface ShippingCommand {
             out.writeInt(lockDelayMillis);
             out.writeSized(registry);
             out.writeLong(ensemble);
+            if (lockFiles.length() > 0) {
+                out.writeSized(lockFiles);
+            }
         }
     }
 
@@ -294,7 +300,9 @@ public sealed interface ShippingCommand {
             case FAIL -> new Fail(in.readLong(), in.readText());
             case ADVANCE -> readAdvance(in);
             case DRAINED -> new Drained(in.readText(), in.readLong(), in.readInt());
-            case FINISH -> new Finish(readAdvance(in), in.readInt(), in.readSized(), in.readLong());
+            case FINISH -> new Finish(readAdvance(in), in.readInt(), in.readSized(), in.readLong(), Bytes.EMPTY);
+            case FINISH_WITH_LOCK_FILES ->
+                new Finish(readAdvance(in), in.readInt(), in.readSized(), in.readLong(), in.readSized());
         };
     }
 

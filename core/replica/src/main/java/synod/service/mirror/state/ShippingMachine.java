@@ -117,6 +117,14 @@ public final class ShippingMachine {
                 registry.disown(coin);
             }
         }
+        if (locks != null && wasFrozen && !state.isFrozen()) {
+            if (command instanceof ShippingCommand.Finish finish
+                    && finish.lockFiles().length() > 0) {
+                locks.files().adopt(finish.lockFiles(), finish.ensemble());
+            } else if (followed != null || hadSuccessor) {
+                locks.files().disown();
+            }
+        }
         if (wasReadOnly != state.isReadOnly() || served != state.serve()) {
             host.onAccessChanged();
         }
@@ -157,7 +165,7 @@ public final class ShippingMachine {
             case REPAIR -> mirrors.repair((ShippingCommand.Repair) command);
             case REMOVE -> mirrors.remove((ShippingCommand.Remove) command);
             case ADVANCE -> mirrors.advance((ShippingCommand.Advance) command);
-            case FINISH -> mirrors.advance(((ShippingCommand.Finish) command).step());
+            case FINISH, FINISH_WITH_LOCK_FILES -> mirrors.advance(((ShippingCommand.Finish) command).step());
             case DRAINED -> mirrors.drained((ShippingCommand.Drained) command);
             case JUMP -> applier.jump((ShippingCommand.Jump) command);
             case MIRRORED -> applier.entries((ShippingCommand.Mirrored) command);

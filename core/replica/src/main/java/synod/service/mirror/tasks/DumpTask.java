@@ -164,7 +164,7 @@ final class DumpTask implements MirrorLink {
                     context.whenCurrent(() -> fence((MirrorMessage.Fence) message));
                 }
             }
-            case REFUSED, BATCH, HEARTBEAT, CHUNK, FENCED ->
+            case REFUSED, BATCH, HEARTBEAT, CHUNK, FENCED, FENCED_WITH_LOCK_FILES ->
                 refuse(Reason.DENIED, "a mirror must not send " + message.kind());
         }
     }
@@ -474,14 +474,13 @@ final class DumpTask implements MirrorLink {
                 force(request);
             }
         } else {
-            String obstacle = registryObstacle(request);
+            String obstacle = obstacle(request);
             SourceFence.Step step = obstacle == null ? request.step() : SourceFence.Step.RESUME;
             context.submit(
                     new ShippingCommand.Fence(idOf(from), request.attempt(), from.filter(), step),
-                    // Decisions can arrive until the pause is applied.
+                    // Decisions and files can arrive until the pause is applied.
                     refusal -> answerFence(
-                            request,
-                            obstacle != null ? obstacle : refusal != null ? refusal : registryObstacle(request)));
+                            request, obstacle != null ? obstacle : refusal != null ? refusal : obstacle(request)));
         }
     }
 
@@ -497,21 +496,33 @@ final class DumpTask implements MirrorLink {
                 });
     }
 
-    /** Returns the outcome registry if the request is part of a planned switch of the whole ensemble, or null. */
-    private @Nullable RegistryHandover registryFor(MirrorMessage.Fence request) {
+    /** Returns true for a step of a planned switch of the whole ensemble, with which the other services move too. */
+    private static boolean movesServices(MirrorMessage.Fence request) {
         boolean isPlanned = request.step() == SourceFence.Step.PAUSE || request.step() == SourceFence.Step.CONFIRM;
-        return isPlanned && request.mirror().filter().isWhole() ? context.registry : null;
+        return isPlanned && request.mirror().filter().isWhole();
     }
 
-    private @Nullable String registryObstacle(MirrorMessage.Fence request) {
-        RegistryHandover registry = registryFor(request);
-        return registry == null ? null : registry.obstacle();
+    /** Returns the reason why the switch would lose the state of another service, or null. */
+    private @Nullable String obstacle(MirrorMessage.Fence request) {
+        if (!movesServices(request)) {
+            return null;
+        }
+        String ofRegistry = context.registry == null ? null : context.registry.obstacle();
+        return ofRegistry != null || context.locks == null
+                ? ofRegistry
+                : context.locks.files().obstacle(request.wantsLockFiles());
     }
 
     /** Returns the copy for the mirror. */
     private Bytes registryCopy(MirrorMessage.Fence request) {
-        RegistryHandover registry = registryFor(request);
+        RegistryHandover registry = movesServices(request) ? context.registry : null;
         return registry != null && context.state.isReadOnly() ? registry.copy(context.log.ensembleId()) : Bytes.EMPTY;
+    }
+
+    private Bytes lockCopy(MirrorMessage.Fence request, LockHandover locks) {
+        return movesServices(request) && request.wantsLockFiles()
+                ? locks.files().copy(context.log.ensembleId())
+                : Bytes.EMPTY;
     }
 
     private void answerFence(MirrorMessage.Fence request, @Nullable String refusal) {
@@ -527,10 +538,10 @@ final class DumpTask implements MirrorLink {
                 && locks.hasHappened()) {
             mirror.send(MirrorMessage.Fenced.withLockDelay(
                             request.attempt(), fence.zxid(), locks.delay().millis())
-                    .with(registryCopy(request)));
+                    .with(registryCopy(request), lockCopy(request, locks)));
         } else {
             mirror.send(new MirrorMessage.Fenced(
-                    request.attempt(), fence.state(), fence.zxid(), text, registryCopy(request)));
+                    request.attempt(), fence.state(), fence.zxid(), text, registryCopy(request), Bytes.EMPTY));
         }
     }
 }

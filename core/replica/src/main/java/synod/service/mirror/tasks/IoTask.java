@@ -165,8 +165,12 @@ final class IoTask {
     /** Asks the source about its fence, if there is a link. */
     void requestFence(SourceFence.Step step) {
         if (connection != null && (connection.isAccepted || !connection.follows)) {
+            boolean wantsLockFiles = step != SourceFence.Step.FORCE && context.takesLockFiles();
             connection.link.send(new MirrorMessage.Fence(
-                    introduction(mirror.applied()), mirror.attempt(), step, mirror.promotionZxid()));
+                    introduction(mirror.applied()),
+                    mirror.attempt(),
+                    step,
+                    wantsLockFiles ? MirrorMessage.Fence.WANTS_LOCK_FILES : mirror.promotionZxid()));
         }
     }
 
@@ -282,7 +286,7 @@ final class IoTask {
                         context.later(() -> then.accept(chunk.chunk()));
                     }
                 }
-                case FENCED -> {
+                case FENCED, FENCED_WITH_LOCK_FILES -> {
                     fence = (MirrorMessage.Fenced) message;
                     if (!follows) {
                         forgetErrors();

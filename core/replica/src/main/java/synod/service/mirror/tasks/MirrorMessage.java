@@ -53,7 +53,8 @@ public sealed interface MirrorMessage {
         ASK,
         CHUNK,
         FENCE,
-        FENCED
+        FENCED,
+        FENCED_WITH_LOCK_FILES
     }
 
     /** Returns the kind. */
@@ -205,9 +206,16 @@ public sealed interface MirrorMessage {
     /**
      * Asks the source to stop its writes. It needs no {@link Follow} before it.
      *
-     * @param leapZxid the first own zxid of a promoted mirror
+     * @param leapZxid the first own zxid of a promoted mirror. In a planned switch it can be {@link #WANTS_LOCK_FILES}: sources of
+     *     earlier releases ignore it then, but would refuse a further field
      */
     record Fence(Follow mirror, long attempt, SourceFence.Step step, long leapZxid) implements MirrorMessage {
+        static final long WANTS_LOCK_FILES = -1;
+
+        boolean wantsLockFiles() {
+            return leapZxid == WANTS_LOCK_FILES;
+        }
+
         @Override
         public Kind kind() {
             return Kind.FENCE;
@@ -230,18 +238,19 @@ public sealed interface MirrorMessage {
      *     first release ignore the text then, but would refuse a further field
      * @param registry the copy of the outcome registry; empty for none. Mirrors of the first release refuse a message with one, so
      *     their switch ends before the source is fenced
+     * @param lockFiles the copy of the lock service's files; empty unless the source is fenced, and the mirror has asked for it
      */
-    record Fenced(long attempt, SourceFence.State state, long zxid, String text, Bytes registry)
+    record Fenced(long attempt, SourceFence.State state, long zxid, String text, Bytes registry, Bytes lockFiles)
             implements MirrorMessage {
         private static final String LOCK_DELAY = "lock delay ";
 
-        /** Creates an answer without an outcome registry. */
+        /** Creates an answer without copies. */
         public Fenced(long attempt, SourceFence.State state, long zxid, String text) {
-            this(attempt, state, zxid, text, Bytes.EMPTY);
+            this(attempt, state, zxid, text, Bytes.EMPTY, Bytes.EMPTY);
         }
 
-        Fenced with(Bytes copy) {
-            return new Fenced(attempt, state, zxid, text, copy);
+        Fenced with(Bytes registryCopy, Bytes lockCopy) {
+            return new Fenced(attempt, state, zxid, text, registryCopy, lockCopy);
         }
 
         /** Returns the answer of a fenced source whose lock service has stopped. */
@@ -264,7 +273,7 @@ public sealed interface MirrorMessage {
 
         @Override
         public Kind kind() {
-            return Kind.FENCED;
+            return lockFiles.length() == 0 ? Kind.FENCED : Kind.FENCED_WITH_LOCK_FILES;
         }
 
         @Override
@@ -273,7 +282,12 @@ public sealed interface MirrorMessage {
             out.writeConstant(state);
             out.writeLong(zxid);
             out.writeText(text);
-            out.write(registry);
+            if (lockFiles.length() == 0) {
+                out.write(registry);
+            } else {
+                out.writeSized(registry);
+                out.writeSized(lockFiles);
+            }
         }
     }
 
@@ -311,7 +325,16 @@ public sealed interface MirrorMessage {
                         in.readConstant(List.of(SourceFence.State.values())),
                         in.readLong(),
                         in.readText(),
-                        in.readBytes(in.remaining()));
+                        in.readBytes(in.remaining()),
+                        Bytes.EMPTY);
+            case FENCED_WITH_LOCK_FILES ->
+                new Fenced(
+                        in.readLong(),
+                        in.readConstant(List.of(SourceFence.State.values())),
+                        in.readLong(),
+                        in.readText(),
+                        in.readSized(),
+                        in.readSized());
         };
     }
 

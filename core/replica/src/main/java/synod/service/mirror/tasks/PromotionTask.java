@@ -2,6 +2,7 @@ package synod.service.mirror.tasks;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.locks.state.LockFileCopies;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.Position;
@@ -103,7 +104,7 @@ final class PromotionTask {
             case PROMOTED -> {
                 MirrorMessage.Fenced answer = ask(SourceFence.Step.FORCE);
                 if (answer != null && answer.state() == SourceFence.State.FENCED) {
-                    advance(MirrorPhase.FINISHED, answer.zxid(), answer.lockDelayMillis(), Bytes.EMPTY);
+                    advance(MirrorPhase.FINISHED, answer.zxid(), answer.lockDelayMillis(), Bytes.EMPTY, Bytes.EMPTY);
                 }
             }
         }
@@ -118,18 +119,29 @@ final class PromotionTask {
             cancel(answer.text());
         } else if (mirror.applied().zxid() >= answer.zxid()
                 && (answer.state() == SourceFence.State.FENCED || !next.isWritable())) {
-            String refusal = answer.registry().length() == 0 || context.registry == null
-                    ? null
-                    : context.registry.check(answer.registry());
+            String refusal = checkCopies(answer);
             if (refusal != null) {
                 cancel(refusal);
             } else if (!next.isWritable()) {
                 advance(next, answer.zxid());
             } else if (mirror.copy() == null) {
                 // During a copy, the step would be refused and cancel the switch, although the source is fenced.
-                advance(next, answer.zxid(), answer.lockDelayMillis(), answer.registry());
+                advance(next, answer.zxid(), answer.lockDelayMillis(), answer.registry(), answer.lockFiles());
             }
         }
+    }
+
+    /** Returns the reason why this ensemble cannot take the services of the source, or null. */
+    private @Nullable String checkCopies(MirrorMessage.Fenced answer) {
+        String ofRegistry = answer.registry().length() == 0 || context.registry == null
+                ? null
+                : context.registry.check(answer.registry());
+        if (ofRegistry != null || answer.lockFiles().length() == 0) {
+            return ofRegistry;
+        }
+        return context.takesLockFiles()
+                ? LockFileCopies.check(answer.lockFiles())
+                : "the source has sent the files of its lock service, although this mirror cannot take them";
     }
 
     /** Repeats a request from time to time. Returns the last answer for this attempt, or null. */
@@ -142,18 +154,19 @@ final class PromotionTask {
     }
 
     private void advance(MirrorPhase next, long zxid) {
-        advance(next, zxid, -1, Bytes.EMPTY);
+        advance(next, zxid, -1, Bytes.EMPTY, Bytes.EMPTY);
     }
 
     /** @param lockDelayMillis the report of the fenced source; -1 if there is none */
-    private void advance(MirrorPhase next, long zxid, int lockDelayMillis, Bytes registry) {
+    private void advance(MirrorPhase next, long zxid, int lockDelayMillis, Bytes registry, Bytes lockFiles) {
         ShippingCommand.Advance step =
                 new ShippingCommand.Advance(mirror.config().name(), attempt, phase, next, zxid, "");
-        boolean isReported = lockDelayMillis >= 0 || registry.length() > 0;
+        boolean isReported = lockDelayMillis >= 0 || registry.length() > 0 || lockFiles.length() > 0;
         submit(
                 step,
                 isReported
-                        ? new ShippingCommand.Finish(step, lockDelayMillis, registry, context.log.ensembleId())
+                        ? new ShippingCommand.Finish(
+                                step, lockDelayMillis, registry, context.log.ensembleId(), lockFiles)
                         : step);
     }
 

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
+import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.log.CommandLog;
@@ -88,6 +89,11 @@ final class TaskContext {
     /** Returns the position of this server's state. */
     Position position() {
         return state.position(zookeeper.zxid());
+    }
+
+    /** Returns true if the log of this ensemble can take the files of another lock service. */
+    boolean takesLockFiles() {
+        return locks != null && commands.turn().featureLevel() >= FeatureLevel.SEVENTH;
     }
 
     /** Asks for a step within this time. */

@@ -1,6 +1,5 @@
 package synod.sim.world.locks;
 
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +118,7 @@ final class LockLink implements SimConnection {
         Runnable arrival = () -> server.input(replica -> {
             // Like the gateway, because the master keeps nothing for a connection.
             var side = replica.clientSide(LockService.ID);
-            side.onConnected(from, SimServer.CLIENT_ADDRESS, List.of());
+            side.onConnected(from, SimServer.CLIENT_ADDRESS, process.identities);
             side.onRequest(from, request);
             side.onGone(from);
         });

@@ -1,5 +1,6 @@
 package synod.sim.world.locks;
 
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -10,6 +11,7 @@ import synod.locking.ProcessPort;
 import synod.locking.SessionSettings;
 import synod.sim.host.ViolationException;
 import synod.sim.world.World;
+import synod.tree.Identity;
 
 /** The process of an application that uses the client of the lock service. Its clock drifts, and it can be stopped for some time. */
 public final class LockProcess implements ProcessPort {
@@ -24,6 +26,9 @@ public final class LockProcess implements ProcessPort {
 
     final World world;
     final SplittableRandom random;
+
+    /** The identities that each connection has proved. */
+    List<Identity> identities = List.of();
 
     private final boolean hasFaults;
     private final double speed;
@@ -43,6 +48,11 @@ public final class LockProcess implements ProcessPort {
         this.hasFaults = hasFaults;
         this.speed = 1 + (random.nextInt(11) - 5) / 1_000.0;
         this.settings = new SessionSettings(LEASE_MILLIS, GRACE_NANOS, CONNECT_NANOS, isUnlucky(4));
+    }
+
+    /** Lets all connections from now on log in as the super user. */
+    public void becomeSuperUser() {
+        identities = List.of(Identity.of("super", ""));
     }
 
     /** Opens one session after the other, and starts the application with each. */

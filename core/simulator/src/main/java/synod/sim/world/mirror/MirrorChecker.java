@@ -55,7 +55,7 @@ final class MirrorChecker {
 
     private int longestCommandBytes;
 
-    /** Returns the length of the longest change entry, chunk or copy of an outcome registry that a source has sent. */
+    /** Returns the length of the longest change entry, chunk or copy of its other services that a source has sent. */
     int longestCommandBytes() {
         return longestCommandBytes;
     }
@@ -84,8 +84,9 @@ final class MirrorChecker {
     /** Checks that only chosen entries are shipped, and that all servers ship the same rows for a position. */
     void onSend(SiteServer server, MirrorMessage message) {
         if (message instanceof MirrorMessage.Fenced fenced) {
-            longestCommandBytes =
-                    Math.max(longestCommandBytes, fenced.registry().length());
+            longestCommandBytes = Math.max(
+                    longestCommandBytes,
+                    fenced.registry().length() + fenced.lockFiles().length());
         } else if (message instanceof MirrorMessage.Chunk sent) {
             ByteWriter sessions = new ByteWriter(128);
             sent.chunk().sessions().write(sessions);

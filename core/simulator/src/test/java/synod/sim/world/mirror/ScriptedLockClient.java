@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.locking.CallPort;
@@ -40,9 +41,16 @@ final class ScriptedLockClient {
     private String lockPath = "/";
 
     ScriptedLockClient(Site site) {
+        this(site, false);
+    }
+
+    ScriptedLockClient(Site site, boolean isSuper) {
         this.site = site;
         List<SimLockClient> sessions = new ArrayList<>();
         process = new LockProcess(site.world, new SplittableRandom(site.sites.now()), false);
+        if (isSuper) {
+            process.becomeSuperUser();
+        }
         process.run(sessions::add);
         site.sites.await("a session of the lock service", process::isSafe);
         client = sessions.get(0);
@@ -80,6 +88,14 @@ final class ScriptedLockClient {
                 LockOperation.COMMAND,
                 LockRequest.command(new LockCommand.Create(
                         client.session().id().id(), Paths.of(path), false, false, Paths.of(content), null)));
+    }
+
+    /** Runs a command of this session, and returns its status. */
+    LockStatus run(LongFunction<LockCommand> ofSession) {
+        send(
+                LockOperation.COMMAND,
+                LockRequest.command(ofSession.apply(client.session().id().id())));
+        return awaitReply().status();
     }
 
     /** Sends a request for an exclusive lock with a fence. Creates its node if it is missing. */

@@ -112,7 +112,8 @@ final class ApacheLink implements MirrorLink {
                     session.abort("too many open requests for chunks");
                 }
             }
-            case REFUSED, BATCH, HEARTBEAT, CHUNK, FENCED -> session.abort("a mirror must not send " + message.kind());
+            case REFUSED, BATCH, HEARTBEAT, CHUNK, FENCED, FENCED_WITH_LOCK_FILES ->
+                session.abort("a mirror must not send " + message.kind());
         }
         wake();
     }
