@@ -168,6 +168,9 @@ public interface Node {
     /** Returns {@link Status#serving} without an allocation. */
     boolean isServing();
 
+    /** @param freshNow monotonic nanoseconds, read now, because the process may have been paused since the last batch */
+    Freshness freshness(long freshNow);
+
     /** Returns further figures for the operator. */
     ReplicaStats figures();
 

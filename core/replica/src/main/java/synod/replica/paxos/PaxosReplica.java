@@ -14,6 +14,7 @@ import synod.multipaxos.Entry;
 import synod.multipaxos.Event;
 import synod.multipaxos.PaxosSettings;
 import synod.replica.Capability;
+import synod.replica.Freshness;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
 import synod.replica.ServerReports;
@@ -33,6 +34,7 @@ import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.service.flow.Admission;
 import synod.service.mirror.tasks.MirrorTasks;
+import synod.service.zookeeper.clients.SessionLeases;
 
 /**
  * One server with Multi-Paxos, without its threads, sockets and files. A batch of inputs begins with {@link #advance} and ends with {@link
@@ -404,6 +406,22 @@ public final class PaxosReplica implements Node {
     @Override
     public boolean isServing() {
         return serving.isServing();
+    }
+
+    @Override
+    public Freshness freshness(long freshNow) {
+        SessionLeases leases = front.clients().leases();
+        if (wasOvertaken) {
+            // Its own quorum confirms a history that the other one has left.
+            return Freshness.STALE;
+        }
+        if (leases.isWithinBound(freshNow)) {
+            // A server that has just started cannot tell yet whether it is cut off.
+            return leases.hasCaughtUp() || serving.isServing() ? Freshness.CURRENT : Freshness.CATCHING_UP;
+        }
+        // A copy that was interrupted can end long before the state that this server had on its last disk.
+        boolean isPartial = !leases.hasCaughtUp() && isBehind();
+        return isPartial || log.core().isLeaderWorking(freshNow) ? Freshness.CATCHING_UP : Freshness.STALE;
     }
 
     @Override

@@ -14,6 +14,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.Capability;
+import synod.replica.Freshness;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
 import synod.replica.Status;
@@ -32,6 +33,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.wire.quorum.SessionPackets;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.replica.wire.quorum.ZabTransactions;
+import synod.service.zookeeper.clients.SessionLeases;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.tree.UnresolvedAcls;
 import synod.wire.zookeeper.OrderedTransaction;
@@ -812,6 +814,14 @@ public final class ZabReplica implements Node {
     @Override
     public boolean isServing() {
         return service.isServing();
+    }
+
+    /** ZAB has no revocations, and a follower gets the leader's state in one step, so no state is worse than a stale one. */
+    @Override
+    public Freshness freshness(long freshNow) {
+        SessionLeases leases = front().clients().leases();
+        boolean isCurrent = leases.isWithinBound(freshNow) && (leases.hasCaughtUp() || isServing());
+        return isCurrent ? Freshness.CURRENT : Freshness.STALE;
     }
 
     @Override

@@ -388,7 +388,7 @@ public final class AdminClient {
                 "the login does not have the role operator, see synod token --help. The password of the super"
                         + " user must match DigestAuthenticationProvider.superDigest";
             case 429 -> "the last backup was too recent, see admin.rateLimiterIntervalInMS";
-            case 503 -> "admin.snapshot.enabled is false";
+            case 503 -> "admin.snapshot.enabled is false, or the server has not caught up with a quorum";
             default -> "it cannot take a snapshot now (status " + status + "). See its log, or ask another server";
         };
     }

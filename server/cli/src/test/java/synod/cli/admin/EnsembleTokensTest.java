@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -20,6 +21,8 @@ import synod.cli.CommandRun;
 import synod.cli.LocalServers;
 import synod.server.Server;
 import synod.server.http.AdminTokens;
+import synod.server.http.RouteDescriptions;
+import synod.server.json.JsonReader;
 import synod.testkit.Await;
 import synod.testkit.Http;
 import synod.testkit.ZooCfg;
@@ -194,14 +197,76 @@ final class EnsembleTokensTest {
 
         List.of(3, 2, 1).forEach(this::stop);
         start(1);
-        Await.until(() -> status(1, scraper, DATA) == 200);
-        assertStatusAtAll(scraper, 200);
+        Await.until(() -> status(1, scraper, "/api/v1/now") == 200);
+        assertThat(status(1, scraper, "/metrics")).isEqualTo(200);
+        String rescue = secret(inFile(1, "token create rescue --role admin"));
+        // Until the server knows that it is cut off, a leader may still bring a revocation of this token.
+        assertThat(status(1, rescue, DATA)).isEqualTo(503);
+        Await.until(() -> status(1, rescue, DATA) == 200);
+        assertThat(status(1, scraper, DATA)).isEqualTo(503);
         assertStatusAtAll(old, 401);
         assertStatusAtAll(ofFile, 401);
         assertFails(at(1, "token revoke prometheus"), "nothing was changed, because this server has no quorum");
         for (String text : List.of("may be stale", "prometheus", "the list is incomplete")) {
             assertFails(at(1, "token status"), text);
         }
+    }
+
+    @Test
+    void cutOffServerOpensOnlyDiagnosisAndRecoveryToIssuedTokens() throws IOException {
+        startAll(3, "readonlymode.enabled=true");
+        Http issued = Http.at(local.adminPort(1)).as("Bearer " + secret(at(1, "token issue ann --role admin")));
+        Http ofFile = Http.at(local.adminPort(1)).as("Bearer " + secret(inFile(1, "token create bob --role admin")));
+        assertThat(issued.send("POST", DATA + "private").statusCode()).isEqualTo(200);
+        assertThat(issued.get(DATA + "private").body()).doesNotContain("isStale");
+        stop(2);
+        stop(3);
+
+        Await.text(() -> issued.get(DATA + "private").body(), "cut off from a quorum");
+
+        Map<?, ?> paths = (Map<?, ?>) Objects.requireNonNull(
+                JsonReader.parse(issued.get(RouteDescriptions.PATH).body()).get("paths"));
+        List<String> admitted = new ArrayList<>();
+        for (Map.Entry<?, ?> path : paths.entrySet()) {
+            for (Map.Entry<?, ?> method : ((Map<?, ?>) path.getValue()).entrySet()) {
+                String verb = method.getKey().toString().toUpperCase(Locale.ROOT);
+                boolean isOpen = List.of("none", "viewer").contains(((Map<?, ?>) method.getValue()).get("x-role"));
+                // The parameter ends the stream of events at once.
+                if (!isOpen
+                        && !issued.send(verb, path.getKey() + "?member=x")
+                                .body()
+                                .contains("cut off from a quorum")) {
+                    admitted.add(verb + " " + path.getKey());
+                }
+            }
+        }
+        assertThat(admitted)
+                .containsExactlyInAnyOrder(
+                        "GET /api/v1/backups/",
+                        "GET /api/v1/balance",
+                        "GET /api/v1/events",
+                        "GET /api/v1/now",
+                        "GET /api/v1/recovery",
+                        "POST /api/v1/recovery",
+                        "GET /api/v1/sessions/",
+                        "GET /api/v1/settings",
+                        "GET /api/v1/tokens/",
+                        "GET /api/v1/top",
+                        "GET /commands/member_transfer");
+        assertThat(issued.get("/api/v1/recovery").statusCode()).isEqualTo(200);
+        assertThat(issued.get("/api/v1/top?by=paths&window=600").body())
+                .contains("hiddenShare")
+                .doesNotContain("/private");
+        assertThat(ofFile.get("/api/v1/top?by=paths&window=600").body()).contains("/private");
+        for (Http reader : List.of(ofFile, logIn(1), ofFile.as("digest super:test"))) {
+            HttpResponse<String> answer = reader.get(DATA + "private");
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+            assertThat(answer.body()).containsPattern("\"isStale\":true,\"ageMillis\":\\d{5}");
+            assertThat(answer.headers().firstValue("synod-stale")).hasValue("true");
+        }
+
+        start(2);
+        Await.until(() -> issued.get(DATA + "private").statusCode() == 200);
     }
 
     @Test

@@ -68,7 +68,7 @@ public final class BackupFeature implements Feature {
                     .needs(
                             RouteRole.OPERATOR,
                             request -> !BackupRoute.nameIn(request.rest()).isEmpty())
-                    .always());
+                    .forDiagnosis());
             return all;
         }
 

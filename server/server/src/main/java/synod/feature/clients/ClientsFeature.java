@@ -63,7 +63,7 @@ public final class ClientsFeature implements Feature {
                                     "Disconnects idle clients, so that they go to other servers",
                                     api.ofMember(balance::move))
                             .previews()
-                            .always());
+                            .forDiagnosis());
         }
     }
 }

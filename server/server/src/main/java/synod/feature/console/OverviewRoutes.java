@@ -43,19 +43,19 @@ final class OverviewRoutes {
                                 RouteRole.LOGIN,
                                 "Returns the state, metrics and events of a server",
                                 api.ofMember(this::now))
-                        .always(),
+                        .forDiagnosis(),
                 Route.of(
                                 "/api/v1/events now=true after=1-1 member=1",
                                 RouteRole.LOGIN,
                                 "Streams the events of a server",
                                 api.ofMember(this::stream))
-                        .always(),
+                        .forDiagnosis(),
                 Route.of(
                                 "/api/v1/settings member=1",
                                 RouteRole.LOGIN,
                                 "Returns all settings, without secrets",
                                 api.ofMember(call -> call.answer(settings)))
-                        .always(),
+                        .forDiagnosis(),
                 Route.of(
                                 "/api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 now=true",
                                 RouteRole.LOGIN,
@@ -66,7 +66,7 @@ final class OverviewRoutes {
                                 RouteRole.OPERATOR,
                                 "Stops or starts the samples of this server",
                                 api.handler(top::control))
-                        .always());
+                        .forDiagnosis());
     }
 
     private void now(ApiCall call) {

@@ -56,7 +56,7 @@ final class MemberCommands {
                                 this::change)
                         .always(),
                 Route.of("member_transfer to=1", RouteRole.OPERATOR, "Moves leadership to a voter", this::transfer)
-                        .always());
+                        .forRecovery());
     }
 
     private void list(AdminRequest request, Consumer<AdminAnswer> then) {

@@ -51,7 +51,7 @@ final class RecoveryRoutes {
                         RouteRole.ADMIN,
                         "Starts a new timeline from the copy of this server",
                         this::recover)
-                .always());
+                .forRecovery());
     }
 
     private @Nullable String unsupported() {

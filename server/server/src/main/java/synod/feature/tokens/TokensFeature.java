@@ -50,7 +50,7 @@ public final class TokensFeature implements Feature {
                             tokens.changes())
                     .readsBody(MAX_BODY_BYTES)
                     .previews()
-                    .always());
+                    .forDiagnosis());
         }
     }
 }

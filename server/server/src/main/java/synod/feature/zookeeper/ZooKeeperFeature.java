@@ -182,7 +182,7 @@ public final class ZooKeeperFeature implements Feature {
                             RouteRole.LOGIN,
                             "Lists sessions, or shows the one after the prefix",
                             api.ofMember(sessions::answer))
-                    .always();
+                    .forDiagnosis();
         }
 
         @Override

@@ -24,7 +24,8 @@ import synod.tree.Paths;
  * @param name the owner of the token; null for another login
  * @param role the role of the token; null for another login
  * @param identities the identities for access lists
- * @param isAdmitted false if the server requires a kind of login from its clients that the caller does not have
+ * @param isAdmitted false if the server requires a kind of login from its clients that the caller does not have, or
+ *     if its state is too old for this caller
  */
 public record ApiCaller(
         @Nullable String name, @Nullable AdminRole role, List<Identity> identities, boolean isAdmitted) {
@@ -84,6 +85,11 @@ public record ApiCaller(
                 .map(ApiCaller::text)
                 .filter(text -> !text.startsWith(Identity.ANY_SASL))
                 .toList();
+    }
+
+    /** Returns the same caller without any permission for znodes. */
+    ApiCaller withoutZnodes() {
+        return new ApiCaller(name, role, identities, false);
     }
 
     public boolean isSuper() {

@@ -13,6 +13,7 @@ import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminConnection;
 import synod.server.http.AdminTokens;
+import synod.server.http.StaleState;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientRules;
 
@@ -73,7 +74,11 @@ public final class ApiCalls implements AutoCloseable {
     public AdminCommand.Handler handler(Consumer<ApiCall> route) {
         return (request, then) -> ApiCall.attempt(then, () -> {
             AdminTokens.Entry token = tokens.entryOf(request.authorization());
-            route.accept(new ApiCall(request, ApiCaller.of(request, token, rules), then));
+            ApiCaller caller = ApiCaller.of(request, token, rules);
+            // Without a token, only the super user gets here.
+            boolean isLocal = token == null || tokens.isInFile(request.authorization());
+            boolean mayRead = StaleState.of(node.replica()).admits(isLocal);
+            route.accept(new ApiCall(request, mayRead ? caller : caller.withoutZnodes(), then));
         });
     }
 

@@ -74,6 +74,11 @@ public final class AcceptedTokens {
                 : AdminTokens.Entry.of(matches.getFirst().token());
     }
 
+    /** Returns true if the file of this server has the token in a header {@code Authorization}. */
+    public boolean isInFile(@Nullable String authorization) {
+        return file.entryOf(authorization) != null;
+    }
+
     /** A login of this server depends on the file, so that deleting its token there ends the session even without a quorum. */
     private boolean isValid(StoredToken stored) {
         return !stored.isRevoked()

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.replica.Freshness;
 import synod.replica.Node;
 import synod.server.config.AdminAccess;
 import synod.server.loop.NodeView;
@@ -46,12 +47,27 @@ public final class AdminCallers {
         void onCommand(@Nullable String user, String address, String command, boolean isAllowed);
     }
 
-    /** @param user the name for the audit log; null if it is unknown */
+    /**
+     * @param user the name for the audit log; null if it is unknown
+     * @param isLocal true if the login does not depend on the replicated state
+     */
     private record Decision(
-            @Nullable AdminAnswer refusal, @Nullable String user) {}
+            @Nullable AdminAnswer refusal, @Nullable String user, boolean isLocal) {
+        Decision(@Nullable AdminAnswer refusal, @Nullable String user) {
+            this(refusal, user, false);
+        }
+    }
+
+    /**
+     * What a request does, beside its role.
+     *
+     * @param isPreview true if it only shows what another method would do
+     * @param isForOutages true for diagnosis and recovery, which {@link StaleState} does not restrict
+     */
+    record Purpose(boolean isPreview, boolean isForOutages) {}
 
     /** @param takesRootOwners true if all permissions on the root znode may replace the role */
-    private record Need(AdminRole role, boolean takesRootOwners, boolean isPreview) {}
+    private record Need(AdminRole role, boolean takesRootOwners, Purpose purpose) {}
 
     private final ClientRules rules;
     private final AdminAccess access;
@@ -90,41 +106,45 @@ public final class AdminCallers {
      * @param reduced answers the callers of an open route who have no valid login; null if they get the full answer
      */
     AdminCommand.Handler protect(
-            RouteRole role, boolean isPreview, AdminCommand.Handler handler, AdminCommand.@Nullable Handler reduced) {
+            RouteRole role, Purpose purpose, AdminCommand.Handler handler, AdminCommand.@Nullable Handler reduced) {
         return switch (role) {
             case NONE -> handler;
-            case OPEN -> access.isOpen() ? open(handler, reduced) : only(AdminRole.VIEWER, isPreview, handler);
-            case LOGIN -> only(AdminRole.VIEWER, isPreview, handler);
-            case MIRROR -> only(AdminRole.MIRROR, isPreview, handler);
-            case OPERATOR -> only(AdminRole.OPERATOR, isPreview, handler);
-            case ROOT_OWNER -> guarded(new Need(AdminRole.OPERATOR, true, isPreview), handler);
-            case ADMIN -> only(AdminRole.ADMIN, isPreview, handler);
+            case OPEN -> access.isOpen() ? open(handler, reduced) : only(AdminRole.VIEWER, purpose, handler);
+            case LOGIN -> only(AdminRole.VIEWER, purpose, handler);
+            case MIRROR -> only(AdminRole.MIRROR, purpose, handler);
+            case OPERATOR -> only(AdminRole.OPERATOR, purpose, handler);
+            case ROOT_OWNER -> guarded(new Need(AdminRole.OPERATOR, true, purpose), handler);
+            case ADMIN -> only(AdminRole.ADMIN, purpose, handler);
         };
     }
 
-    private AdminCommand.Handler only(AdminRole needed, boolean isPreview, AdminCommand.Handler handler) {
-        return guarded(new Need(needed, false, isPreview), handler);
+    private AdminCommand.Handler only(AdminRole needed, Purpose purpose, AdminCommand.Handler handler) {
+        return guarded(new Need(needed, false, purpose), handler);
     }
 
     private AdminCommand.Handler guarded(Need needed, AdminCommand.Handler handler) {
-        return (request, then) -> check(request, needed, then, () -> handler.handle(request, then));
+        return (request, then) -> check(request, needed, then, handler);
     }
 
     private AdminCommand.Handler open(AdminCommand.Handler full, AdminCommand.@Nullable Handler reduced) {
         if (reduced == null) {
             return full;
         }
-        Need viewer = new Need(AdminRole.VIEWER, false, false);
+        Need viewer = new Need(AdminRole.VIEWER, false, new Purpose(false, true));
         return (request, then) -> {
             if (request.authorization() == null) {
                 reduced.handle(request, then);
             } else {
-                check(request, viewer, refusal -> reduced.handle(request, then), () -> full.handle(request, then));
+                check(
+                        request,
+                        viewer,
+                        refusal -> reduced.handle(request, then),
+                        (same, refusals) -> full.handle(request, then));
             }
         };
     }
 
-    private void check(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
+    private void check(AdminRequest request, Need needed, Consumer<AdminAnswer> then, AdminCommand.Handler allowed) {
         if (request.authorization() != null && delays.isDelayed(request.address(), System.nanoTime())) {
             delay(then, () -> decide(request, needed, then, allowed));
         } else if (request.authorization() != null && tokens.entryOf(request.authorization()) == null) {
@@ -164,7 +184,7 @@ public final class AdminCallers {
                 BUSY, Map.of("code", "busy"), "this server checks too many logins: try again in a moment");
     }
 
-    private void decide(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
+    private void decide(AdminRequest request, Need needed, Consumer<AdminAnswer> then, AdminCommand.Handler allowed) {
         Node replica = node.replica();
         replicated.refresh();
         if (isToken(request) ? replicated.isLoading() : replica == null && request.authorization() != null) {
@@ -173,19 +193,28 @@ public final class AdminCallers {
                     UNAVAILABLE, Map.of("code", "unavailable"), "this server loads its data: try again in a moment"));
             return;
         }
+        StaleState state = StaleState.of(replica);
+        boolean needsState = !needed.purpose.isForOutages;
+        if (needsState && request.authorization() != null && state.freshness() == Freshness.CATCHING_UP) {
+            // The state may also lack the token itself.
+            then.accept(state.refusal());
+            return;
+        }
         Decision decision = decide(request, needed, replica);
         AdminAnswer refusal = decision.refusal;
         if (refusal != null && request.authorization() != null) {
             delays.onFailure(request.address(), System.nanoTime());
+        } else if (refusal == null && needsState && !state.admits(decision.isLocal)) {
+            refusal = state.refusal();
         }
         if (refusal != null || needed.role != AdminRole.VIEWER) {
             // The path after the prefix of an admin's route names its subject, such as a session.
             String subject = needed.role == AdminRole.ADMIN ? request.rest().substring(1) : "";
-            String operation = (needed.isPreview ? "preview." : "admin.") + request.name() + subject;
+            String operation = (needed.purpose.isPreview ? "preview." : "admin.") + request.name() + subject;
             listener.onCommand(decision.user, request.address(), operation, refusal == null);
         }
         if (refusal == null) {
-            allowed.run();
+            allowed.handle(request, needsState ? state.marking(then) : then);
         } else {
             then.accept(refusal);
         }
@@ -204,7 +233,7 @@ public final class AdminCallers {
             boolean isEnough = token.role().includes(needed.role);
             String error = "Not authorized: " + request.name() + " needs the role " + needed.role
                     + ", and the token of " + token.name() + " has the role " + token.role();
-            return new Decision(isEnough ? null : refused(request, FORBIDDEN, error), token.name());
+            return new Decision(isEnough ? null : refused(request, FORBIDDEN, error), token.name(), tokens.isInFile(authorization));
         }
         String[] parts = AdminRequest.decoded(authorization).split(" ", -1);
         if (needed.takesRootOwners
@@ -223,7 +252,7 @@ public final class AdminCallers {
             return new Decision(refused(request, UNAUTHORIZED, "Not authenticated"), null);
         }
         String user = parts[0].equals("digest") ? userOf(parts[parts.length - 1]) : request.address();
-        return new Decision(caller.isSuper() ? null : refusal(request, needed, caller, replica.tree()), user);
+        return new Decision(caller.isSuper() ? null : refusal(request, needed, caller, replica.tree()), user, caller.isSuper());
     }
 
     /** Returns the name before the colon. Text without a colon may be a password, and must not get into the log. */

@@ -25,6 +25,8 @@ public final class Route {
     private final List<Operation> operations = new ArrayList<>();
     private boolean isAlways;
     private boolean previews;
+    private boolean diagnoses;
+    private boolean recovers;
     private boolean isUpload;
     private int bodyBytes;
     private AdminCommand.@Nullable Handler reduced;
@@ -57,6 +59,21 @@ public final class Route {
     public Route always() {
         isAlways = true;
         return this;
+    }
+
+    /**
+     * Lets the first method answer every login that this server last knew, however old its state is. It must change nothing, and
+     * show znodes only as far as its {@code ApiCaller} may read them. All {@link RouteRole#OPEN open} routes do that.
+     */
+    public Route forDiagnosis() {
+        diagnoses = true;
+        return always();
+    }
+
+    /** Lets all methods answer every login that this server last knew, because they end an outage. They must show no znodes. */
+    public Route forRecovery() {
+        recovers = true;
+        return always();
     }
 
     /**
@@ -122,8 +139,9 @@ public final class Route {
                     .findFirst()
                     .orElse(operations.get(0));
             RouteRole role = Objects.requireNonNullElse(stricter.apply(request), operation.role);
-            boolean isPreview = previews && operation.equals(operations.get(0));
-            callers.protect(role, isPreview, guard.apply(operation.handler), forStrangers)
+            boolean isFirst = operation.equals(operations.get(0));
+            boolean isForOutages = role == RouteRole.OPEN || recovers || (diagnoses && isFirst);
+            callers.protect(role, new AdminCallers.Purpose(previews && isFirst, isForOutages), guard.apply(operation.handler), forStrangers)
                     .handle(request, then);
         });
     }

@@ -6,7 +6,7 @@ import {useKeys} from '../core/keys.js';
 import {useAnswer} from '../core/requests.js';
 import {useRole} from '../core/roles.js';
 import {go, href} from '../core/route.js';
-import {Badge, Card, download, Facts, Failure, PathLink, Reload, SessionLink, Time} from '../ui/parts.js';
+import {Badge, Card, download, Facts, Failure, Notice, PathLink, Reload, SessionLink, Time} from '../ui/parts.js';
 import {refresh} from './branches.js';
 import {CreateDialog, QuotaDialog} from './create-dialogs.js';
 import {Editor, hasDraft} from './editor.js';
@@ -90,6 +90,8 @@ export function Znode({path}) {
         h('section.card',
             h('div.card-head', h('div.tools', h(Crumbs, {path}), znode && h(Badge, znode.kind)), h(Reload, {answer: {...answer, reload}})),
             h(Failure, {error: answer.error}),
+            znode?.isStale && h(Notice, {level: 'warning'}, 'This server is cut off from a quorum, so this value may be outdated.',
+                znode.ageMillis !== null && ` It was current ${millis(znode.ageMillis)} ago.`),
             !znode && (answer.error ? h('div.tools', history) : h('p.empty', {'data-loading': true}, 'Loading…')),
             znode && (isEditing ? h(Editor, {znode, onEnd: onEdited}) : [
                 h('div.tools.actions',

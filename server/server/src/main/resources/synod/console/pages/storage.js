@@ -14,7 +14,7 @@ import {Badge, Bar, Card, download, Facts, Failure, Loaded, Reload, Table, Time}
 const BACKUP_FAILURES = {
     429: 'The last backup was less than admin.rateLimiterIntervalInMS ago. Try again later.',
     500: 'The server cannot write a snapshot: its disk is full, or it reloads its data. Use another server.',
-    503: 'This server takes no backups: it uses ZAB, or admin.snapshot.enabled is false.',
+    503: 'This server takes no backups: it uses ZAB, has not caught up with a quorum, or admin.snapshot.enabled is false.',
 };
 
 function Disk({disk}) {

@@ -72,6 +72,11 @@ final class LeasedPort implements ClientPort {
         recentUntil = nanos;
     }
 
+    /** Returns true until the state becomes too old. */
+    boolean isRecent() {
+        return recentUntil - clock.nanos() > 0;
+    }
+
     /** A local session owns no znode. A client of a read-only server knows that it cannot count on anything. */
     private boolean permits(ClientState connection) {
         long nanos = clock.nanos();

@@ -43,6 +43,9 @@ public final class SessionLeases {
     /** The state has everything that was chosen before this time. */
     private long caughtUpAt;
 
+    /** False while {@link #caughtUpAt} is only the start of this node. */
+    private boolean hasCaughtUp;
+
     /** The sending of the last report that was confirmed. */
     private long confirmedAt;
 
@@ -161,6 +164,21 @@ public final class SessionLeases {
                 && open.isEmpty();
         routineNanos = isRoutine ? allowedNanos : 0;
         return isRoutine;
+    }
+
+    /** Returns true if the state has been confirmed as recent at least once since the start of this node. */
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    /** Returns the time since the state last had all chosen writes; before {@link #hasCaughtUp}, since the start of this node. */
+    public long ageNanos(long freshNow) {
+        return freshNow - caughtUpAt;
+    }
+
+    /** Returns true if {@link #ageNanos} is within the staleness bound, also if the machine was suspended meanwhile. */
+    public boolean isWithinBound(long freshNow) {
+        return ageNanos(freshNow) < server.settings.maxAgeNanos() && (!hasCaughtUp || port.isRecent());
     }
 
     /** Returns true if this server is too far behind for any client. */
@@ -394,6 +412,7 @@ public final class SessionLeases {
                 open.removeFirst().end();
             }
             caughtUpAt = sentAt;
+            hasCaughtUp = true;
             port.setRecentUntil(sentByPortClock + server.settings.maxAgeNanos());
             if (isSendingAway && server.now - sentAt < server.settings.minSessionTimeoutMillis() * MILLISECOND / 3) {
                 isSendingAway = false;
