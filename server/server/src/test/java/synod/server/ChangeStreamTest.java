@@ -19,6 +19,7 @@ import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.server.http.AdminRole;
 import synod.service.mirror.state.Position;
+import synod.testkit.Http;
 
 /** Tests of {@code GET /changes} against running servers: items 56 to 63 of the mirrors. */
 @Tag("full")
@@ -403,5 +404,41 @@ final class ChangeStreamTest extends ShippingTestCase {
         }
         assertThat(changes(server, "").status()).isEqualTo(503);
         assertThat(get(server, "/health/live")).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void purgeClosesEarlierPositionsAlsoAfterARestartAndWithoutAHistory() throws Exception {
+        String settings = "synod.history.keepHours=0\n";
+        Server server = single("a", settings);
+        Client client = client(server);
+        client.call(creation("/app", ""));
+        Reader live = changes(server, LINES + "now");
+        String begin = field(live.line(), "id");
+        client.call(update("/app", "gold"));
+        client.call(update("/app", "harmless"));
+        String ofSecret = field(live.event(), "id");
+        assertThat(data(live.event())).isEqualTo("harmless");
+        String log = "/commands/mirror_log?after=" + begin;
+        assertThat(getAsSuper(server, log)).contains("Z29sZA==");
+
+        assertThat(Http.at(server.adminPort())
+                        .as(SUPER_USER)
+                        .send("POST", "/api/v1/history/?op=purge")
+                        .statusCode())
+                .isEqualTo(200);
+
+        client.call(update("/app", "later"));
+        assertThat(data(live.event())).isEqualTo("later");
+        for (int start = 0; start < 2; start++) {
+            for (String from : List.of(begin, ofSecret)) {
+                Reader refused = changes(server, LINES + from);
+                assertThat(refused.status()).isEqualTo(410);
+                String oldest = field(refused.line(), "oldest");
+                assertThat(data(changes(server, LINES + oldest).event())).isEqualTo("later");
+            }
+            assertThat(getAsSuper(server, log)).contains("isPurged", "bGF0ZXI=").doesNotContain("Z29sZA==");
+            close(server);
+            server = single("a", settings);
+        }
     }
 }

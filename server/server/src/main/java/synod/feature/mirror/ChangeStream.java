@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.server.loop.MirrorInputs;
@@ -69,6 +70,7 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     private final MirrorInputs inputs;
     private final SpareMemory.Loan copyMemory;
     private final ChangeWriter writer;
+    private final LongSupplier purgedZxid;
     private final ArrayDeque<ChangeBatch> batches = new ArrayDeque<>();
     private @Nullable LinkRelay dump;
     private @Nullable PendingCopy copy;
@@ -77,6 +79,10 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     /** The reader has all events up to here, when the running write has ended. */
     private Position position;
 
+    /** The purge that counts for an open stream. It lags by a second, so that a reader that keeps up can pass it. */
+    private long enforcedPurge;
+
+    private long noticedPurge;
     private long copyBytes;
     private long acknowledgedBytes;
     private boolean isWriting;
@@ -88,13 +94,16 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     /**
      * @param reader the identities whose permissions apply; null for no check
      * @param spare lends the memory for the first copy
+     * @param purgedZxid supplies the zxid up to which the history was purged. The change log keeps those changes for mirrors
      */
     ChangeStream(
             ChangeQuery query,
             @Nullable List<Identity> reader,
             Channel channel,
             MirrorInputs inputs,
-            SpareMemory spare) {
+            SpareMemory spare,
+            LongSupplier purgedZxid) {
+        this.purgedZxid = purgedZxid;
         this.query = query;
         this.reader = reader;
         this.channel = channel;
@@ -111,7 +120,30 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             timer.cancel(false);
             end();
         });
-        follow();
+        noticedPurge = purgedZxid.getAsLong();
+        enforcedPurge = noticedPurge;
+        if (!position.isNone() && position.zxid() < enforcedPurge) {
+            failAsPurged();
+        } else {
+            follow();
+        }
+    }
+
+    private void failAsPurged() {
+        long purged = enforcedPurge;
+        end();
+        inputs.take(replica -> {
+            Position present = replica.mirrors().position();
+            int formation = replica.mirrors().state().earlier().ends().stream()
+                    .filter(end -> end.zxid() >= purged)
+                    .findFirst()
+                    .orElse(present)
+                    .formation();
+            Position oldest = new Position(formation, purged, Position.UNCOUNTED);
+            String error = "an admin has purged the changes up to " + oldest + ". Begin again with from=start";
+            channel.eventLoop()
+                    .execute(() -> fail(HttpResponseStatus.GONE, Map.of("oldest", oldest.toString(), "error", error)));
+        });
     }
 
     /** Opens a link. Without a position, the dump task refuses it and names the present one. */
@@ -366,6 +398,10 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
         if (isEnded) {
             return;
         }
+        if (groups.stream().anyMatch(this::isPurged)) {
+            failAsPurged();
+            return;
+        }
         groups.forEach(this::add);
         writer.flush().addListener(written -> {
             if (written.isSuccess()) {
@@ -383,6 +419,10 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
                 channel.close();
             }
         });
+    }
+
+    private boolean isPurged(Group group) {
+        return group.entry != null && !group.rows.isEmpty() && group.position.zxid() <= enforcedPurge;
     }
 
     private void add(Group group) {
@@ -411,6 +451,8 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     }
 
     private void onSecond() {
+        enforcedPurge = noticedPurge;
+        noticedPurge = purgedZxid.getAsLong();
         // The data of the server may have grown.
         reserve(0);
         if ((isWriting || isEnded) && ++stalledSeconds > PATIENCE_SECONDS) {

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +45,12 @@ final class MirrorCommands {
 
     private final Supplier<@Nullable MirrorInputs> inputs;
     private final ScheduledExecutorService loop;
+    private final LongSupplier purgedZxid;
 
-    MirrorCommands(Supplier<@Nullable MirrorInputs> inputs, ScheduledExecutorService loop) {
+    MirrorCommands(Supplier<@Nullable MirrorInputs> inputs, ScheduledExecutorService loop, LongSupplier purgedZxid) {
         this.inputs = inputs;
         this.loop = loop;
+        this.purgedZxid = purgedZxid;
     }
 
     /** @param hidden removes the paths from the status for callers without a login */
@@ -66,7 +69,7 @@ final class MirrorCommands {
                         "mirror_log name=a after=f3a9c1d0:0x5 path=/ since_millis=0",
                         RouteRole.OPERATOR,
                         "Returns a part of a relay log or of the change log",
-                        handler(MirrorCommands::log)),
+                        handler(this::log)),
                 Route.of(
                         "mirror_add name=a from=db1:8080 zookeeper=false credentials=a include=/app"
                                 + " exclude=/app/tmp under=/a ephemerals=true sessions=true serve=all delay_millis=0"
@@ -288,15 +291,17 @@ final class MirrorCommands {
                 replica.mirrors().diff(name, path, diff -> then.accept(AdminAnswer.of(MirrorFields.diff(diff))));
     }
 
-    private static Action log(AdminArguments arguments) {
+    private Action log(AdminArguments arguments) {
         String name = arguments.values().get("name");
         Position after = Position.parse(arguments.text("after"));
         Bytes path = arguments.path("path");
         long since = arguments.number("since_millis", 0);
+        // A relay log has the zxids of its source.
+        long purged = name == null ? purgedZxid.getAsLong() : 0;
         return (replica, then) -> replica.mirrors()
                 .read(
                         name,
                         after.zxid(),
-                        batches -> then.accept(AdminAnswer.of(MirrorFields.log(batches, after, path, since))));
+                        batches -> then.accept(AdminAnswer.of(MirrorFields.log(batches, after, path, since, purged))));
     }
 }

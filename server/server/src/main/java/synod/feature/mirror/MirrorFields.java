@@ -176,7 +176,7 @@ final class MirrorFields {
 
     /** Returns the events after a position, each with its session and its access list, and the position for the next request. */
     static Map<String, @Nullable Object> log(
-            List<ChangeBatch> batches, Position after, Bytes subtree, long sinceMillis) {
+            List<ChangeBatch> batches, Position after, Bytes subtree, long sinceMillis, long purgedZxid) {
         List<Map<String, @Nullable Object>> events = new ArrayList<>();
         batches.stream()
                 .flatMap(batch -> batch.entries().stream())
@@ -185,9 +185,13 @@ final class MirrorFields {
                     List<ZnodeRow> rows = entry.rows().stream()
                             .filter(row -> ChangeEvents.isEvent(row, subtree))
                             .toList();
+                    boolean isPurged = entry.position().zxid() <= purgedZxid;
                     for (int part = 0; part < rows.size(); part++) {
                         Map<String, @Nullable Object> event =
-                                ChangeEvents.change(entry, rows.get(part), part, part, rows.size(), true);
+                                ChangeEvents.change(entry, rows.get(part), part, part, rows.size(), !isPurged);
+                        if (isPurged) {
+                            event.put("isPurged", true);
+                        }
                         event.put("session", ChangeEvents.hex(entry.session()));
                         event.put(
                                 "acl",

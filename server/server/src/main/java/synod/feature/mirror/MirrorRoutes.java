@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.http.AcceptedTokens;
 import synod.server.http.AdminAnswer;
@@ -58,21 +59,26 @@ final class MirrorRoutes {
     private final ScheduledExecutorService loop;
     private final AcceptedTokens tokens;
     private final ClientRules rules;
+    private final LongSupplier purgedZxid;
     private final Semaphore readers = new Semaphore(MAX_READERS);
 
-    /** @param loop the event loop of the node */
+    /**
+     * @param loop the event loop of the node
+     * @param purgedZxid supplies the zxid up to which only mirrors may get the values in the change log
+     */
     MirrorRoutes(
-            MirrorHost host, NodeView node, ScheduledExecutorService loop, AcceptedTokens tokens, ClientRules rules) {
+            MirrorHost host, NodeView node, ScheduledExecutorService loop, AcceptedTokens tokens, ClientRules rules, LongSupplier purgedZxid) {
         this.host = host;
         this.node = node;
         this.loop = loop;
         this.tokens = tokens;
         this.rules = rules;
+        this.purgedZxid = purgedZxid;
     }
 
     /** Returns all routes. Each one answers also while clients are not served. */
     List<Route> all(HiddenPaths hidden) {
-        List<Route> all = new ArrayList<>(new MirrorCommands(this::inputs, loop).all(hidden));
+        List<Route> all = new ArrayList<>(new MirrorCommands(this::inputs, loop, purgedZxid).all(hidden));
         all.add(Route.of(
                 LINK,
                 RouteRole.MIRROR,
@@ -175,7 +181,7 @@ final class MirrorRoutes {
                                             + ". Use a token with the role mirror, or the header Synod-Login for digest"));
                 } else if (readers.tryAcquire()) {
                     channel.closeFuture().addListener(closed -> readers.release());
-                    new ChangeStream(query, rules.skipAcl() ? null : reader, channel, inputs, host.spareMemory())
+                    new ChangeStream(query, rules.skipAcl() ? null : reader, channel, inputs, host.spareMemory(), purgedZxid)
                             .start();
                 } else {
                     ChangeWriter.refuse(

@@ -269,6 +269,12 @@ public final class HistoryFiles implements AutoCloseable {
         return () -> HistoryThread.await(done);
     }
 
+    /** Returns the zxid up to which the changes were purged at this server; 0 for none. For any thread. */
+    public long purgedZxid() {
+        Open now = open;
+        return now == null ? 0 : now.thread.purgedZxid();
+    }
+
     /** Returns the place for the files of a restore. Only one may run at a time. */
     public Scratch scratch() {
         return new Scratch(usable().disk, Scratch.SORT_BYTES);

@@ -57,6 +57,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
     private volatile boolean isStalled;
     private volatile Reach reach;
     private volatile long bytes;
+    private volatile long purgedZxid;
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
     private boolean isClosing;
 
@@ -141,7 +142,14 @@ final class HistoryThread implements HistorySink, AutoCloseable {
 
     /** Runs work on this thread, after all earlier blocks. */
     <T> CompletableFuture<T> submit(Function<HistoryLog, T> work) {
-        return CompletableFuture.supplyAsync(() -> work.apply(files), queue::add);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    T result = work.apply(files);
+                    // Whoever waits for a purge or a start relies on it at once.
+                    purgedZxid = files.purgedZxid();
+                    return result;
+                },
+                queue::add);
     }
 
     /**
@@ -213,6 +221,7 @@ final class HistoryThread implements HistorySink, AutoCloseable {
             }
             reach = files.reach();
             bytes = files.bytes();
+            purgedZxid = files.purgedZxid();
             if (task != null && queue.isEmpty()) {
                 LockSupport.parkNanos(this, GATHER_NANOS);
             }
@@ -221,6 +230,10 @@ final class HistoryThread implements HistorySink, AutoCloseable {
 
     Reach reach() {
         return reach;
+    }
+
+    long purgedZxid() {
+        return purgedZxid;
     }
 
     long bytes() {

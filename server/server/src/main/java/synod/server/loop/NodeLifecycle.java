@@ -173,6 +173,12 @@ public final class NodeLifecycle {
         history = files;
     }
 
+    /** Returns the zxid up to which an admin has purged the history of znodes; 0 for none. For any thread. */
+    public long purgedZxid() {
+        HistoryFiles files = history;
+        return files == null ? 0 : files.purgedZxid();
+    }
+
     /** Returns the state of the history of znodes; null if this server keeps none. Any thread may call it. */
     public HistoryFiles.@Nullable Figures historyFigures() {
         return history == null ? null : history.figures();

@@ -76,6 +76,8 @@ public final class HistoryLog implements AutoCloseable {
 
     private Reach reach = new Reach(0, 0, Reach.Limit.START);
 
+    private long purgedZxid;
+
     /** True until the history of this journal has had its first state. */
     private boolean isNew = true;
 
@@ -97,7 +99,7 @@ public final class HistoryLog implements AutoCloseable {
 
     /** Returns true if a folder has never had a history, or only the part of a conversion. */
     public static boolean isUnused(Disk disk) {
-        return !disk.exists(ReachFile.NAME) || ReachFile.read(disk, NO_JOURNAL) != null;
+        return !disk.exists(ReachFile.NAME) || ReachFile.read(disk, ReachFile.NAME, NO_JOURNAL) != null;
     }
 
     /** Begins an empty log before the journal is open, for a conversion. {@link #resume} must follow, and {@link #adopt} at the end. */
@@ -113,7 +115,7 @@ public final class HistoryLog implements AutoCloseable {
         if (isNew) {
             disk.delete(ReachFile.NAME);
         } else {
-            ReachFile.write(disk, journal, reach);
+            ReachFile.write(disk, ReachFile.NAME, journal, reach);
         }
     }
 
@@ -128,10 +130,16 @@ public final class HistoryLog implements AutoCloseable {
         segments.clear();
         bytes = 0;
         journal = journalIdentity;
-        Reach stored = ReachFile.read(disk, journal);
+        Reach stored = ReachFile.read(disk, ReachFile.NAME, journal);
         isNew = stored == null;
         isResumed = false;
         reach = stored == null ? new Reach(0, nowMillis, Reach.Limit.START) : stored;
+        Reach purge = ReachFile.read(disk, ReachFile.PURGE, journal);
+        purgedZxid = purge == null ? 0 : purge.zxid();
+        if (reach.limit() == Reach.Limit.PURGE && reach.zxid() > purgedZxid) {
+            // Release 0.4.0 writes only the reach.
+            keepPurge(reach);
+        }
         for (String name : names()) {
             find(name, nowMillis);
         }
@@ -230,7 +238,21 @@ public final class HistoryLog implements AutoCloseable {
         bytes = 0;
         closeWithoutFlush();
         names().forEach(disk::delete);
-        ReachFile.write(disk, journal, next);
+        ReachFile.write(disk, ReachFile.NAME, journal, next);
+        // A mirror that starts over can use the purged zxids again.
+        if (next.limit() == Reach.Limit.PURGE || (next.limit() == Reach.Limit.COPY && next.zxid() < purgedZxid)) {
+            keepPurge(next);
+        }
+    }
+
+    private void keepPurge(Reach purge) {
+        purgedZxid = purge.zxid();
+        ReachFile.write(disk, ReachFile.PURGE, journal, purge);
+    }
+
+    /** Returns the zxid up to which an admin has purged the changes, even if the reach has moved on since; 0 for none. */
+    public long purgedZxid() {
+        return purgedZxid;
     }
 
     /** Appends a block, and deletes the files that exceed the limits. */
@@ -345,7 +367,7 @@ public final class HistoryLog implements AutoCloseable {
         if (isResumed && !segments.isEmpty() && segments.getFirst().first.number() > lastCheckpoint) {
             // A crash can take all remaining files. The next start would then mistake the missing checkpoint for a gap.
             lastCheckpoint = NO_CHECKPOINT;
-            ReachFile.write(disk, journal, reach);
+            ReachFile.write(disk, ReachFile.NAME, journal, reach);
         }
     }
 

@@ -8,6 +8,7 @@ import synod.kernel.Bytes;
 
 /**
  * The file that says where a history begins, and to which journal it belongs. Later blocks can expire without a change of it.
+ * A second file of the same format keeps the last purge.
  *
  * <pre>
  * file = format:1 journal:8 zxid:8 millis:8 limit:1 checksum:4
@@ -17,6 +18,8 @@ import synod.kernel.Bytes;
 final class ReachFile {
     static final String NAME = "reach";
 
+    static final String PURGE = "purge";
+
     private static final String UNFINISHED = "reach-new";
     private static final byte FORMAT = 2;
     private static final int CHECKED_BYTES = 26;
@@ -24,7 +27,7 @@ final class ReachFile {
     private ReachFile() {}
 
     /** Replaces the file durably. All earlier deletions in its folder become durable too. */
-    static void write(Disk disk, long journal, Reach reach) {
+    static void write(Disk disk, String name, long journal, Reach reach) {
         ByteBuffer out = ByteBuffer.allocate(CHECKED_BYTES + Integer.BYTES)
                 .put(FORMAT)
                 .putLong(journal)
@@ -36,17 +39,17 @@ final class ReachFile {
             file.write(0, out.flip());
             file.fsync();
         }
-        disk.rename(UNFINISHED, NAME);
+        disk.rename(UNFINISHED, name);
         disk.fsyncDirectory();
     }
 
     /** Returns null if the file is missing or damaged, or belongs to another journal or format. */
-    static @Nullable Reach read(Disk disk, long journal) {
-        if (!disk.exists(NAME)) {
+    static @Nullable Reach read(Disk disk, String name, long journal) {
+        if (!disk.exists(name)) {
             return null;
         }
         ByteBuffer in = ByteBuffer.allocate(CHECKED_BYTES + Integer.BYTES);
-        try (DiskFile file = disk.open(NAME)) {
+        try (DiskFile file = disk.open(name)) {
             file.read(0, in);
         }
         in.clear();
