@@ -132,7 +132,7 @@ final class AdminAccessTest extends ServersTestCase {
     /** With the initial access list of the root znode, every name and password would do. */
     @Test
     void loginProvesNothingIfEveryoneOwnsTheRoot() throws IOException {
-        int port = serve("");
+        int port = serve("admin.snapshot.enabled=true\n");
         assertThat(ask(port, "/commands/snapshot", "digest stranger:x"))
                 .startsWith("HTTP/1.1 403 ")
                 .contains("this login proves nothing. Use a token (synod token) or the super user");

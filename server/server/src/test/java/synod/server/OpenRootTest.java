@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.feature.migration.ServerReplacement;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.clients.SessionlessCaller;
@@ -19,6 +20,7 @@ import synod.tree.Paths;
 @Tag("full")
 final class OpenRootTest extends ApiTestCase {
     private static final String GUEST = "Authorization: digest guest:pass";
+    private static final String SNAPSHOTS = "admin.snapshot.enabled=true\n";
     private static final String TAKE_ROOT = "POST tree/?op=acl&version=-1&acl=world:anyone:cdrw%0Aauth::cdrwa";
 
     private static String raw(Server server, String path, String headers) throws IOException {
@@ -35,8 +37,29 @@ final class OpenRootTest extends ApiTestCase {
     }
 
     @Test
-    void ownerOfTheRootGetsOnlyTheCommandsOfZooKeeper() throws IOException {
+    void ownerOfTheRootGetsNoSnapshotByDefault() throws IOException {
         Server server = takenByGuest("");
+        for (String command : List.of("snapshot", "snap", "restore")) {
+            assertThat(raw(server, "/commands/" + command, GUEST))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("needs a token with the role operator (synod token) or the super user");
+        }
+        assertThat(raw(server, "/commands/snapshot?streaming=false", operator)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void migrationWarnsUnlessTheSettingsNameTheSnapshotCommand() {
+        String file = "dataDir=" + folder + "\nclientPort=2181\n";
+        assertThat(ServerReplacement.warningsOf(parse(file)))
+                .anyMatch(warning -> warning.contains("set admin.snapshot.enabled=true"));
+        for (String setting : List.of(SNAPSHOTS, "admin.snapshot.enabled=false", "admin.enableServer=false")) {
+            assertThat(ServerReplacement.warningsOf(parse(file + setting))).isEmpty();
+        }
+    }
+
+    @Test
+    void ownerOfTheRootGetsOnlyTheCommandsOfZooKeeper() throws IOException {
+        Server server = takenByGuest(SNAPSHOTS);
         assertThat(raw(server, "/commands/snapshot?streaming=false", GUEST)).startsWith("HTTP/1.1 200");
         for (String path : List.of("/commands/mirror_log", "/commands/flow_steps?at_least=5")) {
             assertThat(raw(server, path, GUEST))
@@ -50,7 +73,7 @@ final class OpenRootTest extends ApiTestCase {
     @ParameterizedTest
     @ValueSource(strings = {"synod.admin.open=health", "serializeLastProcessedZxid.enabled=false"})
     void settingLeavesSnapshotsToTokens(String setting) throws IOException {
-        Server server = takenByGuest(setting + "\n");
+        Server server = takenByGuest(SNAPSHOTS + setting + "\n");
         String snapshot = "/commands/snapshot?streaming=false";
         assertThat(raw(server, snapshot, GUEST)).startsWith("HTTP/1.1 403").contains("with " + setting);
         assertThat(raw(server, snapshot, operator)).startsWith("HTTP/1.1 200");
@@ -59,7 +82,7 @@ final class OpenRootTest extends ApiTestCase {
 
     @Test
     void loginByAddressIsRefusedUnderAName() throws IOException {
-        Server server = alone("");
+        Server server = alone(SNAPSHOTS);
         ok(server, admin, "POST tree/?op=acl&version=-1&acl=ip:127.0.0.1:cdrwa");
         // This command changes nothing, and answers 503 to a caller with the right.
         String restore = "/commands/restore";

@@ -154,7 +154,7 @@ final class Preparation {
                             ZooConfig.systemProperties(),
                             DataFolder::readMyId);
             Server.rehearse(configuration);
-            return Map.of("warnings", configuration.warnings());
+            return Map.of("warnings", ServerReplacement.warningsOf(configuration));
         } catch (ConfigurationException
                 | DataFolderException
                 | TlsConfigurationException

@@ -21,7 +21,7 @@ import synod.server.loop.NodeView;
 
 /**
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
- * and the credentials. It needs the role operator or, as in ZooKeeper, all permissions on the root znode.
+ * and the credentials. It needs the role operator, unless {@link ServerConfiguration#rootAclGuardsSnapshots}.
  */
 final class BackupCommands {
     private static final Logger log = LoggerFactory.getLogger("admin");
@@ -41,14 +41,15 @@ final class BackupCommands {
     }
 
     List<Route> all() {
+        RouteRole callers = configuration.rootAclGuardsSnapshots() ? RouteRole.ROOT_OWNER : RouteRole.OPERATOR;
         return List.of(
                 Route.of(
                                 "snapshot streaming=false",
-                                RouteRole.ROOT_OWNER,
+                                callers,
                                 "Takes a backup, and returns it unless streaming is false",
                                 this::snapshot)
                         .aliases("snap"),
-                Route.of("restore", RouteRole.ROOT_OWNER, "Always returns 503: use synod seed", this::restore)
+                Route.of("restore", callers, "Always returns 503: use synod seed", this::restore)
                         .aliases("rest")
                         .ignoresBody());
     }

@@ -161,6 +161,7 @@ final class DoctorRoute implements OpenFeature {
         AdminSettings admin = configuration.admin();
         boolean ownerGetsSnapshots = admin != null
                 && admin.givesSnapshots()
+                && configuration.rootAclGuardsSnapshots()
                 && configuration.access().againstRootOwners() == null;
         // Without a leader, the tree can be old or still empty.
         if (replica == null || !node.isServing()) {

@@ -127,7 +127,7 @@ public enum FindingKind {
     OPEN_ROOT(
             CheckArea.ACCESS,
             false,
-            "The owner of the root can lock others out. By default, it can also download all data with the snapshot command."),
+            "The owner of the root can lock others out. With admin.snapshot.enabled=true in zoo.cfg, it can also download all data."),
     LISTED_HASH(CheckArea.ACCESS, false, "With the hash, a client can brute-force the password offline."),
     DIFFERENT_TOKENS(
             CheckArea.ACCESS,

@@ -58,10 +58,20 @@ public final class ServerReplacement {
      */
     public static List<String> check(ZooConfig parser, Path file, NodeId server) throws TransferException {
         ServerConfiguration configuration = read(parser, file, Integer.toString(server.value()));
-        List<String> warnings = new ArrayList<>(configuration.warnings());
+        List<String> warnings = warningsOf(configuration);
         if (configuration.sessions().local()) {
             warnings.add("local sessions end with their server and at each election, as in ZooKeeper, and also at the"
                     + " switch. Sessions that have created an ephemeral znode stay");
+        }
+        return warnings;
+    }
+
+    /** Returns the warnings about the settings of a member or a standalone server of Apache ZooKeeper. */
+    public static List<String> warningsOf(ServerConfiguration configuration) {
+        List<String> warnings = new ArrayList<>(configuration.warnings());
+        if (configuration.admin() != null && !configuration.rootAclGuardsSnapshots()) {
+            warnings.add("the HTTP command snapshot will need a token or the super user. If a backup job relies on the"
+                    + " ACL of the root instead, set admin.snapshot.enabled=true");
         }
         return warnings;
     }

@@ -8,6 +8,8 @@ import synod.kernel.HostPort;
 
 /** The configuration keys of the HTTP server, {@code admin.}. */
 final class AdminKeys {
+    static final String SNAPSHOTS_NAME = "admin.snapshot.enabled";
+
     private static final Key<Boolean> ENABLED = Key.flag("admin.enableServer", true, "opens the admin port");
     private static final Key<Integer> PORT =
             Key.port("admin.serverPort", AdminSettings.DEFAULT_PORT, "number of the admin port");
@@ -22,7 +24,7 @@ final class AdminKeys {
             "closes an idle connection after this time. The server also closes each connection after its first"
                     + " reply, and a full port closes its oldest idle one");
     private static final Key<Boolean> SNAPSHOTS =
-            Key.flag("admin.snapshot.enabled", true, "enables the command `snapshot`");
+            Key.flag(SNAPSHOTS_NAME, true, "enables the command `snapshot`. An explicit `true` also allows it to the owner of the root, as in ZooKeeper");
     private static final Key<Integer> SNAPSHOT_INTERVAL = Key.number(
             "admin.rateLimiterIntervalInMS",
             AdminSettings.DEFAULT_SNAPSHOT_INTERVAL_MILLIS,

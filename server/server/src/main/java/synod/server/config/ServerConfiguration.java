@@ -118,6 +118,14 @@ public record ServerConfiguration(
         return values.givenKeys();
     }
 
+    /**
+     * Returns true if ZooKeeper's rule decides who may send {@code snapshot} and {@code restore}: all permissions on the root. Any client
+     * can take an open root, so the rule needs an operator who has asked for that command by name.
+     */
+    public boolean rootAclGuardsSnapshots() {
+        return givenKeys().contains(AdminKeys.SNAPSHOTS_NAME);
+    }
+
     /** Returns one line for each setting without effect or with a likely mistake. */
     public List<String> warnings() {
         return values.warnings();

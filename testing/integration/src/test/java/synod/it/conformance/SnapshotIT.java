@@ -64,6 +64,10 @@ class SnapshotIT extends ConformanceTestCase {
                 "admin.restore.enabled=false",
                 ZooCfg.SUPER_USER));
         lines.addAll(List.of(settings));
+        if (!lines.contains("admin.snapshot.enabled=false")) {
+            // Synod applies ZooKeeper's rule for the root only if the file names this setting.
+            lines.add("admin.snapshot.enabled=true");
+        }
         Cluster servers = Cluster.start(shape(), TICK_MILLIS, lines);
         await("the HTTP port is open")
                 .ignoreExceptionsInstanceOf(IOException.class)
