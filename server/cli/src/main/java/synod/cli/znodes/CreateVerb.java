@@ -43,7 +43,7 @@ public final class CreateVerb implements Callable<Integer> {
     @Mixin
     private ZnodeOptions kind = new ZnodeOptions();
 
-    @Option(names = "--parents", description = "Creates missing parents as empty persistent znodes.")
+    @Option(names = "--parents", description = "Creates missing parents as empty persistent znodes with the same ACL.")
     private boolean isWithParents;
 
     @Option(names = "--hold", description = "Keeps the session and its ephemeral znode alive until Ctrl-C.")
@@ -59,15 +59,16 @@ public final class CreateVerb implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CreateOptions options = kind.options();
-        List<AccessRule> acl = kind.acl();
+        List<AccessRule> given = kind.acl();
         String typed = ShellPaths.resolved(context.directory(), payload.path());
         String znode = options.isSequential() ? ShellPaths.checkedPrefix(typed) : ShellPaths.checked(typed);
         byte[] data = payload.read(context);
-        ZnodeOptions.warnOfPasswords(context, acl);
+        ZnodeOptions.warnOfPasswords(context, given);
         if (isHeld && !options.isEphemeral()) {
             context.warn("--hold has no effect without --ephemeral, so the znode stays after this command");
         }
         Client client = context.client();
+        List<AccessRule> acl = new DefaultAcls(context).choose(znode, kind);
         if (isWithParents) {
             createParents(client, znode, acl);
         }

@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 import synod.cli.client.ShellPaths;
 import synod.cli.client.Tokenizer;
 import synod.cli.client.UsageException;
+import synod.client.AccessRule;
 import synod.client.Call;
 
 /** Parses the operations of a multi: one command per line, with empty lines and comments. */
@@ -24,8 +25,19 @@ final class MultiScript {
      *
      * @param line number of its line, starting with 1
      * @param words words of the line
+     * @param call a create has only the ACL that the line names, which can be empty
+     * @param created null for other operations than a create
      */
-    record Operation(int line, List<String> words, Call<?> call, boolean isEphemeral) {}
+    record Operation(int line, List<String> words, Call<?> call, @Nullable Create created) {
+        boolean isEphemeral() {
+            return created != null && created.kind.options().isEphemeral();
+        }
+
+        /** Returns the call to send. */
+        Call<?> call(DefaultAcls acls) throws InterruptedException {
+            return created == null ? call : created.call(call.path(), acls.choose(call.path(), created.kind));
+        }
+    }
 
     /**
      * @param warnings receives a sentence for each part of a line that probably means something else
@@ -39,9 +51,7 @@ final class MultiScript {
                 List<String> words = Tokenizer.of(lines.get(i), warning -> warnings.accept(place + warning));
                 if (!words.isEmpty()) {
                     Part part = part(words);
-                    boolean isEphemeral = part instanceof Create create
-                            && create.kind.options().isEphemeral();
-                    operations.add(new Operation(i + 1, words, part.call(directory), isEphemeral));
+                    operations.add(new Operation(i + 1, words, part.call(directory), part instanceof Create create ? create : null));
                 }
             } catch (UsageException | CommandLine.ParameterException e) {
                 throw new UsageException(place + e.getMessage());
@@ -75,7 +85,7 @@ final class MultiScript {
     }
 
     @Command
-    private static final class Create implements Part {
+    static final class Create implements Part {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
 
@@ -90,7 +100,11 @@ final class MultiScript {
             boolean isSequential = kind.options().isSequential();
             String typed = ShellPaths.resolved(directory, path);
             String znode = isSequential ? ShellPaths.checkedPrefix(typed) : ShellPaths.checked(typed);
-            return Call.create(znode, bytes(data), kind.acl(), kind.options());
+            return call(znode, kind.acl());
+        }
+
+        private Call<?> call(String znode, List<AccessRule> acl) {
+            return Call.create(znode, bytes(data), acl, kind.options());
         }
     }
 

@@ -94,7 +94,10 @@ public final class MultiVerb implements Callable<Integer> {
 
     private List<Call.Result> execute(List<MultiScript.Operation> operations) throws InterruptedException {
         List<Call<?>> calls = new ArrayList<>();
-        operations.forEach(operation -> calls.add(operation.call()));
+        DefaultAcls acls = new DefaultAcls(context);
+        for (MultiScript.Operation operation : operations) {
+            calls.add(operation.call(acls));
+        }
         try {
             return context.client().call(Call.multi(calls));
         } catch (ServerErrorException e) {

@@ -41,7 +41,8 @@ final class ZnodeOptions {
     @Option(
             names = "--acl",
             paramLabel = "SCHEME:ID:PERMISSIONS",
-            description = "ACL entry; default: world:anyone:all. Repeatable.")
+            description = "ACL entry. Repeatable. Default: the ACL of the parent, unless everyone may read it or this is the"
+ + " shell; then world:anyone:all.")
     private List<String> acl = new ArrayList<>();
 
     CreateOptions options() {
@@ -52,8 +53,9 @@ final class ZnodeOptions {
         }
     }
 
+    /** Returns the entries of {@code --acl}; empty if {@link DefaultAcls} must choose them. */
     List<AccessRule> acl() {
-        return acl.isEmpty() ? AccessRule.OPEN : parse(acl);
+        return parse(acl);
     }
 
     /** Warns of an entry with a password in place of its hash. Servers accept it, and no login matches it. */
