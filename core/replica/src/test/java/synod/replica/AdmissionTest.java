@@ -12,8 +12,12 @@ import synod.replica.log.CloseReason;
 import synod.service.flow.Admission;
 import synod.service.flow.load.FlowSettings;
 import synod.service.flow.load.OverloadStep;
+import synod.service.zookeeper.tree.LimitPaths;
+import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
+import synod.tree.Paths;
+import synod.tree.Request;
 import synod.wire.zookeeper.OpCode;
 
 /**
@@ -460,5 +464,40 @@ class AdmissionTest extends AdmissionFixture {
         assertThat(admission().step()).isEqualTo(OverloadStep.NO_BULK);
         ensemble.run(400);
         assertThat(admission().step()).isEqualTo(OverloadStep.NORMAL);
+    }
+
+    @Test
+    void passwordHashInTheNameOfALimitReachesNoOtherClient() {
+        String parent = "/synod/limits/principal";
+        String hashed = parent + "/digest:ann:BlaXQW8SjRO9jKNKCkRKL1RPwlw=";
+        TestClient stranger = connect("stranger");
+        assertThat(stranger.addWatch("/", true).error()).isZero();
+        limit("principal/digest:bob", "rate=5");
+        assertThat(list(stranger, parent)).isZero();
+
+        assertThat(operator.create(hashed, "rate=5", 0).error()).isZero();
+        assertThat(list(stranger, parent)).isEqualTo(ErrorCode.NO_AUTH.code());
+        for (String path : List.of(parent, hashed)) {
+            assertThat(operator.write(new Request.SetAcl(Paths.of(path), Acl.OPEN, -1))
+                            .error())
+                    .isZero();
+            assertThat(list(stranger, path)).isEqualTo(ErrorCode.NO_AUTH.code());
+        }
+        assertThat(operator.set(hashed, "rate=6", -1).error()).isZero();
+        assertThat(list(operator, parent)).isZero();
+        assertThat(LimitPaths.publishesHash(server.replica().tree())).isFalse();
+        assertThat(operator.write(new Request.Delete(Paths.of(hashed), -1)).error())
+                .isZero();
+
+        stranger.sync();
+        assertThat(stranger.events)
+                .extracting(TestClient.Event::path)
+                .contains(parent + "/digest:bob")
+                .doesNotContain(hashed);
+    }
+
+    private static int list(TestClient client, String path) {
+        return client.call(OpCode.GET_CHILDREN, TestClient.readBody(path, false))
+                .error();
     }
 }

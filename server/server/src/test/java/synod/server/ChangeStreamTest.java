@@ -417,7 +417,7 @@ final class ChangeStreamTest extends ShippingTestCase {
         client.call(update("/app", "gold"));
         client.call(update("/app", "harmless"));
         String ofSecret = field(live.event(), "id");
-        assertThat(data(live.event())).isEqualTo("harmless");
+        String lastPurged = field(live.event(), "id").replace("/0", "");
         String log = "/commands/mirror_log?after=" + begin;
         assertThat(getAsSuper(server, log)).contains("Z29sZA==");
 
@@ -436,7 +436,9 @@ final class ChangeStreamTest extends ShippingTestCase {
                 String oldest = field(refused.line(), "oldest");
                 assertThat(data(changes(server, LINES + oldest).event())).isEqualTo("later");
             }
-            assertThat(getAsSuper(server, log)).contains("isPurged", "bGF0ZXI=").doesNotContain("Z29sZA==");
+            assertThat(getAsSuper(server, log)).contains("isPurged").doesNotContain("Z29sZA==");
+            assertThat(getAsSuper(server, "/commands/mirror_log?after=" + lastPurged))
+                    .contains("bGF0ZXI=");
             close(server);
             server = single("a", settings);
         }

@@ -109,13 +109,11 @@ final class OpenRootTest extends ApiTestCase {
         }
         assertThat(get(server, "/doctor"))
                 .contains("\"open-root\"", "synod acl / world:anyone:cdrw ")
-                .contains("\"listed-hash\"", "synod acl /synod/limits/principal auth::all ")
-                .doesNotContain(Paths.text(id));
+                .doesNotContain("listed-hash", Paths.text(id));
+        for (String request : List.of("tree/synod?op=search&text=ann", "tree/?op=export", "history/?subtree=true")) {
+            assertThat(ok(server, viewer, "GET " + request).body()).doesNotContain("digest:ann:");
+        }
         ok(server, admin, "POST tree/?op=acl&version=-1&acl=world:anyone:cdrw");
-        ok(
-                server,
-                admin + "\r\nSynod-Login: digest super:test",
-                "POST tree/synod/limits/principal?op=acl&version=-1&" + PRIVATE);
         // A server reuses its findings for some seconds.
         close(server);
         Server closed = alone("");

@@ -28,7 +28,11 @@ final class MultiScript {
      * @param call a create has only the ACL that the line names, which can be empty
      * @param created null for other operations than a create
      */
-    record Operation(int line, List<String> words, Call<?> call, @Nullable Create created) {
+    record Operation(
+            int line,
+            List<String> words,
+            Call<?> call,
+            @Nullable Create created) {
         boolean isEphemeral() {
             return created != null && created.kind.options().isEphemeral();
         }
@@ -51,7 +55,8 @@ final class MultiScript {
                 List<String> words = Tokenizer.of(lines.get(i), warning -> warnings.accept(place + warning));
                 if (!words.isEmpty()) {
                     Part part = part(words);
-                    operations.add(new Operation(i + 1, words, part.call(directory), part instanceof Create create ? create : null));
+                    operations.add(new Operation(
+                            i + 1, words, part.call(directory), part instanceof Create create ? create : null));
                 }
             } catch (UsageException | CommandLine.ParameterException e) {
                 throw new UsageException(place + e.getMessage());

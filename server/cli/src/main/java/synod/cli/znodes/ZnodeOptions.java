@@ -41,8 +41,9 @@ final class ZnodeOptions {
     @Option(
             names = "--acl",
             paramLabel = "SCHEME:ID:PERMISSIONS",
-            description = "ACL entry. Repeatable. Default: the ACL of the parent, unless everyone may read it or this is the"
- + " shell; then world:anyone:all.")
+            description =
+                    "ACL entry. Repeatable. Default: the ACL of the parent, unless everyone may read it or this is the"
+                            + " shell; then world:anyone:all.")
     private List<String> acl = new ArrayList<>();
 
     CreateOptions options() {

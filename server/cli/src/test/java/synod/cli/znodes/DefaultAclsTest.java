@@ -57,7 +57,8 @@ final class DefaultAclsTest {
         String queued = run(0, "create -s /shop/ S" + ANN).strip();
         run(0, "multi" + ANN, "create /shop/a", "create /shop/a/b S", "create /new --acl auth::all", "create /new/c S");
 
-        for (String path : List.of("/shop/api-key", "/shop/eu", "/shop/eu/db/password", queued, "/shop/a/b", "/new/c")) {
+        for (String path :
+                List.of("/shop/api-key", "/shop/eu", "/shop/eu/db/password", queued, "/shop/a/b", "/new/c")) {
             assertThat(acl(path)).as(path).startsWith("digest:ann:").isEqualTo(acl("/shop"));
         }
         assertThat(run(1, "get /shop/api-key")).contains("permission denied");

@@ -1,10 +1,8 @@
 package synod.feature.doctor;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import synod.service.zookeeper.access.AccessControl;
-import synod.service.zookeeper.access.ClientNames;
 import synod.service.zookeeper.tree.LimitPaths;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -33,12 +31,13 @@ public final class AccessChecks {
         } else if (tree.find(Paths.ROOT, znode)) {
             checkRoot(znode.acl(), ownerGetsSnapshots, findings);
         }
-        if (tree.find(LimitPaths.PRINCIPALS, znode) && isOpen(znode.acl(), Acl.READ) && hasHashes(znode)) {
+        if (LimitPaths.publishesHash(tree)) {
             String parent = Paths.text(LimitPaths.PRINCIPALS);
             findings.add(FindingKind.LISTED_HASH.of(
-                    "Every client may list " + parent + ", and a name there contains a password hash.",
-                    "Let only the super user list it.",
-                    Fix.run("synod acl " + parent + " auth::all --server HOST:2181 --auth-file SUPER.auth")));
+                    "Every client may list or watch a name in " + parent + " that contains a password hash.",
+                    "Let only the super user read these znodes, and change that password.",
+                    Fix.run("synod acl --recursive " + parent
+                            + " auth::all --server HOST:2181 --auth-file SUPER.auth")));
         }
         return new DoctorReport(List.of(CheckArea.ACCESS), findings);
     }
@@ -68,14 +67,5 @@ public final class AccessChecks {
 
     private static boolean isOpen(List<Acl> acl, int permission) {
         return AccessControl.allows(acl, permission, List.of());
-    }
-
-    private static boolean hasHashes(Znode parent) {
-        boolean[] isFound = {false};
-        parent.children((array, offset, length) -> {
-            String name = new String(array, offset, length, StandardCharsets.UTF_8);
-            isFound[0] |= !ClientNames.withoutHash(name).equals(name);
-        });
-        return isFound[0];
     }
 }

@@ -78,7 +78,13 @@ public final class MirrorFeature implements Feature {
         @Override
         public List<Route> routes(AdminPort port) {
             ServerConfiguration configuration = context.configuration();
-            return new MirrorRoutes(host, context.node(), context.loop(), port.tokens(), configuration.rules(), context.host()::purgedZxid)
+            return new MirrorRoutes(
+                            host,
+                            context.node(),
+                            context.loop(),
+                            port.tokens(),
+                            configuration.rules(),
+                            context.host()::purgedZxid)
                     .all(new HiddenPaths(configuration.get(MirrorKeys.GROUP).logins()));
         }
 

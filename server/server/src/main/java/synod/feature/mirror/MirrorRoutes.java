@@ -67,7 +67,12 @@ final class MirrorRoutes {
      * @param purgedZxid supplies the zxid up to which only mirrors may get the values in the change log
      */
     MirrorRoutes(
-            MirrorHost host, NodeView node, ScheduledExecutorService loop, AcceptedTokens tokens, ClientRules rules, LongSupplier purgedZxid) {
+            MirrorHost host,
+            NodeView node,
+            ScheduledExecutorService loop,
+            AcceptedTokens tokens,
+            ClientRules rules,
+            LongSupplier purgedZxid) {
         this.host = host;
         this.node = node;
         this.loop = loop;
@@ -181,7 +186,13 @@ final class MirrorRoutes {
                                             + ". Use a token with the role mirror, or the header Synod-Login for digest"));
                 } else if (readers.tryAcquire()) {
                     channel.closeFuture().addListener(closed -> readers.release());
-                    new ChangeStream(query, rules.skipAcl() ? null : reader, channel, inputs, host.spareMemory(), purgedZxid)
+                    new ChangeStream(
+                                    query,
+                                    rules.skipAcl() ? null : reader,
+                                    channel,
+                                    inputs,
+                                    host.spareMemory(),
+                                    purgedZxid)
                             .start();
                 } else {
                     ChangeWriter.refuse(

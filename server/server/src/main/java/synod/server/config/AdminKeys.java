@@ -23,8 +23,10 @@ final class AdminKeys {
             1,
             "closes an idle connection after this time. The server also closes each connection after its first"
                     + " reply, and a full port closes its oldest idle one");
-    private static final Key<Boolean> SNAPSHOTS =
-            Key.flag(SNAPSHOTS_NAME, true, "enables the command `snapshot`. An explicit `true` also allows it to the owner of the root, as in ZooKeeper");
+    private static final Key<Boolean> SNAPSHOTS = Key.flag(
+            SNAPSHOTS_NAME,
+            true,
+            "enables the command `snapshot`. An explicit `true` also allows it to the owner of the root, as in ZooKeeper");
     private static final Key<Integer> SNAPSHOT_INTERVAL = Key.number(
             "admin.rateLimiterIntervalInMS",
             AdminSettings.DEFAULT_SNAPSHOT_INTERVAL_MILLIS,

@@ -233,7 +233,8 @@ public final class AdminCallers {
             boolean isEnough = token.role().includes(needed.role);
             String error = "Not authorized: " + request.name() + " needs the role " + needed.role
                     + ", and the token of " + token.name() + " has the role " + token.role();
-            return new Decision(isEnough ? null : refused(request, FORBIDDEN, error), token.name(), tokens.isInFile(authorization));
+            return new Decision(
+                    isEnough ? null : refused(request, FORBIDDEN, error), token.name(), tokens.isInFile(authorization));
         }
         String[] parts = AdminRequest.decoded(authorization).split(" ", -1);
         if (needed.takesRootOwners
@@ -252,7 +253,8 @@ public final class AdminCallers {
             return new Decision(refused(request, UNAUTHORIZED, "Not authenticated"), null);
         }
         String user = parts[0].equals("digest") ? userOf(parts[parts.length - 1]) : request.address();
-        return new Decision(caller.isSuper() ? null : refusal(request, needed, caller, replica.tree()), user, caller.isSuper());
+        return new Decision(
+                caller.isSuper() ? null : refusal(request, needed, caller, replica.tree()), user, caller.isSuper());
     }
 
     /** Returns the name before the colon. Text without a colon may be a password, and must not get into the log. */

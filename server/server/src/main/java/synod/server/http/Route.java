@@ -141,7 +141,11 @@ public final class Route {
             RouteRole role = Objects.requireNonNullElse(stricter.apply(request), operation.role);
             boolean isFirst = operation.equals(operations.get(0));
             boolean isForOutages = role == RouteRole.OPEN || recovers || (diagnoses && isFirst);
-            callers.protect(role, new AdminCallers.Purpose(previews && isFirst, isForOutages), guard.apply(operation.handler), forStrangers)
+            callers.protect(
+                            role,
+                            new AdminCallers.Purpose(previews && isFirst, isForOutages),
+                            guard.apply(operation.handler),
+                            forStrangers)
                     .handle(request, then);
         });
     }

@@ -13,6 +13,7 @@ import synod.service.zookeeper.history.HistoryRecorder;
 import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.LimitPaths;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeGrowth;
 import synod.tree.ErrorCode;
@@ -32,6 +33,7 @@ final class ClientOperation extends TreeTransaction {
     private long attachment;
     private boolean isBounded;
     private int featureLevel;
+    private boolean hasChangedLimits;
     private @Nullable Bytes encodedIdentities;
     private @Nullable Bytes body;
     private @Nullable Reply reply;
@@ -60,6 +62,10 @@ final class ClientOperation extends TreeTransaction {
             state.results().onSessionMoved();
         } else {
             state.transaction(this, turn.timeMillis());
+        }
+        if (hasChangedLimits) {
+            hasChangedLimits = false;
+            state.transaction(new PrincipalsClosing(state, session), turn.timeMillis());
         }
         // These would keep a whole entry of the log in memory.
         encodedIdentities = null;
@@ -92,6 +98,10 @@ final class ClientOperation extends TreeTransaction {
             reply = refusal != null
                     ? tree.apply(refusal, changes)
                     : tree.execute(request, caller, zxid, timeMillis, changes);
+            // The changes do not list ACLs.
+            hasChangedLimits = featureLevel >= FeatureLevel.SEVENTH
+                    && (LimitPaths.areIn(changes)
+                            || (request instanceof Request.SetAcl set && LimitPaths.contains(set.path())));
         } catch (MalformedBytesException e) {
             // The client's own server has decoded these bytes before. If one did not, all servers refuse them alike.
             reply = tree.apply(new Txn.Failed(zxid, timeMillis, ErrorCode.MARSHALLING_ERROR), changes);

@@ -3,14 +3,19 @@ package synod.service.zookeeper.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.FeatureLevel;
 import synod.service.zookeeper.access.Caller;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.tree.Paths;
+import synod.tree.Request;
 
 /** The limits that each feature level accepts. */
 class LimitPathsTest {
@@ -68,5 +73,27 @@ class LimitPathsTest {
     void theFieldsForBytesSessionsAndWatchesNeedTheSecondLevel(String place, String text, ErrorCode result) {
         assertThat(check(place, text, FeatureLevel.FIRST)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(check(place, text, FeatureLevel.SECOND)).isEqualTo(result);
+    }
+
+    @Test
+    void hashThatAnEarlierLevelHasPublishedIsFound() {
+        Tree tree = new Tree();
+        Caller operator = new Caller(Caller.NO_SESSION, List.of(Identity.of("super", "")), false, FeatureLevel.SIXTH);
+        String limit = "/synod/limits/principal/digest:ann:BlaXQW8SjRO9jKNKCkRKL1RPwlw=";
+        long zxid = 0;
+        for (String path : List.of("/synod", "/synod/limits", "/synod/limits/principal", limit)) {
+            assertThat(LimitPaths.publishesHash(tree)).isFalse();
+            Request create =
+                    new Request.Create(Paths.of(path), Paths.of("rate=5"), Acl.OPEN, CreateMode.PERSISTENT, false);
+            tree.execute(create, operator, ++zxid, 0, new Changes());
+        }
+        assertThat(LimitPaths.publishesHash(tree)).isTrue();
+
+        tree.execute(Objects.requireNonNull(LimitPaths.closingOfPrincipals(tree)), operator, ++zxid, 0, new Changes());
+
+        assertThat(LimitPaths.closingOfPrincipals(tree)).isNull();
+        assertThat(LimitPaths.publishesHash(tree))
+                .as("watch events still have the name")
+                .isTrue();
     }
 }

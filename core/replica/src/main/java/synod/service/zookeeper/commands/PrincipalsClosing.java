@@ -1,0 +1,34 @@
+package synod.service.zookeeper.commands;
+
+import java.util.List;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.LimitPaths;
+import synod.tree.Identity;
+import synod.tree.Request;
+
+/** Hides the password hashes in the names of limits, right after the write that has exposed them. See {@link LimitPaths}. */
+final class PrincipalsClosing extends TreeTransaction {
+    private static final Caller SERVER = new Caller(Caller.NO_SESSION, List.of(Identity.of("super", "")));
+
+    /** @param author the session of that write, to which the history attributes this change too */
+    PrincipalsClosing(ZooKeeperState state, long author) {
+        super(state, Cause.WRITE);
+        this.session = author;
+    }
+
+    @Override
+    boolean change(long zxid, long timeMillis, Changes changes) {
+        Request closing = LimitPaths.closingOfPrincipals(state.tree());
+        if (closing == null) {
+            return false;
+        }
+        state.tree().execute(closing, SERVER, zxid, timeMillis, changes);
+        return true;
+    }
+
+    @Override
+    void report(long zxid, Changes changes) {
+        // No client waits for this transaction, and a new ACL fires no watch.
+    }
+}
