@@ -1,7 +1,7 @@
 package synod.replica;
 
 /**
- * How far the applied state of a server can be trusted by readers without a session, whom no lease protects. An old state can lack the
+ * The age of the applied state of a server, for readers without a session, whom no lease protects. An old state can lack the
  * revocation of a token, or the ACL that has closed a znode.
  */
 public enum Freshness {

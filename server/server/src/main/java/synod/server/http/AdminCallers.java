@@ -59,7 +59,7 @@ public final class AdminCallers {
     }
 
     /**
-     * What a request does, beside its role.
+     * The purpose of a request, beside its role.
      *
      * @param isPreview true if it only shows what another method would do
      * @param isForOutages true for diagnosis and recovery, which {@link StaleState} does not restrict
