@@ -68,6 +68,9 @@ public final class AdminClient {
     /** The header {@code Synod-Login}, or null. */
     private @Nullable String secondLogin;
 
+    /** True if nobody has named the port, so that it gets no login. */
+    private boolean isGuessed;
+
     /** The last answer. */
     private String body = "";
 
@@ -92,11 +95,21 @@ public final class AdminClient {
      * @param digest a login for the access lists; without a token, that of the super user
      */
     AdminClient as(@Nullable String token, @Nullable String digest) {
+        if (isGuessed) {
+            return this;
+        }
         String first = token == null ? authorization : token;
         boolean hasToken = first != null && first.regionMatches(true, 0, "bearer ", 0, "bearer ".length());
         AdminClient other =
                 new AdminClient(http, scheme, address, hasToken || digest == null ? first : digest, replyTimeout);
         other.secondLogin = hasToken ? digest : null;
+        return other;
+    }
+
+    /** Returns a client that never sends a login, because any program may have its port. */
+    AdminClient atGuessedPort() {
+        AdminClient other = withoutLogin();
+        other.isGuessed = true;
         return other;
     }
 
@@ -381,7 +394,11 @@ public final class AdminClient {
                 System.currentTimeMillis());
     }
 
-    private static String reason(int status) {
+    private String reason(int status) {
+        if (isGuessed && (status == 401 || status == 403)) {
+            return "no credentials go to " + address + ", because no server has named it as its admin port. If it is the right one,"
+                    + " add --admin " + address + ", and name a token with --auth-file";
+        }
         return switch (status) {
             case 401 -> "a token is missing or wrong. Create one with synod token, and name it with --auth-file";
             case 403 ->

@@ -30,17 +30,25 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
         }
     }
 
+    /**
+     * An admin port.
+     *
+     * @param address HOST:PORT or https://HOST:PORT
+     * @param isGuess true if neither the user nor a server has named it. Any program may have it, so it must get no secret
+     */
+    record Port(String address, boolean isGuess) {}
+
     AdminFinder(TlsOptions tls) {
         this(tls, new ServerOption().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
     }
 
     /**
-     * Returns the admin port of the first server that has one, as HOST:PORT or https://HOST:PORT.
+     * Returns the admin port of the first server that has one.
      *
      * @param isDefault true if the user has named no server. A silent server then stands for the default admin port
      * @throws AdminException if there is none
      */
-    String first(List<Servers.Address> servers, boolean isDefault) {
+    Port first(List<Servers.Address> servers, boolean isDefault) {
         List<String> reasons = new ArrayList<>();
         IOException timeout = null;
         IOException absent = null;
@@ -53,8 +61,8 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
                 absent = e instanceof NoAdminPortException ? e : absent;
             }
         }
-        if (isDefault) {
-            return AdminClient.DEFAULT_ADDRESS;
+        if (isDefault && absent == null) {
+            return new Port(AdminClient.DEFAULT_ADDRESS, true);
         }
         if (timeout != null) {
             throw new AdminException(
@@ -77,7 +85,7 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
                         + "If the server runs, name its client port with --server, or the admin port with --admin HOST:PORT");
     }
 
-    private String of(Servers.Address server) throws IOException {
+    private Port of(Servers.Address server) throws IOException {
         ServerPorts ports = ServerPorts.ask(server, tls, timeoutMillis);
         if (ports == null) {
             return usual(server);
@@ -100,18 +108,18 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
                     "the admin port " + address + " has no TLS. Set admin.forceHttps, or use --admin " + address
                             + " without the TLS options");
         }
-        return ports.adminTls().equals("required") ? "https://" + address : address;
+        return new Port(ports.adminTls().equals("required") ? "https://" + address : address, false);
     }
 
     /** Assumes that a server that names no ports, such as Apache ZooKeeper, and has the usual client port also has the usual admin port. */
-    private String usual(Servers.Address server) throws IOException {
+    private Port usual(Servers.Address server) throws IOException {
         if (server.port() != USUAL_CLIENT_PORT) {
             throw new IOException("no answer about ports: it needs TLS options, this machine has reached its"
                     + " maxClientCnxns, or it is no Synod server");
         }
-        // A port that needs TLS also closes the connection, and then no login may follow without TLS.
+        // A port that needs TLS also closes the connection, and the user must learn that.
         FourLetterCommand.send(server, tls.transport(), "srvr", timeoutMillis);
-        return new Servers.Address(server.host(), AdminSettings.DEFAULT_PORT).toString();
+        return new Port(new Servers.Address(server.host(), AdminSettings.DEFAULT_PORT).toString(), true);
     }
 
     static boolean isThisMachine(Servers.Address server) {

@@ -46,10 +46,15 @@ public final class AdminLogin {
 
     /** Returns a client for a verb that has the options of a session, and so cannot have these too. */
     public static AdminClient clientBeside(ConnectionOptions session, @Nullable String address) {
+        AdminLogin login = beside(session);
+        return address == null ? login.anyClient() : login.client(address);
+    }
+
+    private static AdminLogin beside(ConnectionOptions session) {
         AdminLogin login = new AdminLogin();
         login.ensemble = session.ensemble();
         login.tls = session.tls();
-        return address == null ? login.anyClient() : login.client(address);
+        return login;
     }
 
     /**
@@ -59,7 +64,10 @@ public final class AdminLogin {
      * @param address the admin port; null to find it
      */
     public static AdminClient client(ConnectionOptions options, @Nullable String address) throws IOException {
-        AdminClient client = clientBeside(options, address);
+        return withLogins(clientBeside(options, address), options);
+    }
+
+    private static AdminClient withLogins(AdminClient client, ConnectionOptions options) throws IOException {
         List<String> given = options.logins().stream().map(String::strip).toList();
         String token =
                 given.stream().filter(ConnectionOptions::isToken).findFirst().orElse(null);
@@ -83,10 +91,9 @@ public final class AdminLogin {
 
     /** Returns a client as {@link #client(ConnectionOptions, String)} does, for the server with this client port. */
     public static AdminClient clientAt(ConnectionOptions options, Servers.Address server) throws IOException {
-        return client(
-                options,
-                new AdminFinder(options.tls(), options.ensemble().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS))
-                        .first(List.of(server), false));
+        AdminFinder finder =
+                new AdminFinder(options.tls(), options.ensemble().replyMillis(ConnectionOptions.REPLY_TIMEOUT_MILLIS));
+        return withLogins(beside(options).client(finder.first(List.of(server), false)), options);
     }
 
     /** Returns a client without a login, for a server that another server has named. A forged name must not get a secret. */
@@ -160,6 +167,11 @@ public final class AdminLogin {
             }
         }
         return all;
+    }
+
+    AdminClient client(AdminFinder.Port port) {
+        AdminClient client = client(port.address());
+        return port.isGuess() ? client.atGuessedPort() : client;
     }
 
     /** Returns a client for the HTTP port with this address. The TLS options imply {@code https://}. */

@@ -108,6 +108,13 @@ public final class LoginVerb implements Callable<Integer> {
         List<Servers.Address> servers = ensemble.servers().all().stream()
                 .filter(server -> ensemble.isGiven() || AdminFinder.isThisMachine(server))
                 .toList();
-        return new AdminFinder(new TlsOptions()).first(servers, !ensemble.isGiven());
+        AdminFinder.Port port = new AdminFinder(new TlsOptions()).first(servers, !ensemble.isGiven());
+        if (port.isGuess()) {
+            throw new AdminException(
+                    AdminException.NOT_CONNECTED,
+                    "no server has named its admin port, and a page at a guessed one could read the link. Start the server, name its"
+                            + " client port with --server, or its admin port with --admin HOST:PORT");
+        }
+        return port.address();
     }
 }

@@ -28,8 +28,8 @@ import synod.cli.output.TerminalStream;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "One server queries the other members, so all need either the same admin port or",
-            "synod.admin.serverPorts. It needs a viewer token that all of them accept; see",
+            "One server queries the other members. With ZAB or port mapping, it needs",
+            "synod.admin.serverPorts. Use a viewer token that all of them accept; see",
             "synod token issue --help. Paths that you cannot read are hidden. Under load the",
             "metrics are sampled, and +- shows the margin of error.",
             "",

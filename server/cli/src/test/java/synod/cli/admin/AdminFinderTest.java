@@ -7,14 +7,19 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.cli.CommandRun;
 import synod.cli.client.TlsOptions;
 import synod.client.Servers;
+import synod.testkit.HttpDecoy;
 import synod.testkit.Ports;
 
 /** Finds the admin port from servers that have a fixed reply. */
@@ -52,7 +57,7 @@ final class AdminFinderTest {
     }
 
     private static String find(List<Servers.Address> named, String... options) {
-        return new AdminFinder(CommandLine.populateCommand(new TlsOptions(), options)).first(named, false);
+        return new AdminFinder(CommandLine.populateCommand(new TlsOptions(), options)).first(named, false).address();
     }
 
     @Test
@@ -106,7 +111,37 @@ final class AdminFinderTest {
     void usesTheDefaultPortOnlyIfTheUserHasNamedNoServer() throws IOException {
         List<Servers.Address> silent = List.of(server(""));
 
-        assertThat(new AdminFinder(new TlsOptions()).first(silent, true)).isEqualTo("127.0.0.1:8080");
+        assertThat(new AdminFinder(new TlsOptions()).first(silent, true)).isEqualTo(new AdminFinder.Port("127.0.0.1:8080", true));
         assertThatThrownBy(() -> find(silent)).hasMessageContaining("cannot find the admin port");
+    }
+
+    /** The server has no admin port if another program has taken its number. */
+    @Test
+    void doesNotGuessIfTheDefaultServerHasNoAdminPort() throws IOException {
+        List<Servers.Address> usual = List.of(server("clientPort=OWN\n"));
+
+        assertThatThrownBy(() -> new AdminFinder(new TlsOptions()).first(usual, true))
+                .hasMessageContaining("the server has no admin port");
+    }
+
+    @Test
+    void guessedPortGetsNoCredentials(@TempDir Path folder) throws IOException {
+        Path token = Files.writeString(folder.resolve("auth"), "bearer:secret\n");
+        AdminLogin login = CommandLine.populateCommand(new AdminLogin(), "--auth-file=" + token);
+        try (HttpDecoy decoy = new HttpDecoy(Ports.listen(), "401 Unauthorized")) {
+            String address = "127.0.0.1:" + decoy.port();
+            AdminClient guessed = login.client(new AdminFinder.Port(address, true));
+
+            for (AdminClient client : List.of(guessed, guessed.as("bearer secret", "digest ann:secret"))) {
+                assertThatThrownBy(() -> client.slowApi("GET", "tree", "/", Map.of()))
+                        .hasMessageContaining("add --admin " + address);
+                assertThatThrownBy(() -> client.download(folder)).hasMessageContaining("add --admin " + address);
+            }
+
+            assertThat(decoy.received()).contains("GET /api/v1/tree").doesNotContain("secret");
+            assertThatThrownBy(() -> login.client(new AdminFinder.Port(address, false)).run("members"))
+                    .hasMessageContaining("a token is missing or wrong");
+            assertThat(decoy.received()).contains("bearer secret");
+        }
     }
 }
