@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 import synod.feature.AdminPort;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
-import synod.kernel.HostPort;
 import synod.server.api.ApiCalls;
+import synod.server.api.MemberAdminPort;
+import synod.server.api.MemberProof;
 import synod.server.api.MemberRelay;
 import synod.server.config.AdminSettings;
 import synod.server.config.MetricsSettings;
@@ -94,11 +95,13 @@ final class HttpPorts implements AutoCloseable {
 
     private ApiCalls api(AdminSettings settings) {
         ServerConfiguration configuration = context.configuration();
-        IntFunction<@Nullable HostPort> members = id -> context.node().servers().servers().stream()
+        IntFunction<@Nullable MemberAdminPort> members = id -> context.node().servers().servers().stream()
                 .filter(line -> line.id().value() == id)
-                .map(line -> new HostPort(
+                .map(line -> new MemberAdminPort(
                         line.peerAddress().host(),
-                        configuration.access().ports().getOrDefault(id, adminPort)))
+                        configuration.access().ports().get(id),
+                        context.node().portsOf(line.id()),
+                        adminPort))
                 .findFirst()
                 .orElse(null);
         AdminTls secure = tls.admin();
@@ -109,6 +112,7 @@ final class HttpPorts implements AutoCloseable {
 
     private AdminServer admin(AdminSettings settings, ApiCalls calls, Refusals refusals) {
         List<Supplier<ChannelHandler>> filters = new ArrayList<>();
+        filters.add(() -> new MemberProof(context.node().ownPorts().key()));
         MetricsPage figures = new MetricsPage(context, features, tls, pauses, true);
         AdminPort port =
                 new AdminPort(settings, http.loop(), tokens, replicated, health, calls, filters::add, figures::sample);
@@ -188,6 +192,9 @@ final class HttpPorts implements AutoCloseable {
         http.every(PauseMeter.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, () -> pauses.tick(System.nanoTime()));
         if (admin != null) {
             adminPort = admin.start();
+            if (adminPort > 0) {
+                context.node().ownPorts().onAdminPortOpen(adminPort, admin.isLocal());
+            }
         }
         if (metrics != null) {
             metricsPort = metrics.start();

@@ -29,8 +29,8 @@ class LockFailOverIT {
     @Test
     void jobSurvivesItsOnlyServerAndLimitsApplyWithoutAMaster(@TempDir Path folder) throws Exception {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
-        String all = "synod.locks.serverPorts=1:" + ports.get(0) + ",2:" + ports.get(1) + ",3:" + ports.get(2);
-        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of(all))) {
+        // The ports differ, so a client finds the others only if the servers have announced them.
+        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of())) {
             cluster.servers().forEach(server -> server.configure("synod.locks.port=" + ports.get(server.id() - 1)));
             ServerProcess master = cluster.startAndWait().awaitLeader();
             Commands commands = new Commands(folder, master.address());

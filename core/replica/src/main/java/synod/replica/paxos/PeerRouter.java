@@ -113,8 +113,8 @@ final class PeerRouter {
                 members.onProgress(now, from, progress);
             }
             case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
-            // ServerIdentity takes these before the node.
-            case COPY_REPORT, FOREIGN_VOTER -> {}
+            // ServerIdentity and the links take these before the node.
+            case COPY_REPORT, FOREIGN_VOTER, PORTS -> {}
             case OVERTAKEN -> split.onReport(now, from, (PeerMessage.Overtaken) message);
             case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);

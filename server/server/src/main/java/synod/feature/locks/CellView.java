@@ -18,6 +18,7 @@ import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.members.list.ServerLine;
+import synod.replica.wire.peer.PeerMessage;
 import synod.server.loop.NodeView;
 
 /** The servers of the lock service and its master, for threads other than the event loop. */
@@ -41,7 +42,7 @@ final class CellView {
         this.background = background;
     }
 
-    /** Returns the voters. Only they can be the master. */
+    /** Returns the voters whose lock ports are known. Only voters can be the master. */
     List<CellServer> servers() {
         return servers;
     }
@@ -67,12 +68,27 @@ final class CellView {
             if (isWildcard(host) && !known.isEmpty()) {
                 host = known.get(0).getHostAddress();
             }
-            if (!isWildcard(host)) {
-                HostPort locks = new HostPort(host, settings.ports().getOrDefault(id.value(), ownPort));
+            int port = portOf(id, ownPort);
+            if (!isWildcard(host) && port != 0) {
+                HostPort locks = new HostPort(host, port);
                 next.add(new CellServer(id.value(), locks, known, status != null && id.equals(status.leader())));
             }
         }
         servers = List.copyOf(next);
+    }
+
+    /** Returns 0 if the voter has no lock port, or if it is unknown. Clients would send their passwords to a guessed one. */
+    private int portOf(NodeId voter, int ownPort) {
+        Integer configured = settings.ports().get(voter.value());
+        if (configured != null) {
+            return configured;
+        }
+        PeerMessage.Ports announced = node.portsOf(voter);
+        if (announced != null) {
+            return announced.locks();
+        }
+        // During an upgrade, clients must also find a master whose release announces nothing.
+        return voter.equals(node.self()) || node.predatesPorts(voter) ? ownPort : 0;
     }
 
     /** Copies the members and the leader, and looks up their addresses if that is due. For the event loop only. */

@@ -87,7 +87,8 @@ final class LockPort implements AutoCloseable {
                         connections.quota(Port.LOCKS),
                         configuration.memory()),
                 node);
-        node.follow(REFRESH_MILLIS, node::membersVersion, () -> view.refresh(number));
+        node.ownPorts().onLockPortOpen(number);
+        node.follow(REFRESH_MILLIS, node::portsVersion, () -> view.refresh(number));
         if (settings.dns() != null) {
             context.sockets().every(1, TimeUnit.SECONDS, () -> view.refresh(number));
             dns = new DnsResponder(

@@ -104,7 +104,7 @@ public final class ApiCalls implements AutoCloseable {
         });
     }
 
-    /** Returns the admin port of a member; null if it is unknown. */
+    /** Returns the admin port of a member, which can be a guess and must get no credentials; null for any other number. */
     public @Nullable HostPort adminPortOf(int member) {
         return relay.addressOf(member);
     }

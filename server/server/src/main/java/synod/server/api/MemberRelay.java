@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
@@ -18,6 +19,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -25,11 +27,15 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
 import synod.server.security.Tls;
 
-/** Passes a request without a body, with its login to the HTTP port of another member, and the answer back. */
+/**
+ * Passes a request without a body, with its login to the HTTP port of another member, and the answer back. The member must have announced
+ * that port and pass a {@link MemberProof}. For a member that announces nothing, the operator must have named the port.
+ */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class MemberRelay {
@@ -43,38 +49,44 @@ public final class MemberRelay {
 
     private final Sockets http;
     private final HostPort own;
-    private final IntFunction<@Nullable HostPort> addresses;
+    private final IntFunction<@Nullable MemberAdminPort> ports;
     private final @Nullable Tls tls;
 
     /**
      * @param http the thread of the HTTP server
      * @param own the address on which the HTTP server listens
-     * @param addresses returns the HTTP port of a member, or null; called on the event loop
+     * @param ports returns the HTTP port of a member, or null for any other number; called on the event loop
      * @param tls the stores for the connection; null for a connection without TLS
      */
-    public MemberRelay(Sockets http, HostPort own, IntFunction<@Nullable HostPort> addresses, @Nullable Tls tls) {
+    public MemberRelay(Sockets http, HostPort own, IntFunction<@Nullable MemberAdminPort> ports, @Nullable Tls tls) {
         this.http = http;
         this.own = own;
-        this.addresses = addresses;
+        this.ports = ports;
         this.tls = tls;
     }
 
     @Nullable
     HostPort addressOf(int member) {
-        return addresses.apply(member);
+        MemberAdminPort port = ports.apply(member);
+        return port == null ? null : port.address();
     }
 
     /** @param lookups resolves the name of the member */
     void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting, int silentSeconds) {
-        HostPort address = addresses.apply(member);
-        if (address == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
+        MemberAdminPort port = ports.apply(member);
+        if (port == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
             throw new IllegalArgumentException("server " + member
                     + " is no member, or another server has its admin port: see synod.admin.serverPorts");
         }
+        HostPort address = port.address();
         lookups.run(call, () -> {
             InetSocketAddress resolved = Sockets.resolve(address);
             if (resolved.isUnresolved()) {
                 throw unreachable(member, address, "this name does not exist");
+            }
+            String obstacle = port.obstacle(isLoopback(resolved));
+            if (obstacle != null) {
+                throw unreachable("cannot ask server " + member + ": " + obstacle);
             }
             List<String> passed = tls != null
                     ? PASSED
@@ -82,7 +94,7 @@ public final class MemberRelay {
                             Sockets.resolve(own), resolved, call.caller().role() != null);
             return () -> call.then()
                     .accept(lasting.of((request, channel) ->
-                            new Link(member, address, channel).open(resolved, request, passed, silentSeconds)));
+                            new Link(member, port, channel).open(resolved, request, passed, silentSeconds)));
         });
     }
 
@@ -116,24 +128,27 @@ public final class MemberRelay {
     }
 
     private static ApiException unreachable(int member, HostPort address, String reason) {
-        return new ApiException(
-                HttpResponseStatus.BAD_GATEWAY.code(),
-                "unreachable",
-                "no answer from server " + member + " at " + address + " (" + reason
-                        + "). If it has another admin port, set synod.admin.serverPorts");
+        return unreachable("no answer from server " + member + " at " + address + " (" + reason
+                + "). If its admin port is mapped to another one, set synod.admin.serverPorts");
+    }
+
+    private static ApiException unreachable(String message) {
+        return new ApiException(HttpResponseStatus.BAD_GATEWAY.code(), "unreachable", message);
     }
 
     /** The connection to the member for one request. */
     private final class Link extends ChannelInboundHandlerAdapter {
         private final int member;
         private final HostPort address;
+        private final @Nullable Bytes key;
         private final Channel caller;
         private boolean isAnswered;
         private boolean isEnded;
 
-        Link(int member, HostPort address, Channel caller) {
+        Link(int member, MemberAdminPort port, Channel caller) {
             this.member = member;
-            this.address = address;
+            this.address = port.address();
+            this.key = port.key();
             this.caller = caller;
         }
 
@@ -159,13 +174,47 @@ public final class MemberRelay {
                     .connect(resolved);
             caller.closeFuture().addListener(closed -> connected.channel().close());
             connected.addListener(result -> {
-                if (result.isSuccess()) {
-                    connected.channel().writeAndFlush(request);
-                } else {
+                Channel channel = connected.channel();
+                if (!result.isSuccess()) {
                     // Leave out the name of the system call.
                     end(Tls.reason(result.cause()).replaceFirst(".* failed with error\\(-?\\d+\\): ", ""));
+                } else if (key == null) {
+                    channel.writeAndFlush(request);
+                } else {
+                    HttpRequest challenge = MemberProof.challenge(address);
+                    channel.pipeline()
+                            .addBefore(channel.pipeline().context(this).name(), null, new Gate(challenge, key, request));
+                    channel.writeAndFlush(challenge);
                 }
             });
+        }
+
+        /** Holds the request back until the challenge has its proof. */
+        private final class Gate extends SimpleChannelInboundHandler<Object> {
+            private final HttpRequest challenge;
+            private final Bytes expected;
+            private final HttpRequest request;
+            private boolean isProved;
+
+            Gate(HttpRequest challenge, Bytes expected, HttpRequest request) {
+                this.challenge = challenge;
+                this.expected = expected;
+                this.request = request;
+            }
+
+            @Override
+            protected void channelRead0(ChannelHandlerContext context, Object message) {
+                if (message instanceof HttpResponse answer) {
+                    isProved = !isEnded && MemberProof.isProved(challenge, answer, expected);
+                }
+                if (!isProved) {
+                    end("the process there has not proved that it is this member");
+                    context.close();
+                } else if (message instanceof LastHttpContent) {
+                    context.pipeline().remove(this);
+                    context.channel().writeAndFlush(request);
+                }
+            }
         }
 
         @Override

@@ -44,7 +44,7 @@ final class AdminKeys {
             "`health`: requires a token for all endpoints except health checks, including the metrics port");
     private static final Key<Map<Integer, Integer>> SERVER_PORTS = Key.serverPorts(
             "synod.admin.serverPorts",
-            "admin ports of other members if they differ from this one, as in `1:8081,2:8082`");
+            "admin ports of other members, as in `1:8081,2:8082`. Needed only with ZAB or port mapping");
 
     static final List<Key<?>> KEYS = List.of(
             ENABLED, PORT, ADDRESS, ROOT, IDLE, SNAPSHOTS, SNAPSHOT_INTERVAL, LAST_ZXID, TOKENS, OPEN, SERVER_PORTS);

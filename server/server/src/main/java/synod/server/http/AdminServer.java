@@ -144,6 +144,13 @@ public final class AdminServer implements AutoCloseable {
         return port;
     }
 
+    /** Returns true if the port listens only on loopback. */
+    public boolean isLocal() {
+        Channel open = listener;
+        return open != null
+                && ((InetSocketAddress) open.localAddress()).getAddress().isLoopbackAddress();
+    }
+
     private void accept(SocketChannel channel) {
         if (!connections.admits(channel)) {
             channel.close();

@@ -143,7 +143,10 @@ public final class NodeLifecycle {
         ZabNodeSettings zab = settings.zab();
         if (last == null ? zab == null : last.to() == ServerProtocol.PAXOS) {
             NodeSettings after = last == null ? settings : settings.withReplica(replica.after(last));
-            return new PaxosProtocol(sockets, after, process, background, names, memberFiles::currentLines, last);
+            PaxosProtocol paxos =
+                    new PaxosProtocol(sockets, after, process, background, names, memberFiles::currentLines, last);
+            paxos.announce(() -> view().ownPorts().message());
+            return paxos;
         }
         if (zab == null) {
             throw UnusableStateException.ofZab();

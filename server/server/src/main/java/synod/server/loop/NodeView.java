@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Health;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -30,6 +31,8 @@ import synod.replica.members.ParsedServers;
 import synod.replica.members.list.ServerList;
 import synod.replica.migration.Switcher;
 import synod.replica.paxos.PaxosReplica;
+import synod.replica.wire.peer.PeerHello;
+import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.disk.JournalThread;
 import synod.server.disk.JournalTimes;
@@ -56,6 +59,7 @@ public final class NodeView {
     private final Backups backups;
     private final WriteLimits limits = new WriteLimits();
     private final JournalTimes journalTimes = new JournalTimes();
+    private final OwnPorts ownPorts = new OwnPorts();
 
     private final ParsedServers servers = new ParsedServers();
 
@@ -329,6 +333,30 @@ public final class NodeView {
     /** Returns true if there is a connection to another server. */
     public boolean isLinked(NodeId peer) {
         return state().protocol().linked().contains(peer);
+    }
+
+    /** Returns the ports that this server announces. Any thread may call it. */
+    public OwnPorts ownPorts() {
+        return ownPorts;
+    }
+
+    /** Returns the ports that another server has last announced; null if it has not, as with ZAB. */
+    public PeerMessage.@Nullable Ports portsOf(NodeId peer) {
+        ServerIdentity identity = state().protocol().identity();
+        return identity == null ? null : identity.links().portsOf(peer);
+    }
+
+    /** Returns true if another server is connected, and its release announces no ports. */
+    public boolean predatesPorts(NodeId peer) {
+        ServerIdentity identity = state().protocol().identity();
+        PeerHello hello = identity == null ? null : identity.links().helloOf(peer);
+        return hello != null && !hello.supported().supports(FeatureLevel.SEVENTH);
+    }
+
+    /** Returns a version for {@link #follow}. It changes with {@link #membersVersion} and with {@link #portsOf}. */
+    public long portsVersion() {
+        ServerIdentity identity = state().protocol().identity();
+        return membersVersion() + (identity == null ? 0 : identity.links().portsVersion() << 20);
     }
 
     /** Returns the connected servers. */

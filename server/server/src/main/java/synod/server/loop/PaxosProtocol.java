@@ -23,6 +23,7 @@ import synod.replica.log.ServerStart;
 import synod.replica.members.MemberSettings;
 import synod.replica.migration.WayBack;
 import synod.replica.paxos.ReplicaStart;
+import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.disk.JournalThread;
@@ -104,6 +105,13 @@ final class PaxosProtocol implements NodeProtocol {
             elections = new ElectionLinks(sockets, zab.links(), loop, names);
             loop.orders().connect(elections);
             wayBack = zab.replica().wayBack(since, loop.orders());
+        }
+    }
+
+    /** Sets the source of the ports that the peers learn. Call it before {@link #startLinks}. */
+    void announce(Supplier<PeerMessage.@Nullable Ports> ports) {
+        if (peers != null) {
+            peers.announce(ports);
         }
     }
 

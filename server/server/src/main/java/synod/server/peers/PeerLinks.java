@@ -26,6 +26,7 @@ import synod.replica.identity.links.IpAddress;
 import synod.replica.identity.links.LinkHost;
 import synod.replica.identity.links.LinkTable;
 import synod.replica.identity.links.Scheduler;
+import synod.replica.wire.peer.PeerMessage;
 import synod.server.net.Sockets;
 import synod.server.process.LoopScheduler;
 
@@ -58,6 +59,7 @@ public final class PeerLinks implements ServerLinks, LinkHost {
     private List<PeerConnection> flushing = new ArrayList<>();
     private int unidentified;
     private Supplier<@Nullable String> serverLines = () -> null;
+    private Supplier<PeerMessage.@Nullable Ports> ports = () -> null;
 
     /**
      * @param background runs work that may block, such as reading the configuration
@@ -93,6 +95,16 @@ public final class PeerLinks implements ServerLinks, LinkHost {
      */
     public void readServerLinesFrom(Supplier<@Nullable String> source) {
         serverLines = source;
+    }
+
+    /** Sets the source of the ports that each new peer learns. Call it before {@link #start}. */
+    public void announce(Supplier<PeerMessage.@Nullable Ports> source) {
+        ports = source;
+    }
+
+    @Override
+    public PeerMessage.@Nullable Ports ports() {
+        return ports.get();
     }
 
     /**

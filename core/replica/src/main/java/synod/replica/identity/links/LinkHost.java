@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
+import synod.replica.wire.peer.PeerMessage;
 
 /** The network and the DNS. All answers arrive on the event loop, after the call. */
 public interface LinkHost {
@@ -35,4 +36,9 @@ public interface LinkHost {
     /** Returns the address at which this server listens; null before it does. */
     @Nullable
     Endpoint listener();
+
+    /** Returns the other ports of this server, for its peers; null if it announces none. */
+    default PeerMessage.@Nullable Ports ports() {
+        return null;
+    }
 }

@@ -55,6 +55,7 @@ public final class LinkTable {
     private SortedMap<NodeId, HostPort> memberAddresses;
     private SortedMap<NodeId, HostPort> newAddresses = new TreeMap<>();
     private boolean isStopped;
+    private long portsVersion;
 
     public LinkTable(Setup setup, LinkOwner owner, LinkHost host, Scheduler loop) {
         this.self = setup.self;
@@ -151,6 +152,17 @@ public final class LinkTable {
     public @Nullable PeerHello helloOf(NodeId peer) {
         PeerLink link = links.get(peer);
         return link == null || link.connection == null ? null : link.connection.admitted();
+    }
+
+    /** Returns the ports that a peer has announced on its last connection, which may have ended; null if it has not. */
+    public PeerMessage.@Nullable Ports portsOf(NodeId peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? null : link.ports;
+    }
+
+    /** Returns a number that grows whenever {@link #portsOf} may have changed. */
+    public long portsVersion() {
+        return portsVersion;
     }
 
     /** Returns the reason why the process at the address of a peer is not its link, as the rest of a sentence about it; otherwise null. */
@@ -538,7 +550,28 @@ public final class LinkTable {
         }
         link.openSince = loop.now();
         loop.log(LogLine.debug("connected to server {} at {}", peer.value(), connection.wire()));
+        exchangePorts(link, connection, said);
         owner.onLinkUp(peer, link.supported);
+    }
+
+    private void exchangePorts(PeerLink link, PeerChannel connection, PeerHello said) {
+        if (link.isTaken()) {
+            link.ports = null;
+            portsVersion++;
+        }
+        PeerMessage.Ports own = host.ports();
+        if (own != null && said.supported().supports(FeatureLevel.SEVENTH)) {
+            connection.send(own);
+            connection.wire().flush();
+        }
+    }
+
+    void onPorts(PeerChannel connection, NodeId peer, PeerMessage.Ports ports) {
+        PeerLink link = links.get(peer);
+        if (link != null && link.connection == connection && link.isTaken()) {
+            link.ports = ports;
+            portsVersion++;
+        }
     }
 
     void onClosed(PeerChannel connection) {

@@ -190,7 +190,9 @@ public final class PeerChannel {
         if (!isOpen || said == null || isForeign(said)) {
             return;
         }
-        if (admission.isLeftover(said)) {
+        if (message instanceof PeerMessage.Ports ports) {
+            links.onPorts(this, said.from(), ports);
+        } else if (admission.isLeftover(said)) {
             drop();
         } else if (isUnverified) {
             onUnverifiedMessage(said, message);

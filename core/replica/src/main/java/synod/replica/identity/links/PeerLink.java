@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
+import synod.replica.wire.peer.PeerMessage;
 
 /** State of the connection to one peer. */
 final class PeerLink {
@@ -46,6 +47,9 @@ final class PeerLink {
 
     /** The feature levels that the peer supported when it connected last. */
     LevelRange supported = FeatureLevel.SUPPORTED;
+
+    /** The ports that the peer has announced on its last connection. */
+    PeerMessage.@Nullable Ports ports;
 
     final RedialDelay delay = new RedialDelay();
     final MemberAddress place = new MemberAddress();

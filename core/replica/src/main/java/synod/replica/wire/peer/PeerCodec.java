@@ -44,6 +44,7 @@ public final class PeerCodec {
     private static final int ROUTINE_BARRIER = 126;
     private static final int OVERTAKEN = 127;
     private static final int FOREIGN_VOTER = 128;
+    private static final int PORTS = 129;
 
     /** The index is the number on the wire. */
     private static final List<PeerState> STATES = List.of(
@@ -100,6 +101,7 @@ public final class PeerCodec {
             case COPY_REPORT -> write((PeerMessage.CopyReport) message, out);
             case OVERTAKEN -> write((PeerMessage.Overtaken) message, out);
             case FOREIGN_VOTER -> write((PeerMessage.ForeignVoter) message, out);
+            case PORTS -> write((PeerMessage.Ports) message, out);
             case LEADER_MISSED -> out.writeByte(LEADER_MISSED);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
@@ -153,6 +155,24 @@ public final class PeerCodec {
         out.writeByte(FOREIGN_VOTER);
         Fields.writeNode(report.voter(), out);
         out.writeBoolean(report.hasSameList());
+    }
+
+    private static void write(PeerMessage.Ports ports, ByteWriter out) {
+        out.writeByte(PORTS);
+        out.writeInt(ports.admin());
+        out.writeBoolean(ports.isAdminLocal());
+        out.writeInt(ports.locks());
+        out.writeSized(ports.key());
+    }
+
+    private static PeerMessage.Ports decodePorts(ByteReader in) throws MalformedBytesException {
+        PeerMessage.Ports ports = new PeerMessage.Ports(
+                in.readInt(), Fields.readFlag(in), in.readInt(), in.readSized().compact());
+        if ((ports.admin() | ports.locks()) >>> Short.SIZE != 0 || ports.key().length() != PeerMessage.Ports.KEY_BYTES) {
+            throw new MalformedBytesException("the ports " + ports.admin() + " and " + ports.locks() + " with a key of "
+                    + ports.key().length() + " bytes");
+        }
+        return ports;
     }
 
     private static void write(PeerMessage.CopyReport report, ByteWriter out) {
@@ -327,6 +347,7 @@ public final class PeerCodec {
                         Fields.readFlag(in));
             case OVERTAKEN -> decodeOvertaken(in);
             case FOREIGN_VOTER -> new PeerMessage.ForeignVoter(Fields.readNode(in), Fields.readFlag(in));
+            case PORTS -> decodePorts(in);
             case LEADER_MISSED -> new PeerMessage.LeaderMissed();
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();

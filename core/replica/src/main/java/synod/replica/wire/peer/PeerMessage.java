@@ -45,7 +45,8 @@ public sealed interface PeerMessage {
         LEADER_MISSED,
         COPY_REPORT,
         OVERTAKEN,
-        FOREIGN_VOTER
+        FOREIGN_VOTER,
+        PORTS
     }
 
     /**
@@ -444,6 +445,25 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.FOREIGN_VOTER;
+        }
+    }
+
+    /**
+     * The ports that the sender has opened besides those of its server line. It is the first message of a connection. Only for a peer that
+     * supports the seventh feature level.
+     *
+     * @param admin 0 if it has no admin port
+     * @param isAdminLocal true if the admin port listens only on loopback
+     * @param locks 0 if it has no lock port
+     * @param key a random secret of the sender's process, by which its admin port proves that it belongs to that process
+     */
+    record Ports(int admin, boolean isAdminLocal, int locks, Bytes key) implements PeerMessage {
+        /** The length of a key. */
+        public static final int KEY_BYTES = 32;
+
+        @Override
+        public Kind kind() {
+            return Kind.PORTS;
         }
     }
 }

@@ -210,6 +210,7 @@ class PeerCodecTest {
         all.add(new PeerMessage.CopyReport(7, 9, true, false, true));
         all.add(new PeerMessage.Overtaken(NodeId.of(3), 7, true, false));
         all.add(new PeerMessage.ForeignVoter(NodeId.of(3), true));
+        all.add(new PeerMessage.Ports(65_535, true, 0, Bytes.wrap(new byte[PeerMessage.Ports.KEY_BYTES])));
         all.add(new PeerMessage.FinishUpgrade());
         all.add(new PeerMessage.SilentSessions(
                 slot(), List.of(new PeerMessage.SilentSessions.Silence(random.nextLong(), random.nextLong(), slot()))));
