@@ -1,6 +1,38 @@
 # Three servers in the namespace synod: see docs/install/kubernetes.md.
 # This is the output of deploy/helm/synod. ChartTest keeps both equal.
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: synod
+      app.kubernetes.io/instance: "synod"
+      app.kubernetes.io/component: server
+  policyTypes: [Ingress]
+  ingress:
+    # Whoever reaches the peer port can pose as a server.
+    - ports: [{port: 2888}]
+      from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: synod
+              app.kubernetes.io/instance: "synod"
+              app.kubernetes.io/component: server
+    # All other ports stay open. Some network plugins ignore endPort, so the known ones are also named.
+    - ports:
+        - {port: 2181}
+        - {port: 2281}
+        - {port: 8080}
+        - {port: 1, endPort: 2887}
+        - {port: 2889, endPort: 65535}
+        - {protocol: UDP}
+---
 # The default policy for unready pods stays: an unready voter may be the vote that the others need.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -263,6 +295,8 @@ spec:
             - {name: SYNOD_DOMAIN, value: synod-servers.synod.svc.cluster.local}
             - {name: SYNOD_ADMIN_PORT, value: "8080"}
             - {name: SYNOD_PEER_PORT, value: "2888"}
+            # Commands in the pod send credentials only to an admin port that is named.
+            - {name: SYNOD_ADMIN, value: "127.0.0.1:8080"}
             - {name: SYNOD_OPTS, value: "-Xmx1g"}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

@@ -107,6 +107,7 @@ podSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
+# With either kind of TLS, the admin port accepts TLS too, and the servers and the backup job use it there.
 tls:
   # TLS between the servers.
   servers: false
@@ -122,6 +123,10 @@ tls:
     kind: Issuer
 
 networkPolicy:
+  # Only the servers reach the peer port, and everybody reaches the other ports. Policies add up, so set it to false
+  # if your own policies restrict these pods.
+  peerPort: true
+  # Restricts all ports instead.
   enabled: false
   # Entries of "from" for the client and lock ports, and for the HTTP port with the metrics.
   clients:

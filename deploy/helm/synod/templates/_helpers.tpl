@@ -43,6 +43,28 @@ app.kubernetes.io/component: server
 {{- with .Values.ports.locks | default (get (.Values.config | default dict) "synod.locks.port") | int }}{{ . }}{{ end -}}
 {{- end -}}
 
+{{/*
+Prints the names of other network policies that may restrict the servers. Policies only add permissions, so the default one would open the
+ports that these close.
+*/}}
+{{- define "synod.otherPolicy" -}}
+{{- /* Only a connected cluster lists kinds. Without one, some renderers fail at the lookup. */ -}}
+{{- if .Capabilities.APIVersions.Has "networking.k8s.io/v1/NetworkPolicy" -}}
+{{- $labels := merge (include "synod.serverLabels" . | fromYaml) (.Values.podLabels | default dict) -}}
+{{- range (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace "").items -}}
+{{- $selects := and (ne .metadata.name (include "synod.name" $)) (has "Ingress" .spec.policyTypes) -}}
+{{- range $key, $value := (.spec.podSelector).matchLabels -}}
+{{- $selects = and $selects (eq (toString (get $labels $key)) $value) -}}
+{{- end -}}
+{{- if $selects }} {{ .metadata.name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "synod.tlsSecret" -}}
+{{ .Values.tls.secret | default (print (include "synod.name" .) "-tls") }}
+{{- end -}}
+
 {{- define "synod.script" -}}
 {{ regexReplaceAll "(?m)^ +$" (.root.Files.Get (print "files/" .name) | trim | nindent .indent) "" }}
 {{- end -}}
@@ -146,6 +168,14 @@ client.certReload=true
 {{- end }}
 {{- if $tls.servers }}
 sslQuorum=true
+{{- end }}
+{{- if or $tls.servers $tls.clients }}
+{{- /* The admin port uses the stores of the peer port. Probes and scrapes stay without TLS. */}}
+{{- if not (hasKey (.Values.config | default dict) "admin.portUnification") }}
+admin.portUnification=true
+{{- else if ne (lower (toString (get .Values.config "admin.portUnification"))) "true" }}
+{{- fail "config must not disable admin.portUnification: with TLS, tokens and backups must not travel in clear text" }}
+{{- end }}
 sslQuorumReloadCertFiles=true
 {{- /* Every server has the name of the server lines in its certificate. The name of a client's pod must not count. */}}
 ssl.quorum.allowReverseDnsLookup=false

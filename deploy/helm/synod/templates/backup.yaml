@@ -5,6 +5,10 @@
 {{- fail "backups need backup.schedule, backup.secret, and a backup.destination of the form REMOTE:PATH" }}
 {{- end }}
 {{- $name := include "synod.name" . }}
+{{- $usesTls := or .Values.tls.servers .Values.tls.clients }}
+{{- if and $usesTls (eq (lower (toString (get (.Values.config | default dict) "admin.needClientAuth"))) "true") }}
+{{- fail "config must not have admin.needClientAuth together with backups: the job has a token, and no certificate" }}
+{{- end }}
 # A job and not a sidecar, so that a broken upload cannot make a server unready.
 apiVersion: batch/v1
 kind: CronJob
@@ -29,6 +33,10 @@ spec:
           {{- include "synod.pod" . | replace "automountServiceAccountToken: true" "automountServiceAccountToken: false" | nindent 10 }}
             - {name: backups, emptyDir: {}}
             - {name: rclone, secret: {secretName: {{ $backup.secret | quote }}}}
+            {{- if $usesTls }}
+            # Without the key, which would open the peer port.
+            - {name: tls, secret: {secretName: {{ include "synod.tlsSecret" . }}, items: [{key: ca.crt, path: ca.crt}]}}
+            {{- end }}
           initContainers:
             - name: save
               command: [bash, -c, {{ .Files.Get "files/backup.sh" | quote }}, backup.sh]
@@ -38,11 +46,17 @@ spec:
                 {{- end }}
               {{- include "synod.container" . | nindent 14 }}
                 - {name: SYNOD_OPTS, value: "-XX:MaxRAMPercentage=75"}
+                {{- if $usesTls }}
+                - {name: SYNOD_TLS_TRUST, value: /etc/synod-tls/ca.crt}
+                {{- end }}
               # The command verifies the backup by loading it, so it needs the memory of a server.
               resources: {{ .Values.resources | default dict | toJson }}
               volumeMounts:
                 {{- include "synod.mounts" . | nindent 16 }}
                 - {name: backups, mountPath: /backups}
+                {{- if $usesTls }}
+                - {name: tls, mountPath: /etc/synod-tls, readOnly: true}
+                {{- end }}
           containers:
             - name: upload
               image: {{ $backup.rcloneImage | default "rclone/rclone:1.73" | quote }}

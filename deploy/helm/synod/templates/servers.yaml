@@ -77,7 +77,7 @@ spec:
         - {name: config, secret: {secretName: {{ . }}}}
         {{- end }}
         {{- if $usesTls }}
-        - {name: tls, secret: {secretName: {{ .Values.tls.secret | default (print $name "-tls") }}}}
+        - {name: tls, secret: {secretName: {{ include "synod.tlsSecret" . }}}}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
@@ -87,6 +87,8 @@ spec:
           command: [bash, /etc/synod-chart/start.sh]
           {{- include "synod.container" . | nindent 10 }}
             - {name: SYNOD_PEER_PORT, value: "{{ .Values.ports.peer }}"}
+            # Commands in the pod send credentials only to an admin port that is named.
+            - {name: SYNOD_ADMIN, value: "127.0.0.1:{{ .Values.ports.admin }}"}
             - {name: SYNOD_OPTS, value: {{ .Values.javaOptions | quote }}}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

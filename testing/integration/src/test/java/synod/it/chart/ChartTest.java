@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.feature.doctor.KubernetesChecks;
 import synod.server.json.JsonReader;
 
@@ -163,6 +165,47 @@ final class ChartTest {
         assertThat(pod.at("/automountServiceAccountToken")).hasToString("false");
         assertThat(pod.at("/initContainers/0/args/2").asText())
                 .isEqualTo("synod-2.synod-servers.synod.svc.cluster.local:8080");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servers: true, secret: keys", "clients: true, secret: keys"})
+    void backupJobUsesTlsAndGetsNoKey(String tls) throws IOException {
+        String values = "backup: {schedule: '@daily', destination: 'a:b', secret: s}\ntls: {" + tls + "}\n";
+        RenderedChart chart = RenderedChart.of(values);
+
+        JsonNode pod = chart.object("CronJob", "synod-backup").at("/spec/jobTemplate/spec/template/spec");
+        assertThat(pod.at("/initContainers/0/env").toString())
+                .contains("\"SYNOD_TLS_TRUST\",\"value\":\"/etc/synod-tls/ca.crt\"");
+        assertThat(pod.at("/initContainers/0/volumeMounts").findValuesAsText("mountPath"))
+                .contains("/etc/synod-tls");
+        assertThat(pod.at("/volumes").toString())
+                .contains("\"keys\",\"items\":[{\"key\":\"ca.crt\",\"path\":\"ca.crt\"}]");
+        assertThat(chart.object("ConfigMap", "synod").at("/data/zoo.cfg").asText())
+                .contains("admin.portUnification=true\n", "ssl.quorum.keyStore.location=/tmp/keys.pem\n");
+        for (String setting : List.of("admin.portUnification: false", "admin.needClientAuth: true")) {
+            assertThatThrownBy(() -> RenderedChart.of(values + "config: {" + setting + "}"))
+                    .hasMessageContaining(setting.substring(0, setting.indexOf(':')));
+        }
+    }
+
+    /** With {@code --reuse-values}, the value {@code peerPort} is missing. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "networkPolicy: {peerPort: null}"})
+    void defaultPolicyRestrictsOnlyThePeerPort(String values) throws IOException {
+        RenderedChart chart = RenderedChart.of(values);
+        JsonNode rules = chart.object("NetworkPolicy", "synod").at("/spec/ingress");
+
+        assertThat(rules).hasSize(2);
+        assertThat(rules.at("/0/ports")).hasToString("[{\"port\":2888}]");
+        assertThat(rules.at("/0/from/0/podSelector")).isEqualTo(chart.servers().at("/spec/selector"));
+        assertThat(rules.at("/1").toString().replace("\"", ""))
+                .isEqualTo("{ports:[{port:2181},{port:2281},{port:8080},{port:1,endPort:2887},"
+                        + "{port:2889,endPort:65535},{protocol:UDP}]}");
+    }
+
+    @Test
+    void defaultPolicyCanBeOmitted() throws IOException {
+        assertThat(RenderedChart.of("networkPolicy: {peerPort: false}").text()).doesNotContain("NetworkPolicy");
     }
 
     @Test
