@@ -87,6 +87,8 @@ final class PrepareHandler {
         }
         if (!votingStatus.mayPromise() || disk.isStalled()) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
+        } else if (hasMissedRemoval(from, message.chosenUpTo())) {
+            out.note(Ignored.of(IgnoreReason.NOT_A_VOTER));
         } else if (isProposer || !detector.isLeaderMissing(now, from)) {
             out.note(Ignored.of(IgnoreReason.LEADER_ALIVE));
         } else if (!message.ballot().isAbove(acceptor.promised())) {
@@ -115,6 +117,10 @@ final class PrepareHandler {
         Ballot ballot = message.ballot();
         if (!(from.equals(members.self()) ? votingStatus.mayLead() : votingStatus.mayPromise())) {
             out.note(Ignored.of(IgnoreReason.NOT_VOTING));
+            return false;
+        }
+        if (hasMissedRemoval(from, message.firstSlot() - 1)) {
+            out.note(Ignored.of(IgnoreReason.NOT_A_VOTER));
             return false;
         }
         if (ballot.isBelow(acceptor.promised())) {
@@ -150,6 +156,14 @@ final class PrepareHandler {
             out.send(from, copy.isOld() ? page.ofOldCopy() : page);
         }
         return isNew;
+    }
+
+    /**
+     * Returns true for a candidate that is no member, and lacks the slot that says so. A promise would give it the writes since its removal.
+     * Nobody needs its election, because this replica can pass that slot to the members.
+     */
+    private boolean hasMissedRemoval(NodeId candidate, long itsChosenUpTo) {
+        return !members.isMember(candidate) && itsChosenUpTo < members.slot() && learner.chosenUpTo() >= members.slot();
     }
 
     /**

@@ -6,6 +6,7 @@ import static synod.multipaxos.TestReplica.ballot;
 import static synod.multipaxos.TestReplica.command;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MajorityQuorums;
@@ -84,6 +85,22 @@ class MembershipChangeTest {
                 .contains(new SentAhead(3, new Message.Chosen(former, 2)))
                 .contains(new Sent(4, new Message.Prepare(next, 3, former)))
                 .doesNotContain(new Sent(3, new Message.Prepare(next, 3, former)));
+    }
+
+    @Test
+    void voterThatHasMissedItsRemovalGetsNoPromiseWithLaterValues() {
+        TestReplica voter = leader();
+        answerAsObserver(voter, 14, 1);
+        voter.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
+        choose(voter, 2);
+        voter.at(TimeUnit.HOURS.toNanos(1));
+
+        assertThat(TestReplica.messages(
+                        Message.Promise.class, voter.receive(3, new Message.Prepare(new Ballot(9, 3), 2, Ballot.ZERO))))
+                .isEmpty();
+        assertThat(TestReplica.messages(
+                        Message.Promise.class, voter.receive(2, new Message.Prepare(new Ballot(9, 2), 2, Ballot.ZERO))))
+                .hasSize(1);
     }
 
     @Test

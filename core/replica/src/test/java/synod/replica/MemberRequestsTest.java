@@ -360,6 +360,8 @@ final class MemberRequestsTest {
         ensemble.runUntilServing();
         Ensemble.Node first = ensemble.node(1);
         Ensemble.Node second = ensemble.node(2);
+        // It learns only while it has a client.
+        TestClient.connect(ensemble, second, TIMEOUT);
         change(list(1));
         awaitVoters(1);
         second.crash();
@@ -711,6 +713,11 @@ final class MemberRequestsTest {
 
     @Test
     void guestWarnsIfItsFileLeavesTheVotersOut() {
+        for (Ensemble.Node node : ensemble.all()) {
+            node.crash();
+            node.settings = node.settings.withMembers(node.settings.members().withPolicy(MemberPolicy.ZOOKEEPER));
+            node.start();
+        }
         ensemble.runUntilServing();
         change(list(1, 2));
         ensemble.run(3_000);

@@ -48,7 +48,7 @@ final class StrangersTest {
 
     private void removeTheFourth() {
         assertThat(root().reconfig(null, "4", null, -1).error()).isZero();
-        // While it runs, it keeps learning for the sake of its clients.
+        // It may still learn for the sake of its clients.
         if (ensemble.node(4).isUp()) {
             ensemble.node(4).crash();
         }
@@ -130,6 +130,60 @@ final class StrangersTest {
         assertThat(removed.status().appliedSlot()).isLessThanOrEqualTo(applied + 1);
     }
 
+    private boolean hasPlace(Ensemble.Node node) {
+        return ensemble.node(1).replica().membership().contains(node.id);
+    }
+
+    private void assertGetsNoWrite(Ensemble.Node removed) {
+        ensemble.run(TIMEOUT);
+        long applied = removed.status().appliedSlot();
+        write("/later", 3);
+        ensemble.run(TIMEOUT);
+        assertThat(removed.status().appliedSlot()).isEqualTo(applied);
+    }
+
+    @Test
+    void aRemovedServerServesItsClientUntilItLeavesAndThenGetsNothing() {
+        Ensemble.Node removed = ensemble.node(4);
+        TestClient client = TestClient.connect(ensemble, removed, 10 * TIMEOUT);
+        assertThat(root().reconfig(null, "4", null, -1).error()).isZero();
+        ensemble.run(TIMEOUT);
+        assertThat(client.create("/meanwhile", "", 0).error()).isZero();
+
+        client.disconnect();
+        ensemble.run(TIMEOUT);
+
+        assertThat(hasPlace(removed)).isFalse();
+        assertGetsNoWrite(removed);
+    }
+
+    /** Release 0.4.0 does not ask to leave. */
+    @Test
+    void theLeaderEndsThePlaceOfARemovedServerThatDoesNotGiveItUp() {
+        Ensemble.Node removed = ensemble.node(4);
+        ensemble.lost = message -> message instanceof PeerMessage.ChangeMembers change
+                && !change.members().contains(removed.id);
+        assertThat(root().reconfig(null, "4", null, -1).error()).isZero();
+        ensemble.run(TIMEOUT);
+        assertThat(hasPlace(removed)).isTrue();
+
+        ensemble.run(10_000);
+
+        assertThat(hasPlace(removed)).isFalse();
+        assertGetsNoWrite(removed);
+    }
+
+    @Test
+    void aClientOfTheRemovedServerGetsTheAnswerToItsReconfig() {
+        Ensemble.Node removed = ensemble.node(4);
+        TestClient client = TestClient.connectAs(ensemble, removed, 10 * TIMEOUT, List.of(Identity.of("super", "")));
+
+        assertThat(client.reconfig(null, "4", null, -1).error()).isZero();
+
+        ensemble.runUntil("it has no place", () -> !hasPlace(removed));
+        assertGetsNoWrite(removed);
+    }
+
     /** The other voters have only accepted the removal. To choose it again, they need the vote of the removed server. */
     @Test
     void aRemovedVoterVotesWhileOnlyTheLeaderKnowsOfItsRemoval() {
@@ -158,6 +212,7 @@ final class StrangersTest {
 
     @Test
     void followersRefuseOnlyALearnerThatTheLeaderDoesNotHear() {
+        TestClient.connect(ensemble, ensemble.node(4), 10 * TIMEOUT);
         assertThat(root().reconfig(null, "4", null, -1).error()).isZero();
         ensemble.run(TIMEOUT);
         Ensemble.Node follower = ensemble.all().stream()

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -102,8 +104,10 @@ public final class MemberChanges {
     private final QuestionTokens tokens = new QuestionTokens();
     private final FileNotes fileNotes;
     private final JoiningServers joining;
+    private final LeavingServers leaving;
     private final long versionAtStart;
     private final ServerList serversAtStart;
+    private BooleanSupplier hasClients = () -> false;
     private @Nullable MemberRequest request;
     private long askAt;
     private long completeSlot;
@@ -136,6 +140,8 @@ public final class MemberChanges {
         this.pauseNanos = pauseNanos;
         this.fileNotes = new FileNotes(notes, now);
         this.joining = new JoiningServers(self, peers);
+        this.leaving = new LeavingServers(settings);
+        leaving.onMembership(now, log.membershipSlot(), log.deliveredMembership());
         this.versionAtStart = newestVersion();
         this.serversAtStart = ServerList.of(log.membership());
         this.reviewAt = now;
@@ -143,6 +149,11 @@ public final class MemberChanges {
         this.refusedFileUntil = now;
         this.isRemoved = isMissing(log.deliveredMembership());
         listed.put(self, ServerList.parse(text(settings.listed())));
+    }
+
+    /** Sets the test for the clients that this server must still serve after its removal. */
+    public void drainWhile(BooleanSupplier test) {
+        hasClients = test;
     }
 
     private static String text(Bytes utf8) {
@@ -373,6 +384,7 @@ public final class MemberChanges {
     /** Takes a membership that the log delivers. Does not call the log. */
     public void onMembership(long now, long slot, Membership membership) {
         isRemoved = isMissing(membership);
+        leaving.onMembership(now, slot, membership);
         changedAt = now;
         reviewAt = now;
         askAt = now;
@@ -513,6 +525,7 @@ public final class MemberChanges {
             if (request == null && log.leader() != null && !isRemoved()) {
                 reviewFile(now);
             }
+            endPlacesOfRemoved(now);
             if (request == null && log.isLeading()) {
                 dropStrays(now);
             }
@@ -617,23 +630,36 @@ public final class MemberChanges {
         });
     }
 
+    /** The log refuses these proposals until the removal is complete, and the next review repeats them. */
+    private void endPlacesOfRemoved(long now) {
+        NodeId leader = log.leader();
+        Membership current = log.deliveredMembership();
+        if (log.isLeading() && leaving.isOverdue(now)) {
+            log.changeMembership(now, LeavingServers.without(current, version(), leaving::contains), ChangeMode.PROPOSE);
+        } else if (leader != null && isLeaving(self) && request == null && !hasClients.getAsBoolean()) {
+            Membership next = LeavingServers.without(current, version(), self::equals);
+            peers.send(
+                    leader, new PeerMessage.ChangeMembers(tokens.next(), ChangeMode.PROPOSE, log.membershipSlot(), next));
+        }
+    }
+
+    /** Returns true for a removed server that still gets the log, until its clients have moved. */
+    public boolean isLeaving(NodeId server) {
+        return leaving.contains(server) && log.membership().contains(server);
+    }
+
     /** Removes servers that are not listed and not connected any more. They had only learnt. */
     private void dropStrays(long now) {
         Membership current = log.deliveredMembership();
         ServerList names = parsed.of(current);
-        List<NodeId> kept = current.observers().stream()
-                .filter(learner -> names.find(learner) != null || isHere(learner))
-                .toList();
-        if (names.servers().isEmpty() || kept.size() == current.observers().size()) {
+        Predicate<NodeId> isStray = learner -> names.find(learner) == null && !isHere(learner);
+        if (names.servers().isEmpty() || current.observers().stream().noneMatch(isStray)) {
             strayingSince = Long.MAX_VALUE;
         } else if (strayingSince == Long.MAX_VALUE) {
             strayingSince = now;
         } else if (now - strayingSince >= settings.patienceNanos()) {
             strayingSince = Long.MAX_VALUE;
-            log.changeMembership(
-                    now,
-                    new Membership(current.voters(), kept, current.quorums(), names.unchangedAddresses(version())),
-                    ChangeMode.PROPOSE);
+            log.changeMembership(now, LeavingServers.without(current, version(), isStray), ChangeMode.PROPOSE);
         }
     }
 

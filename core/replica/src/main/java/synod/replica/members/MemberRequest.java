@@ -197,7 +197,7 @@ final class MemberRequest {
                 current.voters(), List.copyOf(learners), current.quorums(), present.unchangedAddresses(version));
     }
 
-    /** Returns the wanted members. Servers that leave continue to learn while they run, so that they can serve their clients. */
+    /** Returns the wanted members. Running servers that leave become {@link LeavingServers}, so that they can serve their clients. */
     private Membership target(Membership current, Predicate<NodeId> isRunning) {
         Membership next = wanted.membership();
         List<NodeId> former = new ArrayList<>(current.observers());

@@ -29,6 +29,7 @@ record MemberStatus(
      *
      * @param role {@code voter}, {@code observer}, {@code learner} for a server that comes or leaves, or {@code none}
      * @param line its server line without the number; null if it has none
+     * @param isLeaving true if it was removed, and still gets the log
      * @param behind the number of slots that it lacks; null if it is unknown
      * @param release the version of its software; null if it is unknown
      * @param silentSeconds the time since its last report; null without one
@@ -43,6 +44,7 @@ record MemberStatus(
             @Nullable String line,
             boolean isConnected,
             boolean isLeader,
+            boolean isLeaving,
             @Nullable Long behind,
             @Nullable String release,
             @Nullable Long silentSeconds,
@@ -113,6 +115,7 @@ record MemberStatus(
                 fields.textOrNull("line"),
                 fields.flag("is_connected"),
                 fields.flag("is_leader"),
+                fields.flag("is_leaving"),
                 fields.numberOrNull("behind"),
                 fields.textOrNull("release"),
                 fields.numberOrNull("silent_seconds"),

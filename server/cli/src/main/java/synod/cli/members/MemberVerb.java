@@ -371,7 +371,7 @@ public final class MemberVerb {
         }
         for (long left : leaving) {
             if (joining == null || joining.id().value() != left) {
-                text.println("Server " + left + " is not needed any more: you can stop it.");
+                awaitDeparture(client, left, options.seconds, text);
             }
         }
         if (options.isJson) {
@@ -381,6 +381,24 @@ public final class MemberVerb {
                     + before.preview(status.voters()).lines().findFirst().orElse(""));
         }
         return 0;
+    }
+
+    /** Waits until a removed server has moved its clients, and gets no further write. */
+    private static void awaitDeparture(AdminClient client, long id, int seconds, PrintWriter text)
+            throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        while (getsWrites(MemberStatus.of(client.run("members")).find(id))) {
+            if (System.nanoTime() - end >= 0) {
+                text.println("Server " + id + " still gets new writes, until its clients have moved or it stops.");
+                break;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        text.println("Server " + id + " is not needed any more: you can stop it.");
+    }
+
+    private static boolean getsWrites(MemberStatus.@Nullable Server server) {
+        return server != null && server.isLeaving() && server.isConnected();
     }
 
     /** Waits until a server that joins is connected, or until the time is over. */

@@ -181,6 +181,7 @@ final class MemberCommands {
         fields.put("role", role(id, membership, line));
         fields.put("line", line == null ? null : line.value());
         fields.put("is_connected", isHere);
+        fields.put("is_leaving", members != null && members.isLeaving(id));
         fields.put("is_leader", status != null && id.equals(status.leader()));
         if (id.equals(node.self())) {
             fields.put("release", release);

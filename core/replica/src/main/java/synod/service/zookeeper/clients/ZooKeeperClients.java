@@ -184,6 +184,7 @@ public final class ZooKeeperClients implements ClientSide {
     /** Connects the changes of the members, which clients can ask for. */
     public void changeMembersWith(MemberChanges members) {
         drainNanos = members.settings().drainNanos();
+        members.drainWhile(() -> clients.size() > 0);
         Reconfigurations taker = new Reconfigurations(server, connections, router, members, this::takePaused);
         reconfigurations = taker;
         router.onReconfig(taker::take);

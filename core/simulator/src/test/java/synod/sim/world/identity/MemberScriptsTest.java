@@ -58,6 +58,41 @@ final class MemberScriptsTest {
         assertThat(outcomes).containsExactly(Outcome.DONE);
     }
 
+    /** Returns true if a write reaches the disk of a server. */
+    private boolean getsWrite(SimHost writer, SimHost server) {
+        int before = world.checker.acknowledged();
+        world.checker.write(writer);
+        world.pass(20 * SECOND);
+        assertThat(world.checker.acknowledged()).isEqualTo(before + 1);
+        return server.files.data.text().contains("<write " + before + ">");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STRICT, true, true",
+        "STRICT, true, false",
+        "STRICT, false, true",
+        "STRICT, false, false",
+        "ZOOKEEPER, false, false"
+    })
+    void removedServerGetsNoLaterWriteUnlessThePolicyAdmitsIt(MemberPolicy policy, boolean leads, boolean isAsked) {
+        Deployment cluster = running(policy, 3, 3);
+        SimHost removed = withRole(cluster.hosts(), leads);
+        List<SimHost> rest =
+                cluster.hosts().stream().filter(host -> host != removed).toList();
+        assertThat(getsWrite(rest.getFirst(), removed)).isTrue();
+
+        awaitDone(begin(isAsked ? removed : rest.getFirst(), Deployment.linesOf(rest)));
+        world.pass(2 * SECOND);
+
+        assertThat(getsWrite(rest.getFirst(), removed)).isEqualTo(policy == MemberPolicy.ZOOKEEPER);
+        rest.forEach(SimHost::restart);
+        world.await("the restart", 60 * SECOND, () -> rest.stream().allMatch(SimHost::isServing));
+        assertThat(getsWrite(rest.getFirst(), removed)).isEqualTo(policy == MemberPolicy.ZOOKEEPER);
+        awaitDone(begin(rest.getFirst(), cluster.lines()));
+        awaitHealthy(cluster);
+    }
+
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 3", "false, 3", "false, 8", "false, 12"})
     void serverThatRestartsAfterItsRemovalIsAddedAgainAtOnce(boolean asksLeader, int downSeconds) {
