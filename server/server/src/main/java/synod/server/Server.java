@@ -109,7 +109,9 @@ public final class Server implements AutoCloseable {
         this.logins = logins == null ? null : new SaslPort(logins, new Background("synod-sasl"));
         this.folder = folder;
         this.ownAddress = new OwnAddress(configuration.ensemble());
-        this.watch = new DataWatch(DataPaths.of(configuration), folder.server(), fatalExit);
+        DataPaths paths = DataPaths.of(configuration);
+        paths.restrict();
+        this.watch = new DataWatch(paths, folder.server(), fatalExit);
         ConnectionBudget connections = connections(configuration, list, tls);
         this.sockets = Sockets.open(configuration.transport());
         this.background = new Background();

@@ -87,8 +87,8 @@ final class ServerDirectory extends ConfiguredData implements DataDirectory {
     @Override
     public void stage(NewTimeline timeline) throws IOException {
         DataPaths to = paths.staging();
-        try (FileDisk journal = FileDisk.open(Files.createDirectories(to.journal()));
-                FileDisk snapshots = FileDisk.open(Files.createDirectories(to.snapshots()))) {
+        try (FileDisk journal = FileDisk.open(to.journal());
+                FileDisk snapshots = FileDisk.open(to.snapshots())) {
             timeline.write(journal, snapshots, NodeConfiguration.journal(configuration));
         }
         MemberFiles.recordIn(to.root(), lines().text());

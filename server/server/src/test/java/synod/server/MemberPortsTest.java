@@ -74,7 +74,8 @@ final class MemberPortsTest extends ApiTestCase {
         String zab = sharedTokens() + "synod.protocol=zab\n";
         Server second = member(2, zab);
         member(3, zab);
-        Server first = member(1, zab + "synod.admin.serverPorts=2:" + ports(second).adminPort());
+        Server first =
+                member(1, zab + "synod.admin.serverPorts=2:" + ports(second).adminPort());
         awaitServing();
 
         awaitAnswer(first, 2);

@@ -87,6 +87,23 @@ class LauncherOptionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"server, 0007", "ensemble, 0007", "status, 0002"})
+    void filesOfAServersJavaGiveNoRightsToOthers(String verb, String umask) throws Exception {
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        Path java = Files.writeString(home.resolve("bin/java"), "#!/bin/sh\numask >umask\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-c", "umask 002; sh bin/synod " + verb).directory(home.toFile());
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("JAVA_HOME", home.toString());
+        builder.environment().put("SYNOD_CACHE", "");
+
+        assertThat(builder.start().waitFor()).isZero();
+
+        assertThat(home.resolve("umask")).hasContent(umask);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "server, SYNOD_OPTS, -Xmx4gb, -Xmx4gb",
         "server, JAVA_TOOL_OPTIONS, -XX:+UseConcMarkSweepGC, options in JAVA_TOOL_OPTIONS:",

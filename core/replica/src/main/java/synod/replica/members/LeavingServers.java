@@ -50,6 +50,9 @@ final class LeavingServers {
         List<NodeId> kept =
                 current.observers().stream().filter(isDropped.negate()).toList();
         return new Membership(
-                current.voters(), kept, current.quorums(), ServerList.of(current).unchangedAddresses(version));
+                current.voters(),
+                kept,
+                current.quorums(),
+                ServerList.of(current).unchangedAddresses(version));
     }
 }

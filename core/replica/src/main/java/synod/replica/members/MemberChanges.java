@@ -635,11 +635,13 @@ public final class MemberChanges {
         NodeId leader = log.leader();
         Membership current = log.deliveredMembership();
         if (log.isLeading() && leaving.isOverdue(now)) {
-            log.changeMembership(now, LeavingServers.without(current, version(), leaving::contains), ChangeMode.PROPOSE);
+            log.changeMembership(
+                    now, LeavingServers.without(current, version(), leaving::contains), ChangeMode.PROPOSE);
         } else if (leader != null && isLeaving(self) && request == null && !hasClients.getAsBoolean()) {
             Membership next = LeavingServers.without(current, version(), self::equals);
             peers.send(
-                    leader, new PeerMessage.ChangeMembers(tokens.next(), ChangeMode.PROPOSE, log.membershipSlot(), next));
+                    leader,
+                    new PeerMessage.ChangeMembers(tokens.next(), ChangeMode.PROPOSE, log.membershipSlot(), next));
         }
     }
 

@@ -396,8 +396,9 @@ public final class AdminClient {
 
     private String reason(int status) {
         if (isGuessed && (status == 401 || status == 403)) {
-            return "no credentials go to " + address + ", because no server has named it as its admin port. If it is the right one,"
-                    + " add --admin " + address + ", and name a token with --auth-file";
+            return "no credentials go to " + address
+                    + ", because no server has named it as its admin port. If it is the right one," + " add --admin "
+                    + address + ", and name a token with --auth-file";
         }
         return switch (status) {
             case 401 -> "a token is missing or wrong. Create one with synod token, and name it with --auth-file";

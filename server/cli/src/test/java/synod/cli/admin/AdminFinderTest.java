@@ -57,7 +57,9 @@ final class AdminFinderTest {
     }
 
     private static String find(List<Servers.Address> named, String... options) {
-        return new AdminFinder(CommandLine.populateCommand(new TlsOptions(), options)).first(named, false).address();
+        return new AdminFinder(CommandLine.populateCommand(new TlsOptions(), options))
+                .first(named, false)
+                .address();
     }
 
     @Test
@@ -111,7 +113,8 @@ final class AdminFinderTest {
     void usesTheDefaultPortOnlyIfTheUserHasNamedNoServer() throws IOException {
         List<Servers.Address> silent = List.of(server(""));
 
-        assertThat(new AdminFinder(new TlsOptions()).first(silent, true)).isEqualTo(new AdminFinder.Port("127.0.0.1:8080", true));
+        assertThat(new AdminFinder(new TlsOptions()).first(silent, true))
+                .isEqualTo(new AdminFinder.Port("127.0.0.1:8080", true));
         assertThatThrownBy(() -> find(silent)).hasMessageContaining("cannot find the admin port");
     }
 
@@ -139,7 +142,8 @@ final class AdminFinderTest {
             }
 
             assertThat(decoy.received()).contains("GET /api/v1/tree").doesNotContain("secret");
-            assertThatThrownBy(() -> login.client(new AdminFinder.Port(address, false)).run("members"))
+            assertThatThrownBy(() ->
+                            login.client(new AdminFinder.Port(address, false)).run("members"))
                     .hasMessageContaining("a token is missing or wrong");
             assertThat(decoy.received()).contains("bearer secret");
         }

@@ -10,12 +10,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.feature.migration.SavedState;
 import synod.replica.migration.files.ZooKeeperImport;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Changes;
+import synod.testkit.FileTrees;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Txn;
@@ -87,6 +90,22 @@ class SnapshotVerbTest {
         }
         assertThat(err.toString()).contains("zoo.cfg", "--data-log-dir " + folder.resolve("logs"));
         assertThat(folder.resolve("new")).doesNotExist();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void exportAndSeedGiveNoRightsToOthers() throws Exception {
+        assertThat(run("export --from @backup -o @apache")).isZero();
+        assertThat(new CommandLine(new SeedVerb())
+                        .setOut(new PrintWriter(new StringWriter()))
+                        .execute("--from", folder + "/backup", "--data-dir", folder + "/seeded"))
+                .isZero();
+
+        for (String data : List.of("apache/version-2", "seeded/synod")) {
+            assertThat(FileTrees.openToOthers(folder.resolve(data)))
+                    .noneMatch(file -> Files.isDirectory(file)
+                            || String.valueOf(file.getFileName()).startsWith("snapshot"));
+        }
     }
 
     @Test

@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.server.files.DataModes;
 import synod.server.files.DurableFile;
 
 /**
@@ -91,7 +94,12 @@ final class AuditFile implements Consumer<String> {
         }
         OutputStream open = out;
         if (open == null) {
-            open = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            // The lines have the names of protected znodes. A link can lead to a stream, such as /dev/stdout.
+            IntStream.range(0, FILES)
+                    .mapToObj(this::old)
+                    .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                    .forEach(DataModes::restrict);
+            open = DataModes.output(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             out = open;
             length = Files.size(path);
         }

@@ -1,7 +1,6 @@
 package synod.feature.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +15,7 @@ import synod.replica.disk.Backups;
 import synod.server.data.DiskSpace;
 import synod.server.data.Upkeep;
 import synod.server.data.Volume;
+import synod.server.files.DataModes;
 import synod.server.files.TransferException;
 import synod.server.loop.NodeView;
 import synod.server.net.Sockets;
@@ -70,7 +70,7 @@ final class BackupSchedule implements Upkeep.Schedule {
     private void scan(long ensemble) {
         long newest = 0;
         try {
-            Files.createDirectories(settings.folder());
+            DataModes.createDirectory(settings.folder());
             for (BackupFolder.Entry entry : BackupFolder.list(settings.folder())) {
                 if (entry.name().ensemble() == ensemble) {
                     newest = Math.max(

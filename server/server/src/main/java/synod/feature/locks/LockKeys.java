@@ -26,7 +26,8 @@ public final class LockKeys {
     private static final Key<Integer> DNS_PORT = Key.port("synod.locks.dnsPort", 0, "port of the cell's DNS responder")
             .defaultIs("none");
     private static final Key<Map<Integer, Integer>> SERVER_PORTS = Key.serverPorts(
-            "synod.locks.serverPorts", "lock ports of the servers, as in `1:2281,2:2282`. Needed only with port mapping");
+            "synod.locks.serverPorts",
+            "lock ports of the servers, as in `1:2281,2:2282`. Needed only with port mapping");
 
     /** The keys. They give no settings if the server has no lock port. */
     public static final KeyGroup<LockSettings> GROUP =

@@ -1,7 +1,6 @@
 package synod.feature.migration;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +18,7 @@ import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.FileVolumes;
 import synod.server.disk.FileDisk;
+import synod.server.files.DataModes;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
 import synod.server.loop.MemberFiles;
@@ -84,7 +84,7 @@ final class RenumberedFiles implements Renumbering.Transfer {
         } catch (SeedCommand.SeedException e) {
             throw new IOException(e.getMessage(), e);
         }
-        try (FileDisk disk = FileDisk.open(Files.createDirectories(paths.journal()))) {
+        try (FileDisk disk = FileDisk.open(DataModes.createDirectory(paths.journal()))) {
             NewTimeline.formAlone(
                     self, disk, NodeConfiguration.journal(configuration), new SecureRandom().nextLong() | 1);
         }

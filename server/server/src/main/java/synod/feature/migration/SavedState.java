@@ -23,6 +23,7 @@ import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.NewState;
 import synod.server.disk.FileDisk;
+import synod.server.files.DataModes;
 import synod.server.files.DurableFile;
 import synod.server.files.FolderOwner;
 import synod.server.files.TransferException;
@@ -188,7 +189,7 @@ public record SavedState(ZooKeeperState state, String source, List<String> losse
         Path next = folder.resolve("version-2.tmp");
         try {
             delete(next);
-            Files.createDirectories(next);
+            DataModes.createDirectory(next);
             String epoch = Long.toString(state.zxid() >>> EPOCH_BITS);
             DurableFile.of(next.resolve("acceptedEpoch")).replace(epoch);
             DurableFile.of(next.resolve("currentEpoch")).replace(epoch);

@@ -17,7 +17,9 @@ import synod.replica.zab.ZabData;
 import synod.server.data.ApacheBlock;
 import synod.server.data.ApacheLeftovers;
 import synod.server.data.DataPaths;
+import synod.server.files.DataModes;
 import synod.server.files.DurableFile;
+import synod.server.files.FolderOwner;
 import synod.server.files.TransferException;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Transaction;
@@ -128,7 +130,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
             try (Stream<Path> files = Files.list(folder)) {
                 for (Path old : files.toList()) {
                     if (String.valueOf(old.getFileName()).matches("(snapshot|log)\\..*")) {
-                        Path kept = Files.createDirectories(folder.resolveSibling(VERSION + ".old"));
+                        Path kept = DataModes.createDirectory(folder.resolveSibling(VERSION + ".old"));
                         Files.move(old, kept.resolve(old.getFileName()), StandardCopyOption.REPLACE_EXISTING);
                     }
                 }
@@ -138,6 +140,9 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
         if (!data.log().isEmpty()) {
             ZooKeeperFiles.writeLog(logs, data.log());
         }
+        // ZooKeeper could not read them as root's files.
+        FolderOwner.restore(snapshots);
+        FolderOwner.restore(logs);
         SavedState.force(logs);
         SavedState.force(logDirectory);
         replace(ACCEPTED, Long.toString(data.acceptedEpoch()));

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,6 +23,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.migration.files.ZooKeeperSnapshotWriter;
 import synod.replica.wire.quorum.SnapshotStreamReader;
+import synod.server.files.DataModes;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Transaction;
 
@@ -216,10 +218,14 @@ final class ZooKeeperFiles {
         return Files.size(file) == size ? new Cut(size, mayBeCrash) : null;
     }
 
+    private static OutputStream create(Path file) throws IOException {
+        return Channels.newOutputStream(DataModes.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+    }
+
     /** Writes a snapshot to a folder, and makes its content durable. */
     static void writeSnapshot(Path folder, ZooKeeperState state) throws IOException {
         Path file = folder.resolve("snapshot." + Long.toHexString(state.zxid()));
-        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+        try (OutputStream out = create(file)) {
             ZooKeeperSnapshotWriter.write(state, piece -> {
                 try {
                     out.write(piece.array(), piece.offset(), piece.length());
@@ -236,8 +242,7 @@ final class ZooKeeperFiles {
     /** Writes a log with at least one transaction to a folder, and makes its content durable. */
     static void writeLog(Path folder, List<Transaction> log) throws IOException {
         Path file = folder.resolve("log." + Long.toHexString(log.get(0).zxid()));
-        try (DataOutputStream out = new DataOutputStream(
-                new BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)))) {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(create(file)))) {
             out.writeInt(LOG_MAGIC);
             out.writeInt(VERSION);
             out.writeLong(0);

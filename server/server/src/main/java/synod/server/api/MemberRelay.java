@@ -183,7 +183,8 @@ public final class MemberRelay {
                 } else {
                     HttpRequest challenge = MemberProof.challenge(address);
                     channel.pipeline()
-                            .addBefore(channel.pipeline().context(this).name(), null, new Gate(challenge, key, request));
+                            .addBefore(
+                                    channel.pipeline().context(this).name(), null, new Gate(challenge, key, request));
                     channel.writeAndFlush(challenge);
                 }
             });

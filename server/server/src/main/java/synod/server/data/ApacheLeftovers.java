@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import synod.server.files.DataModes;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
 import synod.server.files.Portable;
@@ -20,7 +21,7 @@ import synod.server.files.Portable;
  */
 public record ApacheLeftovers(DataPaths paths) {
     private static final String USUAL = "version-2";
-    private static final String RETIRED = "old-zookeeper-files";
+    static final String RETIRED = "old-zookeeper-files";
     private static final String READABLE = "rw-r--r--";
     private static final String NOTE = "Synod has replaced Apache ZooKeeper, whose files were moved to " + RETIRED
             + ". This file keeps ZooKeeper from starting without data.\n";
@@ -106,7 +107,7 @@ public record ApacheLeftovers(DataPaths paths) {
     public void retireFiles() throws IOException {
         for (Path directory : directories()) {
             for (String name : filesIn(directory.resolve(USUAL))) {
-                Path place = Files.createDirectories(directory.resolve(RETIRED));
+                Path place = DataModes.createDirectory(directory.resolve(RETIRED));
                 rename(directory.resolve(USUAL).resolve(name), place.resolve(name));
             }
         }

@@ -23,6 +23,7 @@ import synod.replica.identity.data.Ownership;
 import synod.replica.identity.data.Stamp;
 import synod.server.config.PropertiesText;
 import synod.server.disk.FileDisk;
+import synod.server.files.DataModes;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
@@ -122,17 +123,17 @@ public final class DataFolder implements AutoCloseable {
             DataFolderException.refuse(
                     expected == null ? null : ownership(paths).otherWriter(expected));
             Path root = dataDirectory.resolve("synod");
-            Files.createDirectories(root);
+            DataModes.createDirectory(root);
             locks.add(lock(root));
             Path journalRoot = journalDirectory.resolve("synod");
-            Files.createDirectories(journalRoot);
+            DataModes.createDirectory(journalRoot);
             if (!Files.isSameFile(root, journalRoot)) {
                 locks.add(lock(journalRoot));
             }
 
             NodeId server = checkFormat(root, journalRoot, expected, conversion);
-            Path snapshots = Files.createDirectories(root.resolve("snapshots"));
-            Path journal = Files.createDirectories(journalRoot.resolve("journal"));
+            Path snapshots = DataModes.createDirectory(root.resolve("snapshots"));
+            Path journal = DataModes.createDirectory(journalRoot.resolve("journal"));
             return new DataFolder(paths, root, server, snapshots, journal, locks);
         } catch (AccessDeniedException e) {
             closeAll(locks);
@@ -179,7 +180,8 @@ public final class DataFolder implements AutoCloseable {
                             + " server and delete the directory if its data is no longer needed");
                 }
             }
-            return Files.createDirectories(dataDirectory.resolve("synod").resolve("snapshots"));
+            Path root = DataModes.createDirectory(dataDirectory.resolve("synod"));
+            return DataModes.createDirectory(root.resolve("snapshots"));
         } catch (IOException e) {
             throw new DataFolderException("the data directory " + dataDirectory + " cannot be created: " + e);
         }
@@ -345,7 +347,7 @@ public final class DataFolder implements AutoCloseable {
             Stamp stamp = BindingFiles.stampIn(root);
             NodeId server = expected != null ? expected : stamp == null ? ALONE : NodeId.of((int) stamp.server());
             // The file says that the journal has a place, so that place must be durable first.
-            Files.createDirectories(journalRoot.resolve("journal"));
+            DataModes.createDirectory(journalRoot.resolve("journal"));
             DurableFile.sync(journalRoot);
             DurableFile.sync(journalRoot.resolveSibling("."));
             writeFormat(root, "format " + FORMAT, server);
@@ -407,7 +409,7 @@ public final class DataFolder implements AutoCloseable {
             if (hasFiles(folder)) {
                 Files.move(folder, Path.of(folder + suffix));
             }
-            Files.createDirectories(folder);
+            DataModes.createDirectory(folder);
             DurableFile.sync(folder.resolve(".."));
             DurableFile.sync(folder.resolve("../.."));
         }

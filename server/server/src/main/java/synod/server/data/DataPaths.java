@@ -13,6 +13,7 @@ import synod.replica.identity.data.Quarantine;
 import synod.replica.identity.data.Stamp;
 import synod.server.config.ServerConfiguration;
 import synod.server.disk.FileDisk;
+import synod.server.files.DataModes;
 import synod.server.files.Directories;
 import synod.server.files.ShellWord;
 
@@ -70,6 +71,19 @@ public record DataPaths(Path dataDirectory, Path journalDirectory) {
 
     public Path journal() {
         return journalRoot().resolve("journal");
+    }
+
+    /**
+     * Takes the rights of "others" from all data, also from the copies that were set aside. Only for a server: it is the one process that
+     * knows that it does not need these rights itself.
+     */
+    public void restrict() {
+        Stream.of(dataDirectory, journalDirectory)
+                .flatMap(directory -> Stream.of("synod", Quarantine.NAME, Quarantine.STAGING, ApacheLeftovers.RETIRED)
+                        .map(directory::resolve))
+                .distinct()
+                .forEach(DataModes::restrict);
+        Stream.of(snapshots(), journal()).filter(Files::isSymbolicLink).forEach(DataModes::restrict);
     }
 
     /** Returns the file with the starts of a member. */

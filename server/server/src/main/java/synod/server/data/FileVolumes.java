@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import synod.replica.identity.data.DataVolumes;
 import synod.replica.identity.data.Place;
 import synod.replica.identity.data.Quarantine;
+import synod.server.files.DataModes;
 import synod.server.files.Directories;
 import synod.server.files.DurableFile;
 import synod.server.files.MigrationMark;
@@ -158,7 +159,7 @@ public record FileVolumes(DataPaths paths, ToLongFunction<Path> freeBytes) imple
 
     @Override
     public void createDirectories(Place directory) throws IOException {
-        Files.createDirectories(paths.resolve(directory));
+        DataModes.createDirectory(paths.resolve(directory));
     }
 
     @Override

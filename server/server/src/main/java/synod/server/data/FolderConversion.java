@@ -18,6 +18,7 @@ import synod.replica.formatone.FormatOneFiles;
 import synod.replica.log.UnusableStateException;
 import synod.server.disk.FileDisk;
 import synod.server.disk.UnchangedDisk;
+import synod.server.files.DataModes;
 import synod.server.files.DurableFile;
 import synod.snapshot.DamagedSnapshotException;
 
@@ -86,8 +87,8 @@ record FolderConversion(Path root, Path journal, Path snapshots, NodeId server) 
             }
         }
         deleteFresh();
-        try (FileDisk toJournal = FileDisk.open(Files.createDirectory(fresh(journal)));
-                FileDisk toSnapshots = FileDisk.open(Files.createDirectory(fresh(snapshots)))) {
+        try (FileDisk toJournal = FileDisk.open(DataModes.createDirectory(fresh(journal)));
+                FileDisk toSnapshots = FileDisk.open(DataModes.createDirectory(fresh(snapshots)))) {
             new FormatOneFiles(new UnchangedDisk(journal), new UnchangedDisk(snapshots))
                     .convert(server, configured, settings, toJournal, toSnapshots);
         } catch (UnusableStateException e) {

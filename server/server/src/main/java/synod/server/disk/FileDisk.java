@@ -22,6 +22,7 @@ import synod.journal.Disk;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.DiskFullException;
+import synod.server.files.DataModes;
 import synod.server.files.DurableFile;
 import synod.server.files.Portable;
 
@@ -73,11 +74,10 @@ public final class FileDisk implements Disk, AutoCloseable {
         FileChannel lockFile = null;
         try {
             if (!Files.isDirectory(folder)) {
-                Files.createDirectories(folder);
-                Path parent = folder.toAbsolutePath().getParent();
-                if (parent != null) {
-                    DurableFile.sync(parent);
-                }
+                Path parent = Objects.requireNonNull(folder.toAbsolutePath().getParent());
+                DataModes.createDirectory(parent);
+                DataModes.createDirectory(folder);
+                DurableFile.sync(parent);
             }
             lockFile = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock = lockFile.tryLock();
@@ -141,8 +141,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             return new OpenFile(
                     path,
-                    FileChannel.open(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                    DataModes.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                     afterFsync);
         } catch (IOException e) {
             throw failedChange("open", path, Files.notExists(path), e);

@@ -22,7 +22,7 @@ public final class MigrationMark {
 
     /** Sets the mark durably. */
     public static void write(Path dataDirectory) throws IOException {
-        Files.createDirectories(dataDirectory.resolve("synod"));
+        DataModes.createDirectory(dataDirectory.resolve("synod"));
         DurableFile.of(file(dataDirectory))
                 .replace("This server runs as with synod.protocol=zab until synod migrate finish.\n");
         DurableFile.sync(dataDirectory);

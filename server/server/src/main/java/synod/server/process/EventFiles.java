@@ -1,6 +1,7 @@
 package synod.server.process;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.server.files.DataModes;
 
 /** The files with the last events before a broken rule. A server that ends again and again must not fill its disk with them. */
 public record EventFiles(Path folder) {
@@ -20,7 +22,9 @@ public record EventFiles(Path folder) {
         Path file = folder.resolve("events-" + System.currentTimeMillis() + ".txt");
         try {
             deleteOldOnes();
-            Files.write(file, events);
+            try (OutputStream out = DataModes.output(file)) {
+                out.write(events);
+            }
             log.error("saved the last events to {}: attach this file to a bug report", file);
         } catch (IOException e) {
             log.error("cannot save the last events to {}", file, e);

@@ -168,7 +168,8 @@ public final class PeerCodec {
     private static PeerMessage.Ports decodePorts(ByteReader in) throws MalformedBytesException {
         PeerMessage.Ports ports = new PeerMessage.Ports(
                 in.readInt(), Fields.readFlag(in), in.readInt(), in.readSized().compact());
-        if ((ports.admin() | ports.locks()) >>> Short.SIZE != 0 || ports.key().length() != PeerMessage.Ports.KEY_BYTES) {
+        if ((ports.admin() | ports.locks()) >>> Short.SIZE != 0
+                || ports.key().length() != PeerMessage.Ports.KEY_BYTES) {
             throw new MalformedBytesException("the ports " + ports.admin() + " and " + ports.locks() + " with a key of "
                     + ports.key().length() + " bytes");
         }
