@@ -6,7 +6,7 @@ import synod.kernel.HostPort;
 import synod.replica.wire.peer.PeerMessage;
 
 /**
- * What this server knows about the admin port of a member.
+ * The facts that this server has about the admin port of a member.
  *
  * @param host the host of its server line
  * @param configured its port in {@code synod.admin.serverPorts}, or null
