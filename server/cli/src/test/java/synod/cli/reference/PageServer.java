@@ -54,6 +54,10 @@ final class PageServer implements AutoCloseable {
         return "127.0.0.1:" + server.clientPort();
     }
 
+    String adminAddress() {
+        return "127.0.0.1:" + server.adminPort();
+    }
+
     Client connect() throws InterruptedException {
         return LocalServers.connect(address());
     }
