@@ -145,6 +145,7 @@ public record EnsembleSeed(
         } else if (!loaded.isSeed()) {
             // The result of a recovery has leapt already, and an import continues the zxids of a stopped ZooKeeper.
             StoppedServer.moveTo(state, Leaps.afterRestore(state.zxid()), timeMillis);
+            StoppedServer.revokeSessions(state, applier.featureLevel());
             if (hasHandover) {
                 locks.onSeeded();
             }

@@ -323,6 +323,7 @@ public final class StoppedServer implements DiskReader {
     /** Returns the state of {@link #applyToContinue} as a new ensemble needs it: in a later epoch, and waiting for its mirrors. */
     public LogApplier recover(SortedMap<Long, Entry> decided) {
         LogApplier recovered = recover(decided, ShippingState::mirrorsToAwait);
+        revokeSessions(zookeeper(), recovered.featureLevel());
         if (recovered.featureLevel() >= FeatureLevel.SECOND && ensembleOfLocks() == 0) {
             // The lost writes may contain the first grant of a lock.
             Objects.requireNonNull(services.commands().locks()).onReplaced(ensembleId());
@@ -366,6 +367,18 @@ public final class StoppedServer implements DiskReader {
      */
     static void beginLaterEpoch(ZooKeeperState zookeeper, int featureLevel, long timeMillis) {
         moveTo(zookeeper, Leaps.afterRecovery(zookeeper.zxid(), featureLevel), timeMillis);
+    }
+
+    /**
+     * Keeps the clients of lost writes from continuing their sessions, which then expire after their timeouts. After a leap, their zxids no
+     * longer look too new, so a client would go on relying on an ephemeral znode that this state lacks. Frozen data has not leapt yet.
+     */
+    static void revokeSessions(ZooKeeperState zookeeper, int featureLevel) {
+        if (featureLevel >= FeatureLevel.FOURTH && !zookeeper.shipping().isFrozen()) {
+            for (long session : zookeeper.sessions().ids()) {
+                zookeeper.sessions().revoke(session);
+            }
+        }
     }
 
     /** Raises the zxid by a transaction that changes nothing. */

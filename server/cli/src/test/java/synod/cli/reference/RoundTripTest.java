@@ -32,7 +32,8 @@ import synod.client.CreateOptions;
 @Tag("full")
 @Timeout(300)
 final class RoundTripTest {
-    private static final PageText.Table KEPT = PageText.read("docs/operate/backup.md").table("Content");
+    private static final PageText.Table KEPT =
+            PageText.read("docs/operate/backup.md").table("Content");
     private static final int EXPORT = 1;
     private static final int RESTORE = 2;
     private static final int SEED = 3;
@@ -84,7 +85,9 @@ final class RoundTripTest {
         int first = random.nextInt(rules.size() + 1);
         return first == rules.size()
                 ? AccessRule.OPEN
-                : rules.subList(first, 1 + random.nextInt(first, rules.size())).stream().map(AccessRule::parse).toList();
+                : rules.subList(first, 1 + random.nextInt(first, rules.size())).stream()
+                        .map(AccessRule::parse)
+                        .toList();
     }
 
     /** Creates each kind of znode in turn, at random places. Some are changed or deleted again, which moves versions and counters. */
@@ -108,7 +111,8 @@ final class RoundTripTest {
             byte[] data = new byte[random.nextInt(3) * random.nextInt(200)];
             random.nextBytes(data);
             String parent = parents.get(random.nextInt(parents.size()));
-            String path = client.call(Call.create(parent + "/" + name, random.nextInt(8) == 0 ? null : data, randomAcl(random), kind))
+            String path = client.call(Call.create(
+                            parent + "/" + name, random.nextInt(8) == 0 ? null : data, randomAcl(random), kind))
                     .path();
             int change = random.nextInt(8);
             switch (change) {
@@ -186,7 +190,8 @@ final class RoundTripTest {
             }
         }
         Path file = Files.write(
-                folder.resolve("export"), ok(export).lines().filter(line -> line.startsWith("{")).toList());
+                folder.resolve("export"),
+                ok(export).lines().filter(line -> line.startsWith("{")).toList());
         PageServer copy = start("imported");
         ok(copy.run("import " + file + " --apply"));
         assertKept(EXPORT, content, copy, before);

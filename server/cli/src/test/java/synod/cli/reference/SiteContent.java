@@ -31,11 +31,16 @@ record SiteContent(SortedMap<String, ZnodeRow> znodes, List<String> lockFiles, S
         assertThat(saved.code()).as(saved.text()).isZero();
         SortedMap<String, ZnodeRow> znodes = new TreeMap<>();
         try (DiskFile file = FileDisk.readOnly(backup)) {
-            TreeRows rows = LoadedSnapshot.read(file, "backup").zookeeper().tree().rows();
-            rows.paths(Paths.ROOT).forEach(path -> znodes.put(Paths.text(path), Objects.requireNonNull(rows.find(path))));
+            TreeRows rows =
+                    LoadedSnapshot.read(file, "backup").zookeeper().tree().rows();
+            rows.paths(Paths.ROOT)
+                    .forEach(path -> znodes.put(Paths.text(path), Objects.requireNonNull(rows.find(path))));
         }
         List<String> lockFiles = List.of(
-                        "locks ls / --recursive", "locks acl get / --recursive", "locks acl list --hashes", "locks get /config --json")
+                        "locks ls / --recursive",
+                        "locks acl get / --recursive",
+                        "locks acl list --hashes",
+                        "locks get /config --json")
                 .stream()
                 .map(line -> server.run(line).text())
                 .toList();
@@ -54,12 +59,19 @@ record SiteContent(SortedMap<String, ZnodeRow> znodes, List<String> lockFiles, S
                 select(
                         lasting,
                         row -> Arrays.asList(
-                                row.czxid(), row.mzxid(), row.pzxid(), row.ctime(), row.mtime(), row.version(), row.aversion())));
+                                row.czxid(),
+                                row.mzxid(),
+                                row.pzxid(),
+                                row.ctime(),
+                                row.mtime(),
+                                row.version(),
+                                row.aversion())));
         parts.put(
                 "Ephemeral znodes, until their sessions expire",
                 select(ZnodeRow::isEphemeral, row -> List.of(data(row), row.acl(), row.lifetime())));
         parts.put("Quotas", select(below("/zookeeper/quota/app"), SiteContent::data));
-        parts.put("Rate limits and guards", select(below("/synod/limits").or(below("/synod/guards")), SiteContent::data));
+        parts.put(
+                "Rate limits and guards", select(below("/synod/limits").or(below("/synod/guards")), SiteContent::data));
         parts.put("Files and ACLs of the lock service", lockFiles);
         parts.put("Signing keys of the lock service", signingKeys);
         return parts;

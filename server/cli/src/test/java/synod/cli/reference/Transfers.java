@@ -13,9 +13,9 @@ import java.util.concurrent.FutureTask;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
+import synod.client.CreateOptions;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
-import synod.client.CreateOptions;
 import synod.tree.Paths;
 
 /**

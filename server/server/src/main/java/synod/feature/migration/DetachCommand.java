@@ -78,7 +78,7 @@ public final class DetachCommand {
                 nothing was changed. This is server %d of the voters %s, with data up to slot %d.
                 As a standalone server it keeps that data. Writes that only the other servers have are LOST, even if clients got a
                 success reply. It can never join the other servers again.
-                Its zxids jump ahead. If it has mirrors, it serves no clients until they have connected: see synod mirror status.
+                Its zxids jump ahead, and all sessions expire. If it has mirrors, it serves no clients until they have connected.
                 Its cluster id changes, so all issued admin tokens end. Token files and revocations stay: create an admin token with
                 synod token create if the file has none, and issue the others again.
                 Do this only if the disks of a majority of the voters are lost for good, and copy the directory first.

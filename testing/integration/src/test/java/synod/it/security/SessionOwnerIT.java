@@ -1,6 +1,7 @@
 package synod.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ final class SessionOwnerIT {
             assertThat(afterSeed.getSessionId()).isNotEqualTo(afterBackup.getSessionId());
             assertThat(afterSeed.getPasswd()).isNotEqualTo(afterBackup.getPasswd());
             assertThat(continues(server, afterBackup)).isFalse();
-            assertThat(continues(server, saved)).isTrue();
+            // The session is revoked, so it gets no answer until it has expired.
+            assertThatThrownBy(() -> continues(server, saved)).isInstanceOf(IOException.class);
 
             server.kill();
             server.wipe();

@@ -21,7 +21,9 @@ import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.tasks.MirrorSettings;
+import synod.sim.world.SimRequests;
 import synod.sim.world.mirror.ScriptedLockClient.Grant;
+import synod.tree.CreateMode;
 
 /** A source goes on after its backup, is lost, and is restored from that backup. */
 @Tag("full")
@@ -122,6 +124,19 @@ final class RestoredSourceTest {
                 .isEqualTo(!isOfDisk);
         restored.submit(new ShippingCommand.Configure(pair.mirror.config(WHOLE, "/", 0, false), false));
         awaitRefusal(restored, BRANCHED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void holderOfALostEphemeralLearnsThatItsSessionHasExpired(boolean isOfDisk) {
+        pair.create("/early");
+        MemoryDisk backup = save(isOfDisk);
+        pair.write(SimRequests.create("/lock", "", CreateMode.EPHEMERAL));
+
+        pair.client.moveTo(SiteBackups.seed(pair.sites, backup, Options.DEFAULT).servers());
+        pair.sites.await("the client has an answer", () -> pair.client.server() != null);
+
+        assertThat(pair.client.endedSessions).isOne();
     }
 
     @Test
