@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -138,6 +139,37 @@ final class LostConnectionTest {
         done("create --parents /keeper/feature_flags");
         assertThat(doneWithLoss("delete -r /a", OpCode.DELETE, 100)).isEqualTo("deleted /a, 601 znodes\n");
         assertThat(done("ls /").lines()).doesNotContain("a");
+    }
+
+    @Test
+    void deleteContinuesAtAnotherServer() throws Exception {
+        try (LocalServers ensemble = new LocalServers()) {
+            for (ZooCfg file : ensemble.prepare(folder.resolve("ensemble"), 3, true)) {
+                ensemble.start(file.with("synod.stop.patienceMillis=0"));
+            }
+            ensemble.awaitServing();
+            try (Client client = LocalServers.connect(ensemble.address(3))) {
+                // One transaction deletes fewer znodes.
+                int znodes = 25_000;
+                client.call(Call.createWithoutStat("/a", null, AccessRule.OPEN));
+                for (int first = 0; first < znodes; first += 1_000) {
+                    client.call(Call.multi(IntStream.range(first, first + 1_000)
+                            .<Call<?>>mapToObj(i -> Call.createWithoutStat("/a/n" + i, null, AccessRule.OPEN))
+                            .toList()));
+                }
+                String servers = String.join(",", ensemble.address(1), ensemble.address(2), ensemble.address(3));
+                CompletableFuture<CommandRun> delete = CompletableFuture.supplyAsync(
+                        () -> CommandRun.of(List.of("delete", "-r", "/a", "--timeout", "1m", "--server", servers)));
+                while (!delete.isDone() && client.call(Call.count("/a")) == znodes) {
+                    Thread.onSpinWait();
+                }
+
+                ensemble.stop(ensemble.running().getFirst());
+
+                assertThat(delete.get().text()).contains("deleted /a, 25,001 znodes");
+                assertThat(delete.get().code()).isZero();
+            }
+        }
     }
 
     @Test

@@ -386,7 +386,7 @@ final class SubtreeUpdate {
             if (refused != null && refused.operationIndex().isEmpty()) {
                 throw refused;
             }
-            if (refused != null) {
+            if (refused != null && !isGone(step, refused)) {
                 throw new AdminException(
                         AdminException.FAILED,
                         "the server refused a child of " + step.path()
