@@ -83,7 +83,8 @@ final class ZxidCheck {
     Call.Data atZxid(TreeWalk.Znode znode, Stat ofAcl, Call.Data read) {
         addAclVersion(znode.path(), ofAcl);
         Call.Data known = pinned.znodes().get(znode.path());
-        if (read.stat().czxid() > zxid) {
+        // After a failover, either read can have been the later one.
+        if (Math.max(read.stat().czxid(), ofAcl.czxid()) > zxid) {
             onDeleted(znode.path());
         } else if (known == null && read.stat().mzxid() > zxid) {
             onChanged(znode.path(), read.stat());
