@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
+import synod.testkit.Await;
 import synod.testkit.Ports;
 import synod.testkit.ZooCfg;
 import synod.wire.zookeeper.OpCode;
@@ -160,9 +161,8 @@ final class LostConnectionTest {
                 String servers = String.join(",", ensemble.address(1), ensemble.address(2), ensemble.address(3));
                 CompletableFuture<CommandRun> delete = CompletableFuture.supplyAsync(
                         () -> CommandRun.of(List.of("delete", "-r", "/a", "--timeout", "1m", "--server", servers)));
-                while (!delete.isDone() && client.call(Call.count("/a")) == znodes) {
-                    Thread.onSpinWait();
-                }
+                Await.until(
+                        () -> delete.isDone() || client.send(Call.count("/a")).join() < znodes);
 
                 ensemble.stop(ensemble.running().getFirst());
 
