@@ -1,7 +1,9 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -38,6 +40,9 @@ final class Callbacks {
     private volatile Duration grace = Duration.ZERO;
     private volatile boolean isStopped;
 
+    /** Completions that wait for the end of a batch; null outside one. Guarded by this. */
+    private @Nullable List<Runnable> batch;
+
     Callbacks(Client.@Nullable Listener listener, int maxQueuedEvents) {
         this.listener = listener;
         this.maxQueuedEvents = maxQueuedEvents;
@@ -71,7 +76,7 @@ final class Callbacks {
             return false;
         }
         queuedEvents.addAndGet(weight);
-        events.execute(() -> {
+        enqueue(() -> {
             try {
                 for (Watcher watcher : watchers) {
                     if (!isStopped) {
@@ -86,8 +91,32 @@ final class Callbacks {
     }
 
     /** Queues the completion of a future. The limit for open requests bounds their number. */
-    void complete(Runnable completion) {
-        events.execute(completion);
+    synchronized void complete(Runnable completion) {
+        if (batch == null) {
+            events.execute(completion);
+        } else {
+            batch.add(completion);
+        }
+    }
+
+    /** Collects completions, so that the event thread wakes once for replies that have arrived together. */
+    synchronized void beginBatch() {
+        if (batch == null) {
+            batch = new ArrayList<>();
+        }
+    }
+
+    synchronized void endBatch() {
+        List<Runnable> completions = batch;
+        batch = null;
+        if (completions != null && !completions.isEmpty()) {
+            events.execute(() -> completions.forEach(Callbacks::run));
+        }
+    }
+
+    private synchronized void enqueue(Runnable task) {
+        endBatch();
+        events.execute(task);
     }
 
     /** Queues a change of the state. The caller holds the lock of the state, which orders the changes. */
@@ -108,7 +137,7 @@ final class Callbacks {
                 reported.complete(state);
             }
         });
-        events.execute(() -> {
+        enqueue(() -> {
             isNext.countDown();
             reported.join();
             queuedStates.decrementAndGet();
@@ -125,7 +154,7 @@ final class Callbacks {
         if (!isCallbackThread() && (queuedEvents.get() > 0 || queuedStates.get() > 0)) {
             CountDownLatch delivered = new CountDownLatch(1);
             Runnable mark = delivered::countDown;
-            events.execute(mark);
+            enqueue(mark);
             await(delivered, deadline);
             // If a watcher hangs, the marks must not pile up.
             events.remove(mark);

@@ -3,6 +3,7 @@ package synod.client;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -53,6 +54,9 @@ final class Connection {
 
         /** Called with each reply, before its caller gets it. */
         void onReply(Call<?> call, ServerError error, long zxid) throws IOException;
+
+        /** Called before the thread waits for more bytes, and after the last reply. */
+        void onWaiting();
     }
 
     /**
@@ -66,7 +70,7 @@ final class Connection {
         this.socket = socket;
         this.listener = listener;
         socket.setTcpNoDelay(true);
-        in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
+        in = new BufferedInputStream(new Input(socket.getInputStream()), 1 << 16);
         out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
     }
 
@@ -185,6 +189,7 @@ final class Connection {
     void end() {
         close();
         fail(queue.close());
+        listener.onWaiting();
     }
 
     private void fail(List<OpenRequest<?>> requests) {
@@ -253,13 +258,26 @@ final class Connection {
             if (read < 0) {
                 throw new EOFException(server + " closed the connection");
             }
-            if (isSilent()) {
-                // These bytes may have waited during a pause of the process, so they do not show that the session is
-                // alive.
+            at += read;
+        }
+    }
+
+    /** The bytes below the buffer, so that its work is done once for many replies. */
+    private final class Input extends FilterInputStream {
+        Input(InputStream ofSocket) {
+            super(ofSocket);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            listener.onWaiting();
+            int count = super.read(bytes, offset, length);
+            if (count > 0 && isSilent()) {
+                // These bytes may have waited during a pause of the process, so they do not show that the session is alive.
                 throw new IOException("the client has read nothing for " + silenceMillis() + " ms");
             }
-            at += read;
-            lastReceivedNanos = System.nanoTime();
+            lastReceivedNanos = count > 0 ? System.nanoTime() : lastReceivedNanos;
+            return count;
         }
     }
 

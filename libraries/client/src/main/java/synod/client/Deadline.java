@@ -18,6 +18,11 @@ record Deadline(long startNanos, long timeoutNanos) {
         return timeout;
     }
 
+    /** Returns true for a timeout of centuries, which needs no timer. */
+    boolean isNever() {
+        return timeoutNanos == Long.MAX_VALUE;
+    }
+
     long leftNanos() {
         return timeoutNanos - (System.nanoTime() - startNanos);
     }

@@ -16,8 +16,9 @@ import synod.client.OpenRequest.Kind;
 
 /** Gives the requests of the application to the session. It limits their number and size, and ends each one by its deadline. Thread-safe. */
 final class Requests {
-    static final int MAX_OPEN = 100_000;
+    private static final int MAX_OPEN = 100_000;
     private static final long MAX_OPEN_BYTES = 128L << 20;
+    private static final Future<?> NO_ALARM = CompletableFuture.completedFuture(true);
 
     private final ClientSettings settings;
     private final Session session;
@@ -101,19 +102,22 @@ final class Requests {
     private <T> CompletableFuture<T> ordered(OpenRequest<T> request, Runnable release) {
         OrderedReply<T> reply = new OrderedReply<>(request, callbacks);
         Deadline deadline = deadlineOf(request.call());
-        Future<?> alarm = timer.schedule(() -> reply.expire(deadline), deadline.leftNanos(), TimeUnit.NANOSECONDS);
+        Future<?> alarm = deadline.isNever()
+                ? NO_ALARM
+                : timer.schedule(() -> reply.expire(deadline), deadline.leftNanos(), TimeUnit.NANOSECONDS);
         Runnable delivery = () -> {
             release.run();
             alarm.cancel(false);
             reply.deliver();
         };
-        CompletableFuture<?> unused = request.reply().whenComplete((_, _) -> {
+        CompletableFuture<?> unused = request.reply().handle((_, _) -> {
             if (reply.isDone()) {
                 release.run();
                 alarm.cancel(false);
             } else {
                 callbacks.complete(delivery);
             }
+            return reply;
         });
         return reply;
     }

@@ -1,5 +1,7 @@
 package synod.client;
 
+import java.util.List;
+
 /** Errors with which a server can reply to a request. */
 public enum ServerError {
     /** No error. */
@@ -59,6 +61,8 @@ public enum ServerError {
     /** An error that this client does not know. */
     OTHER(Integer.MIN_VALUE, "Other");
 
+    private static final List<ServerError> ALL = List.of(values());
+
     private final int number;
     private final String apiName;
 
@@ -74,7 +78,7 @@ public enum ServerError {
 
     /** Returns the error with a number of the protocol; {@link #OTHER} if it is unknown. */
     public static ServerError of(int number) {
-        for (ServerError each : values()) {
+        for (ServerError each : ALL) {
             if (each.number == number) {
                 return each;
             }

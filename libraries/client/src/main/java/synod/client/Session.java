@@ -427,7 +427,13 @@ final class Session implements Connection.Listener {
     }
 
     @Override
+    public void onWaiting() {
+        callbacks.endBatch();
+    }
+
+    @Override
     public void onReply(Call<?> call, ServerError error, long zxid) throws IOException {
+        callbacks.beginBatch();
         // The next server fires the watches for changes after this zxid. So it must not advance before all are set
         // again.
         if (isRestored) {
