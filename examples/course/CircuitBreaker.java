@@ -7,9 +7,7 @@ import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
-import synod.client.Event;
 import synod.client.Servers;
-import synod.client.Transport;
 import synod.resilience.BreakerSettings;
 import synod.resilience.BreakerState;
 import synod.resilience.CallResult;
@@ -20,7 +18,7 @@ import synod.resilience.Commands;
  * Shows a circuit breaker that opens, falls back and closes while an ensemble loses and regains its majority. Run it with
  * {@code examples/course/run CircuitBreaker}.
  */
-public final class CircuitBreaker implements Client.Listener {
+public final class CircuitBreaker {
     private static final String PATH = "/price";
 
     /** Takes a directory for the servers, and their base port. */
@@ -30,7 +28,7 @@ public final class CircuitBreaker implements Client.Listener {
         try (ThreeServers servers = new ThreeServers(Path.of(args[0]), Integer.parseInt(args[1]), id -> settings)) {
             servers.start(1, 2, 3);
             Servers first = Servers.parse(servers.address(1));
-            try (Client client = Client.connect(first, Transport.PLAIN, 30_000, List.of(), new CircuitBreaker())) {
+            try (Client client = Client.builder(first).sessionTimeout(Duration.ofSeconds(30)).connect()) {
                 byte[] price = "42".getBytes(StandardCharsets.UTF_8);
                 client.call(Call.create(PATH, price, AccessRule.OPEN, CreateOptions.PERSISTENT));
                 show(servers, protectedRead(client));
@@ -48,7 +46,7 @@ public final class CircuitBreaker implements Client.Listener {
                 .timeout(Duration.ofSeconds(1))
                 .breaker(quick)
                 .fallbackToLastGood(Duration.ofMinutes(10))
-                .calls(path -> new String(client.call(Call.data(path, false)).data(), StandardCharsets.UTF_8));
+                .calls(path -> new String(client.call(Call.read(path)).orElseThrow().data(), StandardCharsets.UTF_8));
     }
 
     private static void show(ThreeServers servers, Command<String, String> read) throws Exception {
@@ -82,15 +80,5 @@ public final class CircuitBreaker implements Client.Listener {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         String tried = result.attempts() == 0 ? ", nothing sent" : "";
         System.out.println("  " + result.value() + " " + result.source() + " after " + millis + " ms" + tried);
-    }
-
-    @Override
-    public void onEvent(Event event) {
-        // The program sets no watches.
-    }
-
-    @Override
-    public void onState(Client.State state, String detail) {
-        // The breaker judges by the results of calls alone.
     }
 }

@@ -273,7 +273,8 @@ final class Connection {
             listener.onWaiting();
             int count = super.read(bytes, offset, length);
             if (count > 0 && isSilent()) {
-                // These bytes may have waited during a pause of the process, so they do not show that the session is alive.
+                // These bytes may have waited during a pause of the process, so they do not show that the session is
+                // alive.
                 throw new IOException("the client has read nothing for " + silenceMillis() + " ms");
             }
             lastReceivedNanos = count > 0 ? System.nanoTime() : lastReceivedNanos;

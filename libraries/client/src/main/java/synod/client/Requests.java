@@ -110,14 +110,13 @@ final class Requests {
             alarm.cancel(false);
             reply.deliver();
         };
-        CompletableFuture<?> unused = request.reply().handle((_, _) -> {
+        CompletableFuture<?> unused = request.reply().whenComplete((_, _) -> {
             if (reply.isDone()) {
                 release.run();
                 alarm.cancel(false);
             } else {
                 callbacks.complete(delivery);
             }
-            return reply;
         });
         return reply;
     }
