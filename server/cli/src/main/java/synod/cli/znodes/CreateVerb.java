@@ -1,7 +1,6 @@
 package synod.cli.znodes;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -18,6 +17,7 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.ServerError;
+import synod.client.ServerErrorException;
 import synod.server.json.Json;
 
 /** Implements {@code create}, which creates a znode. */
@@ -105,10 +105,31 @@ public final class CreateVerb implements Callable<Integer> {
                 throw refused;
             }
         });
-        List<String> missing = new ArrayList<>(ShellPaths.ancestors(znode));
-        for (String ancestor : missing) {
+        for (String ancestor : missingAncestors(client, znode)) {
             pipeline.send(ancestor, Call.create(ancestor, null, acl, CreateOptions.PERSISTENT));
         }
         pipeline.finish();
+    }
+
+    /** A server checks the ACL before the existence, so a create of an existing ancestor could be refused. */
+    private static List<String> missingAncestors(Client client, String znode) throws InterruptedException {
+        List<String> ancestors = ShellPaths.ancestors(znode);
+        int existing = ancestors.size();
+        while (existing > 0 && isMissing(client, ancestors.get(existing - 1))) {
+            existing--;
+        }
+        return ancestors.subList(existing, ancestors.size());
+    }
+
+    private static boolean isMissing(Client client, String path) throws InterruptedException {
+        try {
+            client.call(Call.exists(path, false));
+            return false;
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.NO_NODE && e.code() != ServerError.NO_AUTH) {
+                throw e;
+            }
+            return e.code() == ServerError.NO_NODE;
+        }
     }
 }

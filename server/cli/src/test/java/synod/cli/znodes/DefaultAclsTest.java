@@ -76,6 +76,16 @@ final class DefaultAclsTest {
     }
 
     @Test
+    void parentsNeedNoPermissionAboveTheNearestOneThatExists() {
+        run(0, "create /shop --acl auth::all" + ANN);
+        run(0, "acl / world:anyone:r");
+
+        run(0, "create --parents /shop/eu/key S" + ANN);
+
+        assertThat(run(1, "create --parents /other/key S" + ANN)).contains("create (c) on /;");
+    }
+
+    @Test
     void hiddenAclOfTheParentNeedsTheOption() {
         run(0, "create /masked --acl auth::cr" + ANN);
         run(0, "create /drop --acl world:anyone:c");
