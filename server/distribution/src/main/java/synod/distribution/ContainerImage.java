@@ -165,13 +165,17 @@ final class ContainerImage {
         return tree;
     }
 
-    /** Returns the settings. As in the official image there is no user: the entry point gives up the rights of root. */
+    /**
+     * Returns the settings. As in the official image there is no user: the entry point gives up the rights of root. {@code /datalog} is no
+     * volume, because the journal would move there, away from the one volume that most set-ups keep.
+     */
     private String config() {
         return "{\"created\":\"" + contents.time() + "\",\"architecture\":\"" + base.architecture()
                 + "\",\"os\":\"linux\","
                 + "\"config\":{\"Env\":" + Json.compact(VARIABLES) + ",\"Entrypoint\":[\"/docker-entrypoint.sh\"],"
                 + "\"Cmd\":[\"zkServer.sh\",\"start-foreground\"],\"WorkingDir\":\"/opt/zookeeper\","
                 + "\"ExposedPorts\":{\"2181/tcp\":{},\"2888/tcp\":{},\"3888/tcp\":{},\"8080/tcp\":{}},"
+                + "\"Volumes\":{\"/data\":{}},"
                 + "\"Labels\":{\"org.opencontainers.image.title\":\"Synod\",\"org.opencontainers.image.version\":"
                 + Json.compact(contents.version()) + "}},\"rootfs\":{\"type\":\"layers\",\"diff_ids\":"
                 + Json.compact(layerIds) + "}}";

@@ -6,7 +6,7 @@
  * owner or a mode of the build machine. {@code docs/install/packages.md} describes the result.
  *
  * <p>Maven's plugins for these files each have their own rules for times, owners and links, so one tar writer makes all of them. Two
- * dumps of Java's classes differ, so only the image has such archives, in its last layer. The image names no user and no volume, because
+ * dumps of Java's classes differ, so only the image has such archives, in its last layer. The image names no user, because
  * zookeeper-operator expects root, and the other entry points give up its rights.
  */
 @NullMarked

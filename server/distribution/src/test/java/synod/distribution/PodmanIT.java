@@ -89,7 +89,7 @@ final class PodmanIT extends PodTestCase {
             assertThat(inside("cat /proc/1/maps"))
                     .as("epoll works without /tmp")
                     .contains("libnetty_transport_native_epoll");
-            assertThat(log()).doesNotContain("WARN", "not on a volume");
+            assertThat(log()).doesNotContain("WARN", "not on a volume", "anonymous");
             restart();
             assertThat(inside("zkCli.sh get /kept")).isEqualTo("value\n");
             podman.succeed("docker rm --force --time 0 synod");
@@ -97,10 +97,18 @@ final class PodmanIT extends PodTestCase {
     }
 
     @Test
-    void aMissingVolumeIsReported() throws Exception {
+    void anAnonymousVolumeIsReportedAndOutlastsTheContainer() throws Exception {
         start("");
-        assertThat(log()).contains("/data is not on a volume");
-        assertRefused("--user 1000:0 --read-only", "cannot write to /data: mount a volume there");
+        assertThat(log()).contains("/data is on an anonymous volume");
+        assertThat(inside("zkCli.sh create /kept value")).isEqualTo("Created /kept\n");
+        String volumes = podman.succeed("docker inspect --format '{{range .Mounts}}{{.Name}}:{{.Destination}} {{end}}' synod")
+                .strip();
+        assertThat(volumes).matches("\\p{XDigit}{64}:/data");
+        podman.succeed("docker rm --force --time 0 synod");
+        start("-v " + volumes);
+        assertThat(inside("zkCli.sh get /kept")).isEqualTo("value\n");
+
+        assertRefused("--user 1000:0 --read-only -e ZOO_DATA_DIR=/datalog", "cannot write to /datalog: mount a volume there");
         podman.succeed("mkdir ~/data");
         assertRefused("--user 1000:0 -v ~/data:/data", "give its volume to the user");
     }

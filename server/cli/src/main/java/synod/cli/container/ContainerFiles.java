@@ -1,5 +1,8 @@
 package synod.cli.container;
 
+import java.util.regex.Pattern;
+import java.util.Comparator;
+import java.util.Optional;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -15,18 +18,36 @@ import synod.server.files.DurableFile;
  * File system of a container, with the checks that all set-ups share.
  *
  * @param root the root folder; another one in tests
- * @param mounts the mount points of volumes
+ * @param mounts the volumes
  * @param notes receives lines for the log
  */
-record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
-    private static final int MOUNT_POINT_FIELD = 4;
+record ContainerFiles(Path root, List<Mount> mounts, Consumer<String> notes) {
+    /**
+     * A volume.
+     *
+     * @param isAnonymous true if the engine has created it for one container, because the image declares it
+     */
+    record Mount(Path point, boolean isAnonymous) {
+        private static final int SOURCE_FIELD = 3;
+        private static final int POINT_FIELD = 4;
+
+        /** Docker, Podman and containerd give such a volume a random name of 64 digits. */
+        private static final Pattern ANONYMOUS = Pattern.compile(".*/[0-9a-f]{64}/_data|.*/volumes/[0-9a-f]{64}");
+
+        /** Parses a line of {@code /proc/self/mountinfo}. */
+        static Mount of(String line) {
+            String[] fields = line.split(" ", -1);
+            return new Mount(
+                    Path.of(fields[POINT_FIELD].replace("\\040", " ")),
+                    ANONYMOUS.matcher(fields[SOURCE_FIELD]).matches());
+        }
+    }
 
     /** Returns the file system of this process. */
     static ContainerFiles real(Consumer<String> notes) throws IOException {
-        List<Path> mounts = Files.readAllLines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1).stream()
-                .map(line -> line.split(" ", -1)[MOUNT_POINT_FIELD].replace("\\040", " "))
-                .filter(point -> !point.equals("/"))
-                .map(Path::of)
+        List<Mount> mounts = Files.readAllLines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1).stream()
+                .map(Mount::of)
+                .filter(mount -> mount.point.getNameCount() > 0)
                 .toList();
         return new ContainerFiles(Path.of("/"), mounts, notes);
     }
@@ -37,7 +58,18 @@ record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
     }
 
     boolean isOnVolume(Path folder) {
-        return mounts.stream().anyMatch(folder::startsWith);
+        return mountOf(folder).isPresent();
+    }
+
+    boolean isOnAnonymousVolume(Path folder) {
+        return mountOf(folder).filter(Mount::isAnonymous).isPresent();
+    }
+
+    /** Returns the innermost volume. Of two at one place, the later hides the earlier. */
+    private Optional<Mount> mountOf(Path folder) {
+        return mounts.reversed().stream()
+                .filter(mount -> folder.startsWith(mount.point))
+                .max(Comparator.comparingInt(mount -> mount.point.getNameCount()));
     }
 
     /** Creates a folder for data. It warns if the folder would be lost with the container. */
@@ -51,6 +83,9 @@ record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
         if (!isOnVolume(folder)) {
             notes.accept(folder
                     + " is not on a volume: the data is lost when this container is removed. Mount a volume there");
+        } else if (isOnAnonymousVolume(folder)) {
+            notes.accept(folder + " is on an anonymous volume: a new container starts without its data, and --rm deletes it."
+                    + " Mount a named volume there");
         }
     }
 

@@ -1,5 +1,6 @@
 package synod.cli.container;
 
+import synod.server.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,11 +38,29 @@ final class OfficialSetup {
             files.prepareVolume(journal);
         }
         ContainerFiles.requireJournal(data, journal, "ZOO_DATA_LOG_DIR (" + usualJournal() + ")");
+        requireInheritedLog(data, journal);
         ContainerFiles.requireOwnLine(configuration, data, number, "ZOO_MY_ID");
         files.writeMyId(data, number, "ZOO_MY_ID");
         file = files.configurationFolder(usual, data).resolve("zoo.cfg");
         ContainerFiles.write(file, configuration.text());
         return file;
+    }
+
+    /**
+     * Compose passes an anonymous volume on to the next container only if the new image declares it too. So the snapshots of the official
+     * image can arrive without their transaction log, and nobody has chosen that.
+     */
+    private void requireInheritedLog(Path data, Path journal) throws IOException {
+        Path apache = data.resolve("version-2");
+        if (journal.equals(data)
+                && files.isOnAnonymousVolume(data)
+                && Files.isDirectory(apache)
+                && !Files.exists(data.resolve("synod"))
+                && Directories.names(apache).stream().noneMatch(name -> name.startsWith("log."))) {
+            throw new SetupException(data + " is an anonymous volume with the snapshots of ZooKeeper, but without its transaction"
+                    + " log, which has the latest writes. Mount the old container's volume of " + usualJournal()
+                    + " too; docker volume ls lists it");
+        }
     }
 
     /** Checks the folders of a configuration that exists already. Returns its data folder. */
@@ -97,7 +116,7 @@ final class OfficialSetup {
 
     /**
      * Chooses the folder of the journal. Many set-ups mount only {@code /data}, because Docker gives the official image a
-     * volume at {@code /datalog} by itself. This image declares no volume, so the journal must then be in {@code /data}.
+     * volume at {@code /datalog} by itself. This image declares none there, so the journal must then be in {@code /data}.
      */
     private Path journal(Path data) {
         Path usual = usualJournal();

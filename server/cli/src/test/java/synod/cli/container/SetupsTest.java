@@ -25,7 +25,7 @@ final class SetupsTest {
     Path root;
 
     private final List<String> notes = new ArrayList<>();
-    private final List<Path> mounts = new ArrayList<>();
+    private final List<ContainerFiles.Mount> mounts = new ArrayList<>();
 
     /** Parses {@code NAME=VALUE} with an ampersand between them. */
     private static Map<String, String> environment(String text) {
@@ -176,13 +176,13 @@ final class SetupsTest {
 
     @Test
     void journalIsNeverOutsideOfTheVolumes() throws IOException {
-        mounts.add(root.resolve("data"));
+        mounts.add(new ContainerFiles.Mount(root.resolve("data"), false));
         assertThat(official(""))
                 .containsEntry("dataLogDir", root.resolve("data").toString());
         assertThat(notes).isEmpty();
 
         Files.delete(root.resolve("conf/zoo.cfg"));
-        mounts.add(root.resolve("datalog"));
+        mounts.add(new ContainerFiles.Mount(root.resolve("datalog"), false));
         assertThat(official(""))
                 .containsEntry("dataLogDir", root.resolve("datalog").toString());
 
@@ -190,6 +190,43 @@ final class SetupsTest {
         Files.createDirectories(root.resolve("data/synod/journal"));
         assertThat(official(""))
                 .containsEntry("dataLogDir", root.resolve("data").toString());
+    }
+
+    private void mount(String source, String folder) {
+        mounts.add(ContainerFiles.Mount.of("901 890 8:1 " + source.replace("HASH", "0f".repeat(32)) + " "
+                + root.resolve(folder) + " rw,relatime - ext4 /dev/sda1 rw"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            /var/lib/docker/volumes/HASH/_data, true
+            /home/ann/.local/share/containers/storage/volumes/HASH/_data, true
+            /var/lib/containerd/io.containerd.grpc.v1.cri/containers/HASH/volumes/HASH, true
+            /var/lib/docker/volumes/synod-data/_data, false
+            /, false
+            """)
+    void onlyAnAnonymousVolumeIsReported(String source, boolean isAnonymous) throws IOException {
+        mount(source, "data");
+        assertThat(official("")).containsEntry("dataLogDir", root.resolve("data").toString());
+        assertThat(notes).hasSize(isAnonymous ? 1 : 0).allMatch(note -> note.contains("is on an anonymous volume"));
+    }
+
+    @Test
+    void namedVolumeInsideTheAnonymousOneIsNotReported() throws IOException {
+        mount("/var/lib/docker/volumes/HASH/_data", "data");
+        mount("/srv/synod", "data/own");
+        official("ZOO_DATA_DIR=/data/own");
+        assertThat(notes).isEmpty();
+    }
+
+    @Test
+    void inheritedSnapshotsNeedTheirLog() throws IOException {
+        mount("/var/lib/docker/volumes/HASH/_data", "data");
+        Files.createFile(Files.createDirectories(root.resolve("data/version-2")).resolve("snapshot.0"));
+        assertThatThrownBy(() -> official("")).hasMessageContaining("without its transaction log");
+
+        mount("/var/lib/docker/volumes/HASH/_data", "datalog");
+        assertThat(official("")).containsEntry("dataLogDir", root.resolve("datalog").toString());
     }
 
     @Test
