@@ -310,7 +310,7 @@ public final class MigrateVerb {
                 "",
                 "Writes pause while each server saves and reloads a snapshot. This needs memory",
                 "and disk space for a second copy of the data. synod migrate status shows the",
-                "expected pause.",
+                "expected pause. The command refuses if that reaches a session's timeout.",
                 NEEDS_ADMIN
             })
     int switchProtocol(
@@ -327,7 +327,9 @@ public final class MigrateVerb {
                             defaultValue = "",
                             description =
                                     "Deletes the lock service's state, the replicated tokens, or both. ZAB supports neither.")
-                    String drop)
+                    String drop,
+            @Option(names = "--accept-pause", description = "Switches although clients can lose their locks in the pause.")
+                    boolean acceptsPause)
             throws InterruptedException {
         return run(() -> {
             if (!List.of(PAXOS, ZAB).contains(to) || !drop.matches("((locks|tokens)(,(locks|tokens))?)?")) {
@@ -335,10 +337,14 @@ public final class MigrateVerb {
                         AdminException.USAGE, "--to must be paxos or zab, and --drop accepts only locks and tokens");
             }
             List<SwitchOptions.Report> all = servers.askAll();
-            Map<String, String> request = Map.of("to", to, "drop", drop);
+            // This command decides about the pause, because a session that opens later must not stop its repeated request.
+            Map<String, String> request = Map.of("to", to, "drop", drop, "accept_pause", "true");
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
                 printPause(leaderOf(all));
+                if (!acceptsPause) {
+                    requireShortPause(leaderOf(all).fields());
+                }
                 JsonPart answer = leaderOf(all).run("migration_switch", request);
                 String obstacle = answer.textOrNull("obstacle");
                 if (answer.flag("is_obstacle_brief")) {
@@ -407,6 +413,13 @@ public final class MigrateVerb {
             new SwitchPause(fields.number("expected_pause_ms"))
                     .against(fields.number("shortest_session_ms"))
                     .forEach(out()::println);
+        }
+    }
+
+    private static void requireShortPause(JsonPart leader) {
+        SwitchPause pause = new SwitchPause(leader.at("expected_pause_ms").number(0));
+        if (pause.outlasts(leader.at("shortest_session_ms").number(0))) {
+            throw new AdminException(AdminException.FAILED, "no switch: " + pause.refusal("--accept-pause"));
         }
     }
 

@@ -59,7 +59,7 @@ final class MigrationCommands {
                                 this::status)
                         .always(),
                 Route.of(
-                                "migration_switch to=paxos drop=locks",
+                                "migration_switch to=paxos drop=locks accept_pause=false",
                                 RouteRole.ADMIN,
                                 "Switches the protocol to paxos or zab",
                                 this::begin)
@@ -84,10 +84,7 @@ final class MigrationCommands {
                 "random_passwords",
                 replica == null || isFinished() ? 0 : replica.sessions().hashCount());
         if (replica != null && node.isServing() && !isFinished()) {
-            Tree tree = replica.tree();
-            fields.put(
-                    "expected_pause_ms",
-                    SwitchPause.of(tree.nodeCount(), tree.approximateDataSize()).millis());
+            fields.put("expected_pause_ms", pause(replica).millis());
             fields.put("shortest_session_ms", replica.sessions().shortestTimeoutMillis());
         }
         node.migrate(switcher -> fields.put("obstacle", switcher.obstacle(dropped)));
@@ -107,6 +104,11 @@ final class MigrationCommands {
             fields.put("is_obstacle_brief", running == null);
         }
         return fields;
+    }
+
+    private static SwitchPause pause(Node replica) {
+        Tree tree = replica.tree();
+        return SwitchPause.of(tree.nodeCount(), tree.approximateDataSize());
     }
 
     /** Returns the servers that get the log without a server line. A removed server does so until a few seconds after it has stopped. */
@@ -188,6 +190,16 @@ final class MigrationCommands {
         String to = request.arguments().getOrDefault("to", "");
         if (!PROTOCOLS.contains(to)) {
             then.accept(AdminAnswer.failed("the argument \"to\" must be paxos or zab"));
+            return;
+        }
+        Node replica = node.replica();
+        if (replica != null
+                && node.isServing()
+                && !isFinished()
+                && !protocol().equals(to)
+                && !Boolean.parseBoolean(request.arguments().get("accept_pause"))
+                && pause(replica).outlasts(replica.sessions().shortestTimeoutMillis())) {
+            then.accept(AdminAnswer.failed("no switch: " + pause(replica).refusal("accept_pause=true")));
             return;
         }
         begin(to, dropped(request.arguments().get("drop")));

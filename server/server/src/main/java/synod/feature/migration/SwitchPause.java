@@ -46,9 +46,20 @@ public record SwitchPause(long millis) {
                 timeoutMillis);
     }
 
+    /** Returns true if a client with this session timeout can give up its session. The timeout is 0 if there is no session. */
+    public boolean outlasts(long timeoutMillis) {
+        return timeoutMillis != 0 && timeoutMillis <= millis;
+    }
+
+    /** Returns the reason against a switch that {@link #outlasts} a session, with the way to accept it. */
+    public String refusal(String consent) {
+        return "clients can lose their locks during a pause of " + seconds(millis)
+                + ". Raise their session timeouts or stop them. To switch anyway, add " + consent;
+    }
+
     private List<String> lines(String sessions, long timeoutMillis) {
         String estimate = "The switch will pause writes for about " + seconds(millis) + ". " + sessions;
-        return timeoutMillis == 0 || timeoutMillis > millis
+        return !outlasts(timeoutMillis)
                 ? List.of(estimate)
                 : List.of(
                         estimate,
