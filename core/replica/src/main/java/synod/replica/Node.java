@@ -121,6 +121,14 @@ public interface Node {
      */
     void onSnapshotWanted();
 
+    /**
+     * Runs an action when a quorum has confirmed that the state has every write that was acknowledged before now. Without a quorum it
+     * waits, so the caller must limit its calls. Needs {@link Capability#SNAPSHOT_DOWNLOAD}.
+     */
+    default void sync(Runnable then) {
+        throw Capability.SNAPSHOT_DOWNLOAD.missing();
+    }
+
     /** The kernel has the records of the journal up to this position. A host without early votes need not report it. */
     default void onWritten(long position) {}
 

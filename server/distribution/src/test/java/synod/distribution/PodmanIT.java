@@ -101,14 +101,16 @@ final class PodmanIT extends PodTestCase {
         start("");
         assertThat(log()).contains("/data is on an anonymous volume");
         assertThat(inside("zkCli.sh create /kept value")).isEqualTo("Created /kept\n");
-        String volumes = podman.succeed("docker inspect --format '{{range .Mounts}}{{.Name}}:{{.Destination}} {{end}}' synod")
+        String volumes = podman.succeed(
+                        "docker inspect --format '{{range .Mounts}}{{.Name}}:{{.Destination}} {{end}}' synod")
                 .strip();
         assertThat(volumes).matches("\\p{XDigit}{64}:/data");
         podman.succeed("docker rm --force --time 0 synod");
         start("-v " + volumes);
         assertThat(inside("zkCli.sh get /kept")).isEqualTo("value\n");
 
-        assertRefused("--user 1000:0 --read-only -e ZOO_DATA_DIR=/datalog", "cannot write to /datalog: mount a volume there");
+        assertRefused(
+                "--user 1000:0 --read-only -e ZOO_DATA_DIR=/datalog", "cannot write to /datalog: mount a volume there");
         podman.succeed("mkdir ~/data");
         assertRefused("--user 1000:0 -v ~/data:/data", "give its volume to the user");
     }

@@ -37,6 +37,7 @@ public final class Backups {
     private final Supplier<? extends @Nullable Node> replica;
     private final Supplier<@Nullable Files> disk;
     private final List<Waiting> waiting = new ArrayList<>();
+    private final BackupSyncs syncs;
     private long begunZxid;
     private long savedSlot;
     private long savedZxid;
@@ -45,6 +46,7 @@ public final class Backups {
         this.inputs = inputs;
         this.replica = replica;
         this.disk = disk;
+        this.syncs = new BackupSyncs(inputs, replica);
     }
 
     /** Snapshot whose file is kept until {@link #close}. */
@@ -93,7 +95,18 @@ public final class Backups {
     }
 
     /**
-     * Requests a snapshot of the current state, or of a later one.
+     * Waits until this server has every write that was acknowledged before now. One that has just been cut off does not know that it
+     * lacks some.
+     *
+     * @param then receives true after a quorum has confirmed it, and false if the wait was given up
+     * @return the action that gives up the wait. The caller must run it after its timeout
+     */
+    public Runnable sync(Consumer<Boolean> then) {
+        return syncs.sync(then);
+    }
+
+    /**
+     * Requests a snapshot of the current state, or of a later one. Without a {@link #sync} before, it can lack acknowledged writes.
      *
      * @param then receives the snapshot later and must close it; null if the disk is full or this server has no state
      */
@@ -147,6 +160,7 @@ public final class Backups {
     /** Forgets the saved snapshot, because its file may be deleted. */
     public void onGivenUp() {
         savedSlot = 0;
+        syncs.onGivenUp();
         onAbandoned();
     }
 

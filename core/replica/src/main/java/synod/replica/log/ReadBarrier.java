@@ -1,7 +1,9 @@
 package synod.replica.log;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * A question to the leader: up to which slot must the state be applied so that it contains everything that was chosen before
@@ -27,6 +29,7 @@ public final class ReadBarrier {
     private byte[] services = new byte[waiting.length];
 
     private int count;
+    private List<Runnable> actions = List.of();
     private long slot = UNKNOWN;
 
     /** True if this server waits for the barrier before it serves clients. */
@@ -61,11 +64,17 @@ public final class ReadBarrier {
         services[count++] = (byte) service;
     }
 
-    /** Visits all waiters. */
+    /** Adds the action of a waiter that belongs to no service. */
+    public void await(Runnable action) {
+        actions = Stream.concat(actions.stream(), Stream.of(action)).toList();
+    }
+
+    /** Visits all waiters, and runs the actions. */
     public void forEachWaiting(Receiver receiver) {
         for (int i = 0; i < count; i++) {
             receiver.onReadable(services[i] & 0xff, waiting[i]);
         }
+        actions.forEach(Runnable::run);
     }
 
     /** Sets the slot up to which the state must be applied. */

@@ -60,6 +60,13 @@ final class LeaderContact {
         }
     }
 
+    /** See {@link synod.replica.Node#sync}. */
+    void sync(Runnable then) {
+        ReadBarrier barrier = barriers.open();
+        barrier.needsQuorum = true;
+        barrier.await(then);
+    }
+
     /** Answers the reads whose barriers the applied state has passed. Due after each input of the log. */
     void releaseReads() {
         reports.release();

@@ -239,6 +239,11 @@ public final class PaxosReplica implements Node {
     }
 
     @Override
+    public void sync(Runnable then) {
+        contact.sync(then);
+    }
+
+    @Override
     public void onSnapshotBlockWritten() {
         snapshots.onBlockWritten();
     }

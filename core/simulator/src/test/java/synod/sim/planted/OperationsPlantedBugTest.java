@@ -61,6 +61,12 @@ final class OperationsPlantedBugTest {
                                         "slot == savedSlot",
                                         "savedSlot > 0"),
                                 PlantedBug.of(
+                                        "a backup does not sync",
+                                        "after the acknowledgement of",
+                                        "BackupSyncs",
+                                        "running.sync(this::onSynced)",
+                                        "onSynced()"),
+                                PlantedBug.of(
                                                 "the file of a backup is not kept",
                                                 "gives a damaged backup",
                                                 "SnapshotWork",

@@ -51,6 +51,7 @@ public final class AdminClient {
     /** The checks of {@code /doctor} wait for silent peers. */
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final String WITHOUT_QUORUM = "Ask another server, or add --stale to save what this one has";
     private static final int PIECE_BYTES = 1 << 20;
 
     /** The statuses of a server or a relay that cannot answer now, but may answer the next request. */
@@ -349,8 +350,9 @@ public final class AdminClient {
      * @param target the file, or a folder for a new file
      * @return the file
      */
-    public Path download(Path target) throws InterruptedException, TransferException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri("snapshot")).timeout(atLeast(SNAPSHOT_TIMEOUT));
+    public Path download(Path target, boolean mayBeStale) throws InterruptedException, TransferException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(mayBeStale ? "snapshot?stale=true" : "snapshot"))
+                .timeout(atLeast(SNAPSHOT_TIMEOUT));
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
@@ -360,6 +362,15 @@ public final class AdminClient {
                 if (response.statusCode() != 200) {
                     throw new AdminException(
                             AdminException.FAILED, "the server refused: " + reason(response.statusCode()));
+                }
+                if (response.headers().firstValue("snapshot_size").isEmpty()) {
+                    // As in ZooKeeper, this refusal has the status 200.
+                    throw new AdminException(
+                            AdminException.FAILED,
+                            "the server refused: it does not serve clients. "
+                                    + (mayBeStale
+                                            ? "It has not loaded any data, or is too old for --stale"
+                                            : WITHOUT_QUORUM));
                 }
                 Path file = Files.isDirectory(target)
                         ? target.resolve(name(response).toString())
@@ -407,6 +418,7 @@ public final class AdminClient {
                         + " user must match DigestAuthenticationProvider.superDigest";
             case 429 -> "the last backup was too recent, see admin.rateLimiterIntervalInMS";
             case 503 -> "admin.snapshot.enabled is false, or the server has not caught up with a quorum";
+            case 504 -> "no quorum has confirmed that it has all acknowledged writes. " + WITHOUT_QUORUM;
             default -> "it cannot take a snapshot now (status " + status + "). See its log, or ask another server";
         };
     }

@@ -86,6 +86,8 @@ public final class BackupVerb {
     int save(
             @Parameters(paramLabel = "FILE", description = "File to create, or a directory to create it in.")
                     Path target,
+            @Option(names = "--stale", description = "Needs no quorum, so the backup can lack acknowledged writes.")
+                    boolean mayBeStale,
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(out -> {
@@ -93,7 +95,7 @@ public final class BackupVerb {
             BackupWriter.open(Files.isDirectory(target) ? target.resolve(UUID.randomUUID() + ".backup") : target)
                     .close();
             AdminClient client = server.client();
-            Path file = client.download(target);
+            Path file = client.download(target, mayBeStale);
             out.println(file + " contains " + summary(file, SavedZnodes.visitBackup(file, znode -> {})));
         });
     }

@@ -1,16 +1,16 @@
 package synod.cli.container;
 
-import java.util.regex.Pattern;
-import java.util.Comparator;
-import java.util.Optional;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import synod.server.config.PropertiesText;
 import synod.server.files.DurableFile;
 
@@ -84,8 +84,9 @@ record ContainerFiles(Path root, List<Mount> mounts, Consumer<String> notes) {
             notes.accept(folder
                     + " is not on a volume: the data is lost when this container is removed. Mount a volume there");
         } else if (isOnAnonymousVolume(folder)) {
-            notes.accept(folder + " is on an anonymous volume: a new container starts without its data, and --rm deletes it."
-                    + " Mount a named volume there");
+            notes.accept(
+                    folder + " is on an anonymous volume: a new container starts without its data, and --rm deletes it."
+                            + " Mount a named volume there");
         }
     }
 

@@ -1,11 +1,11 @@
 package synod.cli.container;
 
-import synod.server.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import synod.server.files.Directories;
 
 /** Prepares a container with the variables and folders of the official image of Apache ZooKeeper. */
 final class OfficialSetup {
@@ -57,9 +57,10 @@ final class OfficialSetup {
                 && Files.isDirectory(apache)
                 && !Files.exists(data.resolve("synod"))
                 && Directories.names(apache).stream().noneMatch(name -> name.startsWith("log."))) {
-            throw new SetupException(data + " is an anonymous volume with the snapshots of ZooKeeper, but without its transaction"
-                    + " log, which has the latest writes. Mount the old container's volume of " + usualJournal()
-                    + " too; docker volume ls lists it");
+            throw new SetupException(
+                    data + " is an anonymous volume with the snapshots of ZooKeeper, but without its transaction"
+                            + " log, which has the latest writes. Mount the old container's volume of " + usualJournal()
+                            + " too; docker volume ls lists it");
         }
     }
 

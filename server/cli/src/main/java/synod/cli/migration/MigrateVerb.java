@@ -328,7 +328,9 @@ public final class MigrateVerb {
                             description =
                                     "Deletes the lock service's state, the replicated tokens, or both. ZAB supports neither.")
                     String drop,
-            @Option(names = "--accept-pause", description = "Switches although clients can lose their locks in the pause.")
+            @Option(
+                            names = "--accept-pause",
+                            description = "Switches although clients can lose their locks in the pause.")
                     boolean acceptsPause)
             throws InterruptedException {
         return run(() -> {
@@ -337,7 +339,8 @@ public final class MigrateVerb {
                         AdminException.USAGE, "--to must be paxos or zab, and --drop accepts only locks and tokens");
             }
             List<SwitchOptions.Report> all = servers.askAll();
-            // This command decides about the pause, because a session that opens later must not stop its repeated request.
+            // This command decides about the pause, because a session that opens later must not stop its repeated
+            // request.
             Map<String, String> request = Map.of("to", to, "drop", drop, "accept_pause", "true");
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);

@@ -245,7 +245,7 @@ final class MirrorClient {
             if (MirrorText.canListBranch(status(), mirror)) {
                 saveChanges(null, after, newFile(stem + ".jsonl"));
             } else {
-                Path file = client.download(newFile(stem + ".backup"));
+                Path file = client.download(newFile(stem + ".backup"), false);
                 out.println("No change log lists the branch, so all data of this ensemble is saved in " + file
                         + ". To copy znodes back, use synod restore --from.");
             }

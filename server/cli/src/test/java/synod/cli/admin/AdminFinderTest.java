@@ -138,7 +138,7 @@ final class AdminFinderTest {
             for (AdminClient client : List.of(guessed, guessed.as("bearer secret", "digest ann:secret"))) {
                 assertThatThrownBy(() -> client.slowApi("GET", "tree", "/", Map.of()))
                         .hasMessageContaining("add --admin " + address);
-                assertThatThrownBy(() -> client.download(folder)).hasMessageContaining("add --admin " + address);
+                assertThatThrownBy(() -> client.download(folder, false)).hasMessageContaining("add --admin " + address);
             }
 
             assertThat(decoy.received()).contains("GET /api/v1/tree").doesNotContain("secret");

@@ -207,7 +207,8 @@ final class SetupsTest {
             """)
     void onlyAnAnonymousVolumeIsReported(String source, boolean isAnonymous) throws IOException {
         mount(source, "data");
-        assertThat(official("")).containsEntry("dataLogDir", root.resolve("data").toString());
+        assertThat(official(""))
+                .containsEntry("dataLogDir", root.resolve("data").toString());
         assertThat(notes).hasSize(isAnonymous ? 1 : 0).allMatch(note -> note.contains("is on an anonymous volume"));
     }
 
@@ -226,7 +227,8 @@ final class SetupsTest {
         assertThatThrownBy(() -> official("")).hasMessageContaining("without its transaction log");
 
         mount("/var/lib/docker/volumes/HASH/_data", "datalog");
-        assertThat(official("")).containsEntry("dataLogDir", root.resolve("datalog").toString());
+        assertThat(official(""))
+                .containsEntry("dataLogDir", root.resolve("datalog").toString());
     }
 
     @Test

@@ -26,7 +26,7 @@ final class SwitchPauseRefusalTest {
                             ZooCfg.SUPER_USER,
                             "synod.protocol=zab",
                             "standaloneEnabled=false",
- ZooCfg.serverLine(1),
+                            ZooCfg.serverLine(1),
                             "minSessionTimeout=2000",
                             "maxSessionTimeout=2000"));
             servers.awaitServing();
@@ -38,10 +38,12 @@ final class SwitchPauseRefusalTest {
                 CommandRun refused = CommandRun.of(List.of(line.split(" ", -1)));
                 assertThat(refused.text()).contains("no switch", "--accept-pause");
                 assertThat(refused.code()).isOne();
-                assertThat(admin.get("/commands/migration_switch?to=paxos").body()).contains("accept_pause=true");
+                assertThat(admin.get("/commands/migration_switch?to=paxos").body())
+                        .contains("accept_pause=true");
                 assertThat(admin.get("/commands/migration").body()).contains("\"zab\"");
 
-                assertThat(CommandRun.of(List.of((line + " --accept-pause").split(" ", -1))).text())
+                assertThat(CommandRun.of(List.of((line + " --accept-pause").split(" ", -1)))
+                                .text())
                         .contains("All servers use Multi-Paxos");
             }
         }

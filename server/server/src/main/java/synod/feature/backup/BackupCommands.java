@@ -18,6 +18,7 @@ import synod.server.http.AdminStream;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
+import synod.server.net.Sockets;
 
 /**
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
@@ -29,13 +30,16 @@ final class BackupCommands {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int FAILED = 500;
     private static final int UNAVAILABLE = 503;
+    private static final int TIMED_OUT = 504;
 
     private final ServerConfiguration configuration;
     private final NodeView node;
+    private final QuorumSync sync;
     private boolean hasGivenSnapshot;
     private long lastSnapshotNanos;
 
-    BackupCommands(ServerConfiguration configuration, NodeView node) {
+    BackupCommands(ServerConfiguration configuration, NodeView node, Sockets sockets) {
+        this.sync = new QuorumSync(node, sockets);
         this.configuration = configuration;
         this.node = node;
     }
@@ -44,11 +48,12 @@ final class BackupCommands {
         RouteRole callers = configuration.rootAclGuardsSnapshots() ? RouteRole.ROOT_OWNER : RouteRole.OPERATOR;
         return List.of(
                 Route.of(
-                                "snapshot streaming=false",
+                                "snapshot streaming=false stale=false",
                                 callers,
                                 "Takes a backup, and returns it unless streaming is false",
                                 this::snapshot)
-                        .aliases("snap"),
+                        .aliases("snap")
+                        .always(),
                 Route.of("restore", callers, "Always returns 503: use synod seed", this::restore)
                         .aliases("rest")
                         .ignoresBody());
@@ -63,10 +68,34 @@ final class BackupCommands {
 
     private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {
         AdminSettings settings = configuration.admin();
-        if (settings == null || !settings.givesSnapshots()) {
+        boolean mayBeStale = Boolean.parseBoolean(request.arguments().get("stale"));
+        if (!node.isServing() && !(mayBeStale && hasOwnState())) {
+            then.accept(AdminAnswer.failed(AdminAnswer.NOT_SERVING));
+        } else if (settings == null || !settings.givesSnapshots()) {
             log.warn("refused a request for a snapshot: admin.snapshot.enabled is false");
             then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
-        } else if (!isDue(settings.snapshotIntervalMillis() * MILLISECOND)) {
+        } else if (mayBeStale) {
+            take(request, settings, then);
+        } else {
+            sync.await(isSynced -> {
+                if (isSynced) {
+                    take(request, settings, then);
+                } else {
+                    log.warn("refused a request for a snapshot: {}", QuorumSync.FAILURE);
+                    then.accept(new AdminAnswer(TIMED_OUT, Map.of(), QuorumSync.FAILURE));
+                }
+            });
+        }
+    }
+
+    /** Returns true if this server has loaded the state of an ensemble. An empty one or a seed would look like a backup too. */
+    private boolean hasOwnState() {
+        Status status = node.status();
+        return status != null && status.ensembleId() != 0 && status.appliedSlot() > 0 && !node.isReplaying();
+    }
+
+    private void take(AdminRequest request, AdminSettings settings, Consumer<AdminAnswer> then) {
+        if (!isDue(settings.snapshotIntervalMillis() * MILLISECOND)) {
             log.warn("refused a request for a snapshot: the last one was less than admin.rateLimiterIntervalInMS ago");
             then.accept(AdminAnswer.ofStatus(TOO_MANY_REQUESTS));
         } else {

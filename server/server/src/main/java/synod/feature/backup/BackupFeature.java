@@ -59,7 +59,8 @@ public final class BackupFeature implements Feature {
         public List<Route> routes(AdminPort port) {
             BackupRoute files =
                     new BackupRoute(folder, context.node(), port.api().thread("synod-backup-checks", WAITING_READS));
-            List<Route> all = new ArrayList<>(new BackupCommands(context.configuration(), context.node()).all());
+            List<Route> all = new ArrayList<>(
+                    new BackupCommands(context.configuration(), context.node(), context.sockets()).all());
             all.add(Route.of(
                             "/api/v1/backups/ limit=100 member=1",
                             RouteRole.LOGIN,

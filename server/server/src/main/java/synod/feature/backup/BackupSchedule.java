@@ -134,7 +134,15 @@ final class BackupSchedule implements Upkeep.Schedule {
             isRunning = true;
             progressNanos = System.nanoTime();
             long ensemble = status.ensembleId();
-            node.backups().request(snapshot -> begin(snapshot, ensemble, wallMillis));
+            // A leader can have been replaced without knowing it.
+            new QuorumSync(node, sockets).await(isSynced -> {
+                if (isSynced) {
+                    node.backups().request(snapshot -> begin(snapshot, ensemble, wallMillis));
+                } else {
+                    isRunning = false;
+                    fail(QuorumSync.FAILURE);
+                }
+            });
         }
     }
 

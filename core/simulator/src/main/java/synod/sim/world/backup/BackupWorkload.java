@@ -21,16 +21,13 @@ import synod.sim.disk.CrashStyle;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Check;
-import synod.sim.world.SimClient;
-import synod.sim.world.SimRequests;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.snapshot.DamagedSnapshotException;
-import synod.wire.zookeeper.ClientRequest;
 
 /**
  * An operator takes backups from any server under faults, and downloads them slowly. A backup must be the state at its zxid, and have
- * all writes that were acknowledged before a sync at its server. One of them seeds a new ensemble.
+ * all writes that were acknowledged before its request, also at a server that is cut off. One of them seeds a new ensemble.
  */
 public final class BackupWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
@@ -101,22 +98,25 @@ public final class BackupWorkload implements Workload {
         world.timeline().after(random.nextLong(2 * SECOND), () -> {
             if (files.size() < wanted) {
                 syncAndRequest(
-                        world,
-                        world.clients().get(random.nextInt(world.clients().size())));
+                        world, world.nodes().get(random.nextInt(world.nodes().size())));
                 onFormed(world);
             }
         });
     }
 
     /** There are no backups with ZAB. */
-    private void syncAndRequest(World world, SimClient client) {
+    private void syncAndRequest(World world, SimServer node) {
         long floor = ledger.lastZxid();
-        world.serverOf(client)
-                .ifPresent(node -> client.send(new ClientRequest.Sync(SimRequests.bytes("/")), reply -> {
-                    if (reply.error() == 0) {
-                        node.input(replica -> request(world, node, floor));
-                    }
-                }));
+        node.input(replica -> {
+            Runnable giveUp = source(node).sync(isSynced -> {
+                if (isSynced) {
+                    request(world, node, floor);
+                } else {
+                    world.count("backup without a quorum refused");
+                }
+            });
+            world.timeline().after(10 * SECOND, giveUp);
+        });
     }
 
     private void request(World world, SimServer node, long floor) {
