@@ -9,10 +9,12 @@ import org.junit.jupiter.api.Test;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
 import synod.registry.EpochId;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.registry.OutcomeEntry;
 import synod.registry.RegistryCommand;
@@ -134,6 +136,8 @@ final class RegistryCallsTest {
                 new RegistryCommand.Abort(id, ""),
                 16,
                 new RegistryCommand.Forget(id, "", ""),
+                16,
+                new RegistryCommand.Relocate(id, "a", Fingerprint.of(1), Fingerprint.of(2), ""),
                 16);
         for (int permission : new int[] {1, 2, 16}) {
             ByteWriter create = new ByteWriter(64);
@@ -151,6 +155,18 @@ final class RegistryCallsTest {
                     .as("%s with %d", command, permission)
                     .isEqualTo(needed == permission ? 0 : ErrorCode.NO_AUTH.code()));
         }
+    }
+
+    @Test
+    void relocationWaitsForTheEndOfTheUpgrade() {
+        Ensemble upgrading = Levels.serveAt(FeatureLevel.SIXTH, Ensemble.of(1));
+        TestClient operator = TestClient.connect(upgrading, upgrading.leader(), TIMEOUT);
+        operator.create(RegistryRequest.REALMS, "", 0);
+        operator.create(RegistryRequest.path("bank"), "", 0);
+        RegistryCommand relocate =
+                new RegistryCommand.Relocate(new GlobalId(epoch, 1), "a", Fingerprint.of(1), Fingerprint.of(2), "");
+        assertThat(operator.call(OpCode.SERVICE_CALL, body("bank", relocate)).error())
+                .isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
     }
 
     @Test

@@ -32,6 +32,7 @@ final class LocalConnection implements XAResource {
         this.sql = sql;
         this.markers = markers;
         this.home = place();
+        markers.fingerprint.learn(sql, home);
     }
 
     static LocalConnection open(MarkerTable markers) throws SQLException {

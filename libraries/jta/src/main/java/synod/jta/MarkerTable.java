@@ -18,6 +18,9 @@ final class MarkerTable implements CommitMarkers {
     /** A coordinator that is paused before its commit blocks the key for longer. */
     private static final int WAIT_SECONDS = 5;
 
+    /** Each new connection updates it, because no scan visits this database. */
+    final ResourceFingerprint fingerprint = new ResourceFingerprint();
+
     private final DataSource database;
     private final String realm;
     private volatile Lender lender;

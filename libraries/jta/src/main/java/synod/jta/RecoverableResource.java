@@ -5,12 +5,12 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
+import synod.registry.Fingerprint;
 import synod.registry.RegistryLimits;
 import synod.transactions.xa.CommitMarkers;
 import synod.transactions.xa.XaLink;
@@ -22,51 +22,97 @@ public final class RecoverableResource implements XaSource {
         XaLink open() throws Exception;
     }
 
+    /** Opens a connection to a database, for recovery. */
+    interface Database {
+        XAConnection connect() throws SQLException;
+    }
+
     private final String name;
     private final ResourceKind kind;
     private final Opener opener;
     private final @Nullable MarkerTable markers;
+    private final ResourceFingerprint fingerprint;
+    private final ResourceFingerprint.Visit visit;
 
-    private RecoverableResource(String name, ResourceKind kind, Opener opener) {
-        this(name, kind, opener, null);
-    }
-
-    private RecoverableResource(String name, ResourceKind kind, Opener opener, @Nullable MarkerTable markers) {
+    private RecoverableResource(
+            String name,
+            ResourceKind kind,
+            Opener opener,
+            @Nullable MarkerTable markers,
+            ResourceFingerprint fingerprint,
+            ResourceFingerprint.Visit visit) {
         this.markers = markers;
         this.name = RegistryLimits.checkName("a resource", name);
         this.kind = kind;
         this.opener = opener;
+        this.fingerprint = fingerprint;
+        this.visit = visit;
     }
 
     static RecoverableResource of(String name, ResourceKind kind, RecoveryConnector connector) {
-        return new RecoverableResource(name, kind, () -> {
+        ResourceFingerprint fingerprint = new ResourceFingerprint();
+        fingerprint.fix(ResourceFingerprint.ofUrl(connector.url()));
+        Opener opener = () -> {
             RecoveryConnector.Opened opened = connector.connect();
             return new Link(kind, opened.xa(), opened.closer(), null);
-        });
+        };
+        return new RecoverableResource(name, kind, opener, null, fingerprint, () -> {});
     }
 
     static RecoverableResource of(String name, ResourceKind kind, XADataSource source) {
         return ofJdbc(name, kind, source::getXAConnection);
     }
 
-    static RecoverableResource ofJdbc(String name, ResourceKind kind, Callable<XAConnection> source) {
-        return new RecoverableResource(name, kind, () -> {
-            XAConnection connection = source.call();
+    static RecoverableResource ofJdbc(String name, ResourceKind kind, Database database) {
+        ResourceFingerprint fingerprint = new ResourceFingerprint();
+        Opener opener = () -> {
+            XAConnection connection = database.connect();
             try {
+                identify(connection, fingerprint);
                 kind.checkSeesBranches(connection);
                 return new Link(kind, connection.getXAResource(), connection::close, connection);
             } catch (SQLException | RuntimeException e) {
                 close(connection::close);
                 throw e;
             }
+        };
+        return new RecoverableResource(name, kind, opener, null, fingerprint, () -> {
+            XAConnection connection = database.connect();
+            try {
+                identify(connection, fingerprint);
+            } finally {
+                close(connection::close);
+            }
         });
+    }
+
+    private static void identify(XAConnection connection, ResourceFingerprint fingerprint) throws SQLException {
+        try (Connection sql = connection.getConnection()) {
+            fingerprint.learn(sql, "");
+        }
     }
 
     static RecoverableResource withoutXa(String name, MarkerTable markers) {
         Opener never = () -> {
             throw new IllegalStateException(name + " has no XA, so it has no branches to scan");
         };
-        return new RecoverableResource(name, ResourceKind.OTHER, never, markers);
+        return new RecoverableResource(
+                name,
+                ResourceKind.OTHER,
+                never,
+                markers,
+                markers.fingerprint,
+                () -> LocalConnection.open(markers).close());
+    }
+
+    /** Replaces the default fingerprint by that of a setting. */
+    void identifyBy(String text) {
+        fingerprint.fix(ResourceFingerprint.ofText(text));
+    }
+
+    @Override
+    public Fingerprint fingerprint() {
+        return fingerprint.get(visit);
     }
 
     @Override

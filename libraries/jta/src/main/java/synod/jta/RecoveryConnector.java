@@ -13,4 +13,12 @@ public interface RecoveryConnector {
 
     /** Opens a new connection. */
     Opened connect() throws Exception;
+
+    /**
+     * Returns the URL of the resource, whose hash without credentials is its fingerprint. With the default, an empty text, only the other
+     * resources of a transaction or {@link TransactionSettings#fingerprints} tell two deployments apart.
+     */
+    default String url() {
+        return "";
+    }
 }

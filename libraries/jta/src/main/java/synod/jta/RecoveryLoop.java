@@ -44,6 +44,10 @@ final class RecoveryLoop {
     }
 
     RecoverableResource add(RecoverableResource resource) {
+        String chosen = runtime.settings.fingerprints().get(resource.name());
+        if (chosen != null) {
+            resource.identifyBy(chosen);
+        }
         if (resources.putIfAbsent(resource.name(), resource) != null) {
             throw new IllegalArgumentException(
                     "a resource with the name " + resource.name() + " is registered already");

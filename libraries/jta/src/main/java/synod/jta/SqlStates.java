@@ -23,6 +23,12 @@ final class SqlStates {
         return state != null && !state.startsWith("08") && !state.equals("40003");
     }
 
+    /** Returns true if the database lacks a function, or the account the right to call it. */
+    static boolean isNotOffered(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        return state.startsWith("42") || state.startsWith("0A");
+    }
+
     /** Returns true if a constraint is violated. */
     static boolean isViolation(SQLException failure) {
         return String.valueOf(failure.getSQLState()).startsWith("23");

@@ -108,7 +108,7 @@ public final class SynodTransactions
      *   <li>At the timeout, the manager cancels the running statement, takes the connections away and rolls back.
      * </ul>
      *
-     * @param name the same for all managers of the realm, and never used for another database
+     * @param name the same for all managers of the realm. Recovery tells databases with one name apart by their fingerprints
      */
     public DataSource dataSource(String name, XADataSource source) {
         return dataSource(name, ResourceKind.of(source), source);
@@ -148,8 +148,8 @@ public final class SynodTransactions
      *       open.
      *   <li>The outcome is only as durable as this database. It must not lose commits, for example in a fail-over to an asynchronous
      *       replica.
-     *   <li>All managers must use the name for the same database and schema. Otherwise recovery presumes a wrong outcome, and nothing
-     *       reports it. A transaction with other branches rolls back if its connection has moved to another schema or catalog.
+     *   <li>The schema is a part of the fingerprint, so only a manager with the same database and schema looks for a marker. A
+     *       transaction with other branches rolls back if its connection has moved to another schema or catalog.
      *   <li>The driver must report a duplicate key with an SQL state of class 23, and a rollback by the database with class 40. This
      *       excludes SQLite and {@code innodb_rollback_on_timeout}. After such a rollback the transaction cannot commit.
      *   <li>A failure can leave a marker behind. To clean up, read the markers first, and then run {@code synod tx list} for their

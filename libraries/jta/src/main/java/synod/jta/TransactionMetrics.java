@@ -13,7 +13,7 @@ import synod.transactions.xa.XaEvent;
  * @param events the number of each event since the start
  * @param active the number of running transactions
  * @param inDoubt the number of branches that the last recovery pass could not finish
- * @param damaged the number of branches that wait for an operator
+ * @param damaged the number of branches that wait for an operator, including those of a {@link XaEvent#RESOURCE_MISMATCH}
  * @param oldest the age of the oldest entry with such a branch; zero if there is none
  */
 public record TransactionMetrics(Map<XaEvent, Long> events, int active, int inDoubt, int damaged, Duration oldest) {

@@ -2,7 +2,9 @@ package synod.jta;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import synod.client.Auth;
 import synod.client.Servers;
@@ -21,6 +23,8 @@ import synod.registry.RegistryLimits;
  * @param recoveryInterval the time between two scans of the resources while nothing is in doubt. Default: 10 s
  * @param maxActive the maximum number of running transactions, from 1 to 5,000. Default: 1,000
  * @param parallelCalls the maximum number of threads that call resources for other threads; 0 for none. Default: 64
+ * @param fingerprints texts that identify resources in place of their URLs, by the name of the resource. All managers of a deployment need
+ *     the same text, and other deployments a different one. Default: none
  */
 public record TransactionSettings(
         Servers servers,
@@ -33,11 +37,20 @@ public record TransactionSettings(
         Duration decisionWait,
         Duration recoveryInterval,
         int maxActive,
-        int parallelCalls) {
+        int parallelCalls,
+        Map<String, String> fingerprints) {
     /** Checks the values. */
     public TransactionSettings {
         servers.requireNoChroot("a transaction manager");
         auths = List.copyOf(auths);
+        fingerprints = Map.copyOf(fingerprints);
+        fingerprints.forEach((resource, text) -> {
+            RegistryLimits.checkName("a resource", resource);
+            // A variable that is not set would give all deployments the same fingerprint.
+            if (text.isBlank()) {
+                throw new IllegalArgumentException("the fingerprint of " + resource + " is empty");
+            }
+        });
         RegistryLimits.checkName("a realm", realm);
         RegistryLimits.checkName("an instance", instance);
         for (Duration time : List.of(sessionTimeout, timeout, decisionWait, recoveryInterval)) {
@@ -67,6 +80,7 @@ public record TransactionSettings(
         private final Servers servers;
         private final String realm;
         private final List<Auth> auths = new ArrayList<>();
+        private final Map<String, String> fingerprints = new HashMap<>();
         private Transport transport = Transport.PLAIN;
         private String instance = UUID.randomUUID().toString();
         private Duration sessionTimeout = Duration.ofSeconds(10);
@@ -84,6 +98,12 @@ public record TransactionSettings(
         /** Adds credentials. The first manager of a realm protects the realm with them. */
         public Builder auth(Auth value) {
             auths.add(value);
+            return this;
+        }
+
+        /** Identifies a resource by a text, such as {@code orders-production}, in place of its URL. */
+        public Builder fingerprint(String resource, String text) {
+            fingerprints.put(resource, text);
             return this;
         }
 
@@ -140,7 +160,8 @@ public record TransactionSettings(
                     decisionWait,
                     recoveryInterval,
                     maxActive,
-                    parallelCalls);
+                    parallelCalls,
+                    fingerprints);
         }
     }
 }

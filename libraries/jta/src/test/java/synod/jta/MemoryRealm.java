@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.registry.GlobalId;
 import synod.registry.OutcomeEntry;
@@ -41,11 +42,14 @@ final class MemoryRealm implements AutoCloseable {
 
     SynodTransactions manager(String instance, Duration decisionWait, ScriptedResource... resources)
             throws SystemException {
+        return manager(settings -> settings.instance(instance).decisionWait(decisionWait), resources);
+    }
+
+    SynodTransactions manager(UnaryOperator<TransactionSettings.Builder> changes, ScriptedResource... resources)
+            throws SystemException {
         long session = managers.size() + 1L;
         sessions.add(session);
-        TransactionSettings settings = TransactionSettings.builder("localhost", "bank")
-                .instance(instance)
-                .decisionWait(decisionWait)
+        TransactionSettings settings = changes.apply(TransactionSettings.builder("localhost", "bank"))
                 .parallelCalls(0)
                 .maxActive(3)
                 .build();

@@ -23,6 +23,10 @@ final class ScriptedResource implements XAResource {
     int vote = XA_OK;
     ResourceKind kind = ResourceKind.POSTGRESQL;
     boolean isRecording = true;
+
+    /** Applies to the managers that register this resource afterwards. */
+    String url;
+
     private final String name;
     private final List<String> calls;
     private final Map<SynodTransactions, RecoverableResource> registered = new HashMap<>();
@@ -30,10 +34,25 @@ final class ScriptedResource implements XAResource {
     ScriptedResource(String name, List<String> calls) {
         this.name = name;
         this.calls = calls;
+        this.url = "tcp://production/" + name;
     }
 
     void register(SynodTransactions manager) {
-        registered.put(manager, manager.register(name, kind, () -> new RecoveryConnector.Opened(this, () -> {})));
+        registered.put(manager, manager.register(name, kind, new RecoveryConnector() {
+            @Override
+            public Opened connect() throws XAException {
+                XaAnswer.Order action = once.remove("connect");
+                if (action != null) {
+                    action.send();
+                }
+                return new Opened(ScriptedResource.this, () -> {});
+            }
+
+            @Override
+            public String url() {
+                return url;
+            }
+        }));
     }
 
     XAResource of(SynodTransactions manager) {

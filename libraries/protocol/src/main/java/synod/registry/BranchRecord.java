@@ -10,7 +10,7 @@ import synod.kernel.MalformedBytesException;
  *
  * @param number the position among the branches of the transaction, below {@link RegistryLimits#BRANCHES}
  * @param resource the name of the resource, the same for all managers of the realm
- * @param detail for a pending branch, the resource's own id of the work, or empty; otherwise the last answer of the resource
+ * @param detail the fingerprints and the text of {@link BranchDetail}
  */
 public record BranchRecord(int number, String resource, BranchState state, String detail) {
     private static final List<BranchState> STATES = List.of(BranchState.values());

@@ -48,6 +48,13 @@ public record OutcomeEntry(
         return null;
     }
 
+    /** Returns true if a branch has recorded this fingerprint for a resource. */
+    public boolean hasFingerprint(String resource, Fingerprint fingerprint) {
+        return branches.stream()
+                .anyMatch(branch -> fingerprint.equals(
+                        BranchDetail.of(branch).fingerprints().get(resource)));
+    }
+
     /** Returns true if no branch needs more work. */
     public boolean isFinished() {
         return branches.stream().allMatch(branch -> branch.state().isFinished());

@@ -1,6 +1,7 @@
 package synod.registry;
 
 import java.util.List;
+import synod.kernel.FeatureLevel;
 
 /** A command for one realm of the registry. Every command can be repeated safely. */
 public sealed interface RegistryCommand {
@@ -16,11 +17,17 @@ public sealed interface RegistryCommand {
         SWEEP,
         READ,
         ABORT,
-        FORGET
+        FORGET,
+        RELOCATE
     }
 
     /** Returns the kind of this command. */
     Kind kind();
+
+    /** Returns the lowest feature level whose servers know this command. */
+    default int featureLevel() {
+        return kind() == Kind.RELOCATE ? FeatureLevel.SEVENTH : FeatureLevel.NONE;
+    }
 
     /**
      * Opens an epoch for the session of the sender, and closes the former epoch of the instance. The reply lists the new epoch,
@@ -127,6 +134,18 @@ public sealed interface RegistryCommand {
         @Override
         public Kind kind() {
             return Kind.FORGET;
+        }
+    }
+
+    /**
+     * Replaces a fingerprint in the entry of a transaction, for an operator who knows that both mean the same resource. The reply
+     * has one ruling, and the entry if it exists.
+     */
+    record Relocate(GlobalId id, String resource, Fingerprint from, Fingerprint to, String note)
+            implements RegistryCommand {
+        @Override
+        public Kind kind() {
+            return Kind.RELOCATE;
         }
     }
 }

@@ -74,8 +74,17 @@ public record RegistryRequest(String realm, RegistryCommand command) {
                 out.writeText(forget.resource());
                 out.writeText(forget.note());
             }
+            case RELOCATE -> write((RegistryCommand.Relocate) command, out);
         }
         return out.toBytes();
+    }
+
+    private static void write(RegistryCommand.Relocate relocate, ByteWriter out) {
+        relocate.id().write(out);
+        out.writeText(relocate.resource());
+        out.writeText(relocate.from().text());
+        out.writeText(relocate.to().text());
+        out.writeText(relocate.note());
     }
 
     private static void write(RegistryCommand.Progress progress, ByteWriter out) {
@@ -98,6 +107,7 @@ public record RegistryRequest(String realm, RegistryCommand command) {
             case FORGET -> 9;
             case DELEGATE -> 10;
             case SETTLE -> 11;
+            case RELOCATE -> 12;
         };
     }
 
@@ -135,6 +145,13 @@ public record RegistryRequest(String realm, RegistryCommand command) {
             case READ -> new RegistryCommand.Read(GlobalId.read(in));
             case ABORT -> new RegistryCommand.Abort(GlobalId.read(in), in.readText());
             case FORGET -> new RegistryCommand.Forget(GlobalId.read(in), in.readText(), in.readText());
+            case RELOCATE ->
+                new RegistryCommand.Relocate(
+                        GlobalId.read(in),
+                        RegistryLimits.readName(in),
+                        Fingerprint.read(in),
+                        Fingerprint.read(in),
+                        in.readText());
         };
     }
 

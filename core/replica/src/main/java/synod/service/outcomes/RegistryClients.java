@@ -60,6 +60,10 @@ final class RegistryClients implements ClientSide {
         } catch (MalformedBytesException e) {
             return ErrorCode.BAD_ARGUMENTS;
         }
+        if (log.turn().featureLevel() < request.command().featureLevel()) {
+            // A server of the last release gives the same answer.
+            return ErrorCode.BAD_ARGUMENTS;
+        }
         if (!tree.find(Paths.of(RegistryRequest.path(request.realm())), realm)) {
             return ErrorCode.NO_NODE;
         }
@@ -70,7 +74,7 @@ final class RegistryClients implements ClientSide {
 
     private static int permission(RegistryCommand command) {
         return switch (command.kind()) {
-            case ABORT, FORGET -> Acl.ADMIN;
+            case ABORT, FORGET, RELOCATE -> Acl.ADMIN;
             case READ -> Acl.READ;
             case OPEN, CLOSE, DECIDE, DELEGATE, SETTLE, RESOLVE, REPORT, SWEEP -> Acl.WRITE;
         };

@@ -3,6 +3,7 @@ package synod.sim.xa;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.transactions.xa.BranchXid;
 import synod.transactions.xa.CommitMarkers;
@@ -43,9 +45,37 @@ final class FaultyResource {
 
     private final Set<GlobalId> markers = new TreeSet<>();
 
+    /** The prepared branches that have come with a copy of another resource. Their outcome here matters to nobody. */
+    private final Set<BranchXid> copies = new LinkedHashSet<>();
+
+    private Fingerprint fingerprint;
+
     FaultyResource(XaWorld world, Habit habit) {
         this.world = world;
         this.habit = habit;
+        this.fingerprint = world.newFingerprint();
+    }
+
+    Fingerprint fingerprint() {
+        return fingerprint;
+    }
+
+    /** Gets another URL, and keeps all data. */
+    void move() {
+        fingerprint = world.newFingerprint();
+        world.note("resource moves", name() + " to " + fingerprint);
+    }
+
+    /** Takes a physical backup of another resource, as staging does to get realistic data. */
+    void copy(FaultyResource original) {
+        original.open.values().stream().filter(work -> work.isPrepared).forEach(work -> {
+            world.note("prepared branch is copied", work.xid);
+            copies.add(work.xid);
+        });
+    }
+
+    boolean hasTakenPart(GlobalId id) {
+        return all.stream().anyMatch(work -> work.xid.id().equals(id));
     }
 
     String name() {
@@ -61,6 +91,11 @@ final class FaultyResource {
             @Override
             public String name() {
                 return FaultyResource.this.name();
+            }
+
+            @Override
+            public Fingerprint fingerprint() {
+                return world.isFault() && world.choose(10) == 0 ? Fingerprint.UNKNOWN : fingerprint;
             }
 
             @Override
@@ -156,6 +191,9 @@ final class FaultyResource {
         }
 
         private void finish(Xid xid, boolean isCommit, boolean isOnePhase) throws XAException {
+            if (copies.remove((BranchXid) xid)) {
+                return;
+            }
             XaChecker.Work work = find(xid);
             if (work.isHeuristic) {
                 throw error(work.isCommitted ? XAException.XA_HEURCOM : XAException.XA_HEURRB);
@@ -218,6 +256,7 @@ final class FaultyResource {
             XaAnswer.Order read = () -> {
                 if (flags == TMSTARTRSCAN) {
                     scan.clear();
+                    scan.addAll(copies);
                     open.values().stream().filter(work -> work.isListed).forEach(work -> scan.add(work.xid));
                 }
                 while (!scan.isEmpty() && (habit != Habit.STANDARD || page.size() < 2)) {

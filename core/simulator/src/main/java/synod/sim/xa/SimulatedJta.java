@@ -33,6 +33,7 @@ final class SimulatedJta implements XaHost, XaCommit.Timers {
 
     private final XaWorld world;
     private final String instance;
+    private final List<FaultyResource> resources;
     private final Set<GlobalId> running = new TreeSet<>();
     private final List<RegistryCommand.Progress> unsent = new ArrayList<>();
     private EpochId epoch = EpochId.NONE;
@@ -42,9 +43,16 @@ final class SimulatedJta implements XaHost, XaCommit.Timers {
     private boolean isRecovering;
     private boolean isCrashed;
 
-    SimulatedJta(XaWorld world, String instance) {
+    /** @param resources those of its deployment */
+    SimulatedJta(XaWorld world, String instance, List<FaultyResource> resources) {
         this.world = world;
         this.instance = instance;
+        this.resources = resources;
+    }
+
+    /** Returns a new process of the same deployment. */
+    SimulatedJta successor(String name) {
+        return new SimulatedJta(world, name, resources);
     }
 
     long session() {
@@ -96,7 +104,7 @@ final class SimulatedJta implements XaHost, XaCommit.Timers {
         List<FaultyResource.Link> links = new ArrayList<>();
         boolean hasLocalBranch = false;
         for (int count = 1 + world.choose(3); branches.size() < count; ) {
-            FaultyResource resource = world.resources.get(world.choose(world.resources.size()));
+            FaultyResource resource = resources.get(world.choose(resources.size()));
             if (hasLocalBranch && !resource.hasXa()) {
                 continue;
             }
@@ -132,7 +140,7 @@ final class SimulatedJta implements XaHost, XaCommit.Timers {
                 unsent.addAll(reports);
             }
             // Sometimes a resource is missing in the configuration.
-            List<XaSource> sources = world.resources.stream()
+            List<XaSource> sources = resources.stream()
                     .filter(each -> !world.isFault())
                     .map(each -> each.source(this))
                     .toList();

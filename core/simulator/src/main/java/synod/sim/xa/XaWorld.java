@@ -8,12 +8,16 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
+import synod.registry.BranchDetail;
+import synod.registry.BranchRecord;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.registry.OutcomeEntry;
 import synod.registry.RegistryCommand;
@@ -27,6 +31,7 @@ public final class XaWorld {
     static final String REALM = "sim";
     static final RegistryLimits LIMITS = new RegistryLimits(1, 8, 4, 60);
 
+    private static final int MANAGERS = 3;
     private static final int ACTIVITIES = 150;
     private static final int DEPTH = 4;
     private static final int QUIET_ROUNDS = 6;
@@ -43,6 +48,10 @@ public final class XaWorld {
 
     final XaChecker checker = new XaChecker();
     final List<FaultyResource> resources = new ArrayList<>();
+
+    /** The resources of a second deployment, which uses the same realm and the same names by mistake. */
+    private final List<FaultyResource> staging = new ArrayList<>();
+
     private final SplittableRandom random;
     private final Consumer<String> trace;
     private final List<SimulatedJta> managers = new ArrayList<>();
@@ -54,6 +63,7 @@ public final class XaWorld {
     private boolean isQuiet;
     private int depth;
     private long lastSession;
+    private long lastFingerprint;
     private long events;
     private long fingerprint;
 
@@ -63,6 +73,7 @@ public final class XaWorld {
         this.faultPercent = 2 + random.nextInt(20);
         for (FaultyResource.Habit habit : FaultyResource.Habit.values()) {
             resources.add(new FaultyResource(this, habit));
+            staging.add(new FaultyResource(this, habit));
         }
     }
 
@@ -91,9 +102,10 @@ public final class XaWorld {
     }
 
     private void run(Consumer<XaWorld> firstPeriod) {
-        for (int i = 0; i < 3; i++) {
-            managers.add(new SimulatedJta(this, "m" + i));
+        for (int i = 0; i < MANAGERS; i++) {
+            managers.add(new SimulatedJta(this, "m" + i, resources));
         }
+        managers.add(new SimulatedJta(this, "staging", staging));
         firstPeriod.accept(this);
         isQuiet = true;
         while (!delayed.isEmpty()) {
@@ -102,6 +114,7 @@ public final class XaWorld {
         for (int round = 0; round < QUIET_ROUNDS; round++) {
             managers.forEach(SimulatedJta::recover);
             forgetAsOperator();
+            relocateAsOperator();
         }
         managers.forEach(manager -> endSession(manager.session()));
         execute(new RegistryCommand.Sweep(), 0);
@@ -126,9 +139,9 @@ public final class XaWorld {
     }
 
     private void act() {
-        int index = random.nextInt(managers.size());
+        int index = random.nextInt(8) == 0 ? MANAGERS : random.nextInt(MANAGERS);
         SimulatedJta manager = managers.get(index);
-        int choice = random.nextInt(100);
+        int choice = random.nextInt(106);
         if (choice < 40) {
             manager.transact();
         } else if (choice < 68) {
@@ -138,7 +151,7 @@ public final class XaWorld {
             manager.crash();
             endSession(manager.session());
             // A running manager can have the same name.
-            managers.set(index, new SimulatedJta(this, "m" + random.nextInt(5)));
+            managers.set(index, manager.successor("m" + random.nextInt(5)));
         } else if (choice < 83) {
             note("session expires", manager);
             endSession(manager.session());
@@ -150,8 +163,39 @@ public final class XaWorld {
             resources.get(random.nextInt(resources.size())).misbehave();
         } else if (choice < 98) {
             forgetAsOperator();
-        } else {
+        } else if (choice < 100) {
             restartRegistry();
+        } else if (choice < 101) {
+            resources.get(random.nextInt(resources.size())).move();
+        } else if (choice < 103) {
+            for (int i = 0; i < staging.size(); i++) {
+                staging.get(i).copy(resources.get(i));
+            }
+        } else {
+            relocateAsOperator();
+        }
+    }
+
+    /** The operator knows which resources a transaction has really used. */
+    private void relocateAsOperator() {
+        List<FaultyResource> all =
+                Stream.concat(resources.stream(), staging.stream()).toList();
+        for (OutcomeEntry entry : entries()) {
+            for (BranchRecord branch : entry.branches()) {
+                BranchDetail.of(branch)
+                        .fingerprints()
+                        .forEach((name, recorded) -> all.stream()
+                                .filter(each -> each.name().equals(name)
+                                        && !each.fingerprint().equals(recorded)
+                                        && each.hasTakenPart(entry.id()))
+                                .forEach(moved -> {
+                                    note("operator relocates", name + " of " + entry.id());
+                                    execute(
+                                            new RegistryCommand.Relocate(
+                                                    entry.id(), name, recorded, moved.fingerprint(), "operator"),
+                                            0);
+                                }));
+            }
         }
     }
 
@@ -222,6 +266,10 @@ public final class XaWorld {
         } catch (MalformedBytesException e) {
             throw new AssertionError("the registry refuses " + command, e);
         }
+    }
+
+    Fingerprint newFingerprint() {
+        return Fingerprint.of(++lastFingerprint);
     }
 
     long openSession() {

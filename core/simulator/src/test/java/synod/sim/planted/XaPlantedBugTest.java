@@ -16,7 +16,7 @@ final class XaPlantedBugTest {
     private static final String PHASE_TWO = "PhaseTwo";
 
     static Stream<PlantedBug> bugs() {
-        return Stream.of(ofRegistry(), ofCoordinator(), ofRecovery(), ofMarkers())
+        return Stream.of(ofRegistry(), ofCoordinator(), ofRecovery(), ofMarkers(), ofDeployments())
                 .flatMap(bugs -> bugs);
     }
 
@@ -157,8 +157,8 @@ final class XaPlantedBugTest {
                         "J3: recovery does not look up a missing branch",
                         "J3:",
                         RECOVERY,
-                        "branch.state() == BranchState.PENDING ? branch.detail() : \"\"",
-                        "\"\""),
+                        "PhaseTwo.probe(link, mark(branch), ",
+                        "PhaseTwo.probe(link, \"\", "),
                 bug(
                         "damage is forgotten without an operator",
                         "damage was forgotten unseen",
@@ -201,6 +201,28 @@ final class XaPlantedBugTest {
                                 "entry == null || known(settle.id()) != Ruling.DELEGATED",
                                 "entry == null")
                         .inScript("lateSettlement"));
+    }
+
+    private static Stream<PlantedBug> ofDeployments() {
+        return Stream.of(
+                bug(
+                        "J4: absence at another database finishes a branch",
+                        "R7:",
+                        RECOVERY,
+                        "verdict == Verdict.SAME && !branch.state().isDamage()",
+                        "!branch.state().isDamage()"),
+                bug(
+                        "J4: the marker is missing at another database",
+                        "R7:",
+                        RECOVERY,
+                        "} else if (verdict == Verdict.SAME) {",
+                        "} else {"),
+                bug(
+                        "J4: a commit at a copy of the database finishes a branch",
+                        "R7:",
+                        RECOVERY,
+                        "entry == null || fingerprints.judge(entry, source.name()) == Verdict.SAME",
+                        "true"));
     }
 
     @ParameterizedTest

@@ -48,7 +48,7 @@ public final class XaScripts {
             XaWorld world, RegistryCommand command, RegistryReply reply) {
         if (command instanceof RegistryCommand.Decide decide && reply.rulings().contains(Ruling.COMMITTED)) {
             world.send(new RegistryCommand.Close(decide.id().epoch()), 0);
-            new SimulatedJta(world, "successor").recover();
+            new SimulatedJta(world, "successor", world.resources).recover();
             return null;
         }
         return reply;
@@ -73,7 +73,7 @@ public final class XaScripts {
     /** A manager that commits one transaction in an epoch of its own, and leaves the rest to recovery. */
     private record Owner(XaWorld world, Interference interference) implements XaHost {
         void commit(List<Habit> resources) {
-            SimulatedJta process = new SimulatedJta(world, "owner");
+            SimulatedJta process = new SimulatedJta(world, "owner", world.resources);
             RegistryReply opened =
                     Objects.requireNonNull(world.send(new RegistryCommand.Open("owner", 7), world.openSession()));
             GlobalId id = new GlobalId(opened.epochs().get(0).id(), 1);

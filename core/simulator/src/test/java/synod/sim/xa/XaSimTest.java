@@ -29,6 +29,9 @@ final class XaSimTest {
                         "finished by absence",
                         "heuristic",
                         "resource missing",
+                        "resource mismatch",
+                        "operator relocates",
+                        "prepared branch is copied",
                         "transaction interrupted",
                         "recovery interrupted",
                         "application told HEURISTIC_MIXED");

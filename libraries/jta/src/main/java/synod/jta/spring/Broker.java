@@ -12,11 +12,14 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.lang.reflect.Method;
 import java.util.Objects;
 import javax.transaction.xa.XAResource;
 import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
 import org.messaginghub.pooled.jms.JmsPoolXAConnectionFactory;
 import org.springframework.jms.support.JmsUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import synod.jta.RecoverableResource;
 import synod.jta.RecoveryConnector;
 import synod.jta.ResourceKind;
@@ -35,10 +38,26 @@ final class Broker {
     Broker(SynodTransactions transactions, String name, XAConnectionFactory factory) {
         this.transactions = transactions;
         this.factory = factory;
-        this.resource = transactions.register(name, ResourceKind.OTHER, this::openForRecovery);
+        this.resource = transactions.register(name, ResourceKind.OTHER, new RecoveryConnector() {
+            @Override
+            public Opened connect() throws JMSException {
+                return openForRecovery();
+            }
+
+            @Override
+            public String url() {
+                return urlOf(factory);
+            }
+        });
         pool.setConnectionFactory(factory);
         pool.setTransactionManager(namingManager());
         pool.setBlockIfSessionPoolIsFullTimeout(WAIT_MILLIS);
+    }
+
+    /** JMS has no method for the URL, so this knows only that of ActiveMQ Classic. */
+    private static String urlOf(XAConnectionFactory factory) {
+        Method getter = ClassUtils.getMethodIfAvailable(factory.getClass(), "getBrokerURL");
+        return getter != null && ReflectionUtils.invokeMethod(getter, factory) instanceof String url ? url : "";
     }
 
     private RecoveryConnector.Opened openForRecovery() throws JMSException {

@@ -2,6 +2,7 @@ package synod.jta.spring;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,11 +38,15 @@ record TransactionProperties(
         @Nullable List<String> auth,
         @Nullable Duration sessionTimeout,
         @Nullable Duration timeout,
-        @Nullable Integer maxActive) {
+        @Nullable Integer maxActive,
+        @Nullable Map<String, String> fingerprints) {
     /** The transactions of Spring have no timeout by default. This is the longest that the manager takes. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(20);
 
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("synod.transactions");
+
+    /** The names below it are those of resources. */
+    private static final ConfigurationPropertyName FINGERPRINTS = PREFIX.append("fingerprints");
 
     /** The prefix of Spring is {@code spring.transaction}. This typo would leave the application without Synod. */
     private static final String SINGULAR = "synod.transaction.servers";
@@ -70,7 +75,9 @@ record TransactionProperties(
                             .filter(i -> !name.isNumericIndex(i))
                             .mapToObj(i -> name.getElement(i, ConfigurationPropertyName.Form.UNIFORM))
                             .collect(Collectors.joining(isVariable ? "" : "."));
-                    if (known.stream().anyMatch(each -> each.replace("-", "").equals(key))) {
+                    if (FINGERPRINTS.isAncestorOf(name)
+                            || known.stream()
+                                    .anyMatch(each -> each.replace("-", "").equals(key))) {
                         continue;
                     }
                     if (!isVariable || isTypo(key)) {
@@ -127,6 +134,10 @@ record TransactionProperties(
         set("max-active", maxActive, builder::maxActive);
         if (auth != null) {
             auth.forEach(text -> check("auth", () -> builder.auth(Auth.parse(text))));
+        }
+        if (fingerprints != null) {
+            fingerprints.forEach(
+                    (resource, text) -> set("fingerprints", text, value -> builder.fingerprint(resource, value)));
         }
         return builder.build();
     }

@@ -1,9 +1,13 @@
 package synod.transactions.xa;
 
+import java.util.Map;
+import java.util.TreeMap;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
+import synod.registry.BranchDetail;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
+import synod.registry.Fingerprint;
 
 /** One branch of a transaction that this manager coordinates. One thread at a time uses it. */
 public final class XaBranch {
@@ -43,6 +47,22 @@ public final class XaBranch {
     /** Returns true if the branch may still be prepared. */
     public boolean mayBePrepared() {
         return vote != null && !record.state().isFinished();
+    }
+
+    /**
+     * Returns the branch for the registry, with the fingerprint of its resource (rule J4).
+     *
+     * @param decider the resource whose fingerprint is also needed, because it has the commit marker; else the branch's own
+     */
+    BranchRecord stamped(XaSource decider) {
+        Map<String, Fingerprint> fingerprints = new TreeMap<>();
+        fingerprints.put(source.name(), source.fingerprint());
+        fingerprints.put(decider.name(), decider.fingerprint());
+        return BranchDetail.stamp(record, fingerprints);
+    }
+
+    BranchRecord stamped() {
+        return stamped(source);
     }
 
     boolean votedYes() {

@@ -90,7 +90,9 @@ public final class XaCommit {
     /** Lets the commit at a database without XA decide. The registry first points to it, so that recovery presumes no abort. */
     private XaResult commitByMarker(XaBranch local, List<XaBranch> prepared) {
         RegistryReply reply = host.call(new RegistryCommand.Delegate(
-                id, prepared.stream().map(branch -> branch.record).toList(), local.source.name()));
+                id,
+                prepared.stream().map(branch -> branch.stamped(local.source)).toList(),
+                local.source.name()));
         Ruling pointer = reply == null ? null : reply.rulings().get(0);
         if (pointer != Ruling.DELEGATED) {
             // The command may still arrive, but the marker never commits.
@@ -127,7 +129,7 @@ public final class XaCommit {
 
     private XaResult decide(List<XaBranch> prepared, Timers timers) {
         RegistryCommand decide = new RegistryCommand.Decide(
-                id, prepared.stream().map(branch -> branch.record).toList());
+                id, prepared.stream().map(XaBranch::stamped).toList());
         RegistryReply reply;
         do {
             decisionsSent++;
@@ -230,7 +232,6 @@ public final class XaCommit {
     /** Tells the registry the state of a branch. Only recovery calls {@code forget}, after it has read the state there. */
     private void record(XaBranch branch, boolean isCommit) {
         BranchState state = branch.record.state();
-        RegistryCommand.Progress progress = new RegistryCommand.Progress(id, isCommit, branch.record);
         if (state == BranchState.PENDING) {
             if (branch.votedYes()) {
                 host.note(
@@ -242,11 +243,12 @@ public final class XaCommit {
             if (state.isDamage()) {
                 PhaseTwo.noteDamage(host, branch.xid, branch.record);
             }
+            RegistryCommand.Progress progress = new RegistryCommand.Progress(id, isCommit, branch.stamped());
             if (host.call(new RegistryCommand.Report(id.epoch(), List.of(progress))) == null) {
                 host.reportLater(progress);
             }
         } else if (isCommit) {
-            host.reportLater(progress);
+            host.reportLater(new RegistryCommand.Progress(id, true, branch.stamped()));
         }
     }
 

@@ -26,6 +26,8 @@ public enum XaEvent {
     SCAN_FAILED(true),
     /** An entry has a branch at a resource that this manager does not know. */
     RESOURCE_MISSING(true),
+    /** A decision was made with another resource of the same name: that of a second deployment, or one that has moved since. */
+    RESOURCE_MISMATCH(true),
     /** A prepared branch belongs to an earlier registry of the same name. Only an operator can finish it. */
     OUTCOME_LOST(true),
     /** A recovery pass has looked at all resources and entries. */

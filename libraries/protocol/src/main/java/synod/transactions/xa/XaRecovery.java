@@ -10,15 +10,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
+import synod.registry.BranchDetail;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
 import synod.registry.EpochId;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.registry.OutcomeEntry;
 import synod.registry.RegistryCommand;
 import synod.registry.RegistryLimits;
 import synod.registry.RegistryReply;
 import synod.registry.Ruling;
+import synod.transactions.xa.FingerprintCheck.Verdict;
 
 /**
  * One pass of recovery. It finishes the branches of closed epochs, and those that this manager's own transactions have left.
@@ -47,6 +50,7 @@ public final class XaRecovery {
     private final EpochId self;
     private final Predicate<GlobalId> isRunning;
     private final List<XaSource> sources;
+    private final FingerprintCheck fingerprints;
     private final Map<String, Set<BranchXid>> listed = new TreeMap<>();
     private final Map<String, XaLink> links = new TreeMap<>();
     private final Set<EpochId> open = new TreeSet<>();
@@ -66,6 +70,7 @@ public final class XaRecovery {
         this.self = self;
         this.isRunning = isRunning;
         this.sources = List.copyOf(sources);
+        this.fingerprints = new FingerprintCheck(host, sources);
     }
 
     /** Runs the pass. */
@@ -98,6 +103,7 @@ public final class XaRecovery {
         try {
             link = source.open();
             links.put(source.name(), link);
+            fingerprints.onOpened(source);
             found = PhaseTwo.scan(host, source, link);
         } catch (XAException | RuntimeException e) {
             PhaseTwo.noteFailedScan(host, source, e);
@@ -143,16 +149,15 @@ public final class XaRecovery {
         if (stored != null && stored.state().isDamage()) {
             return;
         }
+        boolean isSame = entry == null || fingerprints.judge(entry, source.name()) == Verdict.SAME;
         if (stored != null && stored.state() == BranchState.CLEARED) {
-            XaAnswer answer = XaAnswer.of(() -> link.xa().forget(xid));
-            if (answer.isOk()) {
-                report(xid.id(), isCommit, stored.with(BranchState.FINISHED, ""));
-            } else {
-                host.note(XaEvent.BRANCH_LEFT, source.name() + " does not forget branch " + xid + ": " + answer);
+            if (isSame) {
+                forget(link, xid, isCommit, stored);
             }
             return;
         }
-        String mark = stored != null && stored.state() == BranchState.PENDING ? stored.detail() : "";
+        // A listed branch gets its outcome at any resource, which frees the locks of a database that has moved.
+        String mark = stored != null && isSame ? mark(stored) : "";
         BranchRecord pending = new BranchRecord(xid.number(), source.name(), BranchState.PENDING, mark);
         BranchRecord after = PhaseTwo.finish(host, source, link.xa(), xid, pending, isCommit);
         String subject = "branch " + xid + " at " + source.name();
@@ -167,7 +172,23 @@ public final class XaRecovery {
         } else {
             host.note(isCommit ? XaEvent.RECOVERED_COMMIT : XaEvent.RECOVERED_ROLLBACK, subject);
         }
-        report(xid.id(), isCommit, after);
+        // A copy of the database also lists the branch, while the original still needs the decision.
+        if (isSame) {
+            report(xid.id(), isCommit, after, stored);
+        }
+    }
+
+    private static String mark(BranchRecord stored) {
+        return stored.state() == BranchState.PENDING ? BranchDetail.of(stored).text() : "";
+    }
+
+    private void forget(XaLink link, BranchXid xid, boolean isCommit, BranchRecord stored) {
+        XaAnswer answer = XaAnswer.of(() -> link.xa().forget(xid));
+        if (answer.isOk()) {
+            report(xid.id(), isCommit, stored.with(BranchState.FINISHED, ""), stored);
+        } else {
+            host.note(XaEvent.BRANCH_LEFT, stored.resource() + " does not forget branch " + xid + ": " + answer);
+        }
     }
 
     private void readEntries() {
@@ -195,30 +216,45 @@ public final class XaRecovery {
             entry.branches().forEach(branch -> check(entry, branch, missing));
             return;
         }
+        Verdict verdict = fingerprints.judge(entry, entry.marker());
         // The next pass finishes the branches.
-        unfinished += entry.branches().size();
-        oldestMillis = oldestMillis == 0 ? entry.timeMillis() : Math.min(oldestMillis, entry.timeMillis());
-        sources.stream()
+        count(entry, entry.branches().size(), verdict == Verdict.OTHER);
+        CommitMarkers markers = sources.stream()
                 .filter(source -> source.name().equals(entry.marker()))
                 .flatMap(source -> Stream.ofNullable(source.markers()))
                 .findFirst()
-                .ifPresentOrElse(
-                        markers -> Settlement.ask(host, markers, entry.id()), () -> missing.add(entry.marker()));
+                .orElse(null);
+        if (markers == null) {
+            missing.add(entry.marker());
+        } else if (verdict == Verdict.SAME) {
+            Settlement.ask(host, markers, entry.id());
+        }
     }
 
     private void check(OutcomeEntry entry, BranchRecord branch, Set<String> missing) {
-        if (branch.state().isFinished() || (!branch.state().isDamage() && finishIfAbsent(entry, branch))) {
+        if (branch.state().isFinished()) {
             return;
         }
-        if (branch.state().isDamage()) {
-            damaged++;
+        Verdict verdict = fingerprints.judge(entry, branch.resource());
+        if (verdict == Verdict.SAME && !branch.state().isDamage() && finishIfAbsent(entry, branch)) {
+            return;
+        }
+        count(entry, 1, branch.state().isDamage() || verdict == Verdict.OTHER);
+        // Without a verdict, the branch also waits for the resources that could give one.
+        for (BranchRecord needed : verdict == Verdict.UNKNOWN ? entry.branches() : List.of(branch)) {
+            if (sources.stream().noneMatch(source -> source.name().equals(needed.resource()))) {
+                missing.add(needed.resource());
+            }
+        }
+    }
+
+    private void count(OutcomeEntry entry, int branches, boolean needsOperator) {
+        if (needsOperator) {
+            damaged += branches;
         } else {
-            unfinished++;
+            unfinished += branches;
         }
         oldestMillis = oldestMillis == 0 ? entry.timeMillis() : Math.min(oldestMillis, entry.timeMillis());
-        if (sources.stream().noneMatch(source -> source.name().equals(branch.resource()))) {
-            missing.add(branch.resource());
-        }
     }
 
     private boolean finishIfAbsent(OutcomeEntry entry, BranchRecord branch) {
@@ -230,8 +266,7 @@ public final class XaRecovery {
         }
         BranchState state;
         try {
-            state = PhaseTwo.probe(
-                    link, branch.state() == BranchState.PENDING ? branch.detail() : "", BranchState.ABSENT);
+            state = PhaseTwo.probe(link, mark(branch), BranchState.ABSENT);
         } catch (XAException | RuntimeException e) {
             host.note(XaEvent.BRANCH_LEFT, "cannot look up branch " + xid + " at " + branch.resource() + ": " + e);
             return false;
@@ -242,12 +277,16 @@ public final class XaRecovery {
         } else if (state == BranchState.ABSENT) {
             host.note(XaEvent.FINISHED_BY_ABSENCE, "branch " + xid + " at " + branch.resource());
         }
-        report(entry.id(), entry.isCommitted(), after);
+        report(entry.id(), entry.isCommitted(), after, branch);
         return true;
     }
 
-    private void report(GlobalId id, boolean isCommitted, BranchRecord branch) {
-        reports.add(new RegistryCommand.Progress(id, isCommitted, branch));
+    /** A report replaces the stored branch, so it repeats the fingerprints. */
+    private void report(GlobalId id, boolean isCommitted, BranchRecord branch, @Nullable BranchRecord stored) {
+        Map<String, Fingerprint> kept = stored == null
+                ? Map.of(branch.resource(), fingerprints.of(branch.resource()))
+                : BranchDetail.of(stored).fingerprints();
+        reports.add(new RegistryCommand.Progress(id, isCommitted, BranchDetail.stamp(branch, kept)));
         if (reports.size() == RegistryLimits.PAGE) {
             sendReports();
         }

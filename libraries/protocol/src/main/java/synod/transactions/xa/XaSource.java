@@ -2,11 +2,15 @@ package synod.transactions.xa;
 
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
+import synod.registry.Fingerprint;
 
 /** A database or a message broker that recovery can connect to. */
 public interface XaSource {
-    /** Returns the name. It must mean the same resource for all managers of a realm. */
+    /** Returns the name, which all managers of a realm use for this resource. */
     String name();
+
+    /** Returns the fingerprint of the resource that the last connection has reached. The first call may have to connect. */
+    Fingerprint fingerprint();
 
     /** Opens a new connection. */
     XaLink open() throws XAException;

@@ -9,6 +9,7 @@
  *   <li>J1: a branch is finished only if the call returns normally, or if a complete scan does not list it.
  *   <li>J2: the connection of a branch that may be prepared returns to no pool.
  *   <li>J3: if a resource can look up the result of a missing branch, recovery asks it.
+ *   <li>J4: recovery records the answers of a resource only if its fingerprint is the one in the decision.
  * </ul>
  *
  * <p>As event handlers they would need a second layer that makes the calls, and the simulator would not run it. Most errors of

@@ -2,6 +2,8 @@ package synod.cli.tx;
 
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -16,9 +18,12 @@ import synod.client.Client;
 import synod.client.Event;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
+import synod.client.ServerError;
 import synod.client.ServerErrorException;
+import synod.registry.BranchDetail;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.registry.OpenEpoch;
 import synod.registry.OutcomeEntry;
@@ -28,7 +33,7 @@ import synod.registry.RegistryReply;
 import synod.registry.RegistryRequest;
 import synod.registry.Ruling;
 
-/** Implements {@code synod tx list}, {@code show}, {@code resolve} and {@code forget}, which work on the outcome registry. */
+/** Implements {@code synod tx list}, {@code show}, {@code resolve}, {@code forget} and {@code relocate}, on the outcome registry. */
 final class OutcomeVerbs {
     private static final int REFUSED = 1;
     private static final int NOT_CONNECTED = 3;
@@ -37,7 +42,7 @@ final class OutcomeVerbs {
 
     private OutcomeVerbs() {}
 
-    /** The connection and the errors of all four commands. */
+    /** The connection and the errors of all these commands. */
     abstract static class RealmVerb implements Callable<Integer>, Client.Listener {
         @Parameters(index = "0", paramLabel = "REALM", description = "Realm of the transaction managers.")
         String realm = "";
@@ -71,7 +76,7 @@ final class OutcomeVerbs {
                                         + RegistryRequest.REALMS;
                             case NO_AUTH ->
                                 "no permission on " + e.path()
-                                        + ": list and show need r, resolve needs a, forget both. Log in with --auth";
+                                        + ": list and show need r, resolve needs a, forget and relocate both. Log in with --auth";
                             case UNIMPLEMENTED -> "the outcome registry needs Synod servers with synod.protocol=paxos";
                             default -> String.valueOf(e.getMessage());
                         });
@@ -82,6 +87,11 @@ final class OutcomeVerbs {
 
         RegistryReply send(Client client, RegistryCommand command) throws InterruptedException {
             return client.call(Call.registry(new RegistryRequest(realm, command)));
+        }
+
+        RegistryReply pageAfter(Client client, RegistryReply page) throws InterruptedException {
+            return send(
+                    client, new RegistryCommand.Read(page.entries().getLast().id()));
         }
 
         @Override
@@ -107,17 +117,13 @@ final class OutcomeVerbs {
             if (page.entries().isEmpty()) {
                 System.out.println("no transactions");
             }
-            while (!page.entries().isEmpty()) {
+            for (; !page.entries().isEmpty(); page = pageAfter(client, page)) {
                 for (OutcomeEntry entry : page.entries()) {
                     System.out.println(head(entry)
                             + entry.branches().stream()
                                     .map(branch -> ", " + branch.resource() + " " + word(branch.state()))
                                     .collect(Collectors.joining()));
                 }
-                page = send(
-                        client,
-                        new RegistryCommand.Read(
-                                page.entries().get(page.entries().size() - 1).id()));
             }
             return 0;
         }
@@ -157,12 +163,16 @@ final class OutcomeVerbs {
             if (!entry.note().isEmpty()) {
                 System.out.println("operator: " + entry.note());
             }
+            Set<String> fingerprints = new TreeSet<>();
             for (BranchRecord branch : entry.branches()) {
+                BranchDetail detail = BranchDetail.of(branch);
+                detail.fingerprints()
+                        .forEach((resource, value) -> fingerprints.add("fingerprint of " + resource + ": " + value));
                 String kind = branch.state() == BranchState.PENDING ? "id in the database " : "";
-                System.out.println(
-                        "branch " + branch.number() + " at " + branch.resource() + ": " + word(branch.state())
-                                + (branch.detail().isEmpty() ? "" : " (" + kind + branch.detail() + ")"));
+                System.out.println("branch " + branch.number() + " at " + branch.resource() + ": "
+                        + word(branch.state()) + (detail.text().isEmpty() ? "" : " (" + kind + detail.text() + ")"));
             }
+            fingerprints.forEach(System.out::println);
             if (entry.branches().stream().anyMatch(branch -> branch.state().isDamage())) {
                 System.out.println(
                         "next: repair the data, then run: synod tx forget " + realm + " " + id + " --reason TEXT");
@@ -174,11 +184,8 @@ final class OutcomeVerbs {
         }
     }
 
-    /** A command that changes an entry, with the name and the reason of the operator. */
-    abstract static class ChangingVerb extends RealmVerb {
-        @Parameters(index = "1", paramLabel = "ID", description = "Transaction id.")
-        String id = "";
-
+    /** A command that changes entries, with the name and the reason of the operator. */
+    abstract static class NotedVerb extends RealmVerb {
         @Option(
                 names = "--reason",
                 required = true,
@@ -186,13 +193,19 @@ final class OutcomeVerbs {
                 description = "Reason, which is logged with your user name.")
         private String reason = "";
 
+        String note() {
+            return System.getProperty("user.name") + ": " + reason;
+        }
+    }
+
+    /** A command that changes one entry. */
+    abstract static class ChangingVerb extends NotedVerb {
+        @Parameters(index = "1", paramLabel = "ID", description = "Transaction id.")
+        String id = "";
+
         @Override
         void check() {
             GlobalId.parse(id);
-        }
-
-        String note() {
-            return System.getProperty("user.name") + ": " + reason;
         }
     }
 
@@ -272,6 +285,86 @@ final class OutcomeVerbs {
             }
             send(client, new RegistryCommand.Forget(wanted, gone, note()));
             System.out.println("cleared transaction " + id + ". The next recovery pass of a manager finishes it");
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "relocate",
+            description = "Lets managers finish the transactions of a resource that has moved with all its data.",
+            mixinStandardHelpOptions = true,
+            footer = {
+                "",
+                "A manager logs both fingerprints with 'resource mismatch'. Never name the resource of another deployment:",
+                "its managers would take branches for finished that are still prepared.",
+                "",
+                EXIT_CODES,
+                "",
+                "Example:",
+                "  synod tx relocate bank left --from 9c01d2e4b6875f3a --to 2e4b6875f3a9c01d --reason 'new host'"
+            })
+    static final class RelocateResource extends NotedVerb {
+        @Parameters(index = "1", paramLabel = "RESOURCE", description = "Name of the resource.")
+        private String resource = "";
+
+        @Option(
+                names = "--from",
+                required = true,
+                paramLabel = "FINGERPRINT",
+                description = "Fingerprint in the decisions.")
+        private String from = "";
+
+        @Option(
+                names = "--to",
+                required = true,
+                paramLabel = "FINGERPRINT",
+                description = "Fingerprint that the managers see.")
+        private String to = "";
+
+        @Override
+        void check() {
+            RegistryLimits.checkName("a resource", resource);
+            if (new Fingerprint(to).equals(Fingerprint.UNKNOWN)
+                    || new Fingerprint(from).text().equals(to)) {
+                throw new IllegalArgumentException(
+                        "--to needs the new fingerprint, which a manager logs with 'resource mismatch'");
+            }
+        }
+
+        @Override
+        int run(Client client) throws InterruptedException {
+            Fingerprint former = new Fingerprint(from);
+            int count = 0;
+            RegistryReply page = send(client, new RegistryCommand.Read(GlobalId.FIRST));
+            try {
+                for (; !page.entries().isEmpty(); page = pageAfter(client, page)) {
+                    for (OutcomeEntry entry : page.entries()) {
+                        if (entry.hasFingerprint(resource, former)) {
+                            send(
+                                    client,
+                                    new RegistryCommand.Relocate(
+                                            entry.id(), resource, former, new Fingerprint(to), note()));
+                            count++;
+                        }
+                    }
+                }
+            } catch (ServerErrorException e) {
+                if (e.code() != ServerError.BAD_ARGUMENTS) {
+                    throw e;
+                }
+                return fail(
+                        REFUSED,
+                        "this command needs Synod 0.5.0 on all servers. Upgrade them, and run: synod upgrade finish");
+            }
+            if (count == 0) {
+                return fail(
+                        REFUSED,
+                        "no transaction has the fingerprint " + from + " for " + resource + ". See: synod tx list "
+                                + realm);
+            }
+            System.out.println(
+                    "relocated " + resource + " in " + count + (count == 1 ? " transaction" : " transactions")
+                            + ". The next recovery pass of a manager continues there");
             return 0;
         }
     }

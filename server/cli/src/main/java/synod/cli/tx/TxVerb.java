@@ -13,7 +13,8 @@ import picocli.CommandLine.Spec;
             OutcomeVerbs.ListOutcomes.class,
             OutcomeVerbs.ShowOutcome.class,
             OutcomeVerbs.ResolveOutcome.class,
-            OutcomeVerbs.ForgetOutcome.class
+            OutcomeVerbs.ForgetOutcome.class,
+            OutcomeVerbs.RelocateResource.class
         },
         footer = {"", "Examples:", "  synod tx list bank", "  synod tx demo --help"})
 public final class TxVerb implements Runnable {

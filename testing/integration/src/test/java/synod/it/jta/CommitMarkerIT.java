@@ -148,6 +148,33 @@ final class CommitMarkerIT {
         }
     }
 
+    /** Rule J4. The schema is an option of the URL, and both deployments reach the branch at MariaDB. */
+    @Test
+    void c96_markerThatIsMissingInAnotherSchemaAbortsNothing() throws Exception {
+        Machines.execute(
+                machines.postgres,
+                "CREATE SCHEMA " + table,
+                "CREATE TABLE " + table + ".synod_commit_markers (id VARCHAR(200) PRIMARY KEY)");
+        once.put("after commit", () -> {
+            throw new CoordinatorDiedError();
+        });
+        add(local, withXa);
+        assertThatThrownBy(transactions::commit).isInstanceOf(CoordinatorDiedError.class);
+        transactions.close();
+        try (SynodTransactions staging = start()) {
+            PGSimpleDataSource other = new PGSimpleDataSource();
+            other.setUrl(machines.postgres + "&currentSchema=" + table);
+            staging.dataSourceWithoutXa("local", other);
+            staging.dataSource("maria", Machines.xa(machines.mariadb));
+            assertThat(staging.recover()).isFalse();
+            assertThat(staging.metrics().damaged()).isOne();
+            assertThat(machines.entries(table)).singleElement().matches(OutcomeEntry::isDelegated);
+        }
+        try (SynodTransactions next = successor()) {
+            assertEnd(next, 1);
+        }
+    }
+
     @Test
     void c96_recoveryWaitsForACoordinatorThatIsAboutToCommit() throws Exception {
         add(local, withXa);

@@ -65,6 +65,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import synod.jta.AgroalTransactions;
+import synod.jta.RecoverableResource;
 import synod.jta.ResourceKind;
 import synod.jta.SynodTransactions;
 import synod.jta.TransactionSettings;
@@ -295,6 +296,7 @@ final class SpringSettingsIT {
         "spring.datasource.url=jdbc:derby:memory:x spring.datasource.driver-class-name=org.h2.Driver"
                 + " spring.datasource.xa.data-source-class-name=org.apache.derby.jdbc.EmbeddedXADataSource,"
                 + " which takes no URL",
+        "synod.transactions.fingerprints.main=, synod.transactions.fingerprints is invalid",
         "synod.transactions.max-active=0, synod.transactions.max-active is invalid",
         "spring.datasource.hikari.data-source-class-name=org.postgresql.ds.PGSimpleDataSource"
                 + " spring.datasource.hikari.data-source-properties.url=${spring.datasource.url},"
@@ -666,6 +668,15 @@ final class SpringSettingsIT {
         for (String url : List.of(machines.postgres, machines.mariadb)) {
             assertThat(Machines.number(url, "SELECT balance FROM " + name)).isOne();
         }
+    }
+
+    @Test
+    void propertyReplacesTheFingerprintOfAPool() throws Exception {
+        start("synod.transactions.database=mainDb synod.transactions.fingerprints.mainDb=abc");
+        assertThat(context.getBean(DataSource.class)
+                        .unwrap(RecoverableResource.class)
+                        .fingerprint())
+                .hasToString("ba7816bf8f01cfea");
     }
 
     @Test

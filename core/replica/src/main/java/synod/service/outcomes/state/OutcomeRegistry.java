@@ -88,6 +88,14 @@ public final class OutcomeRegistry implements StateMachine {
         long session = command.readLong();
         long ensemble = command.readLong();
         RegistryRequest request = RegistryRequest.decode(command.readSized());
+        if (turn.featureLevel() < request.command().featureLevel()) {
+            if (!turn.followsLostSlot()) {
+                throw new MalformedBytesException("the registry command "
+                        + request.command().kind() + " at feature level " + turn.featureLevel());
+            }
+            // A recovery has lost the raise of the level. The operator can repeat the command.
+            return;
+        }
         if (turn.featureLevel() >= FeatureLevel.SECOND && writeMode != WriteMode.WRITABLE) {
             // A successor may have the copy already. The connection of the sender was closed when the writes stopped.
             return;

@@ -2,11 +2,15 @@ package synod.service.outcomes.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+import synod.registry.BranchDetail;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
 import synod.registry.EpochId;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.registry.OpenEpoch;
 import synod.registry.OutcomeEntry;
@@ -69,6 +73,7 @@ final class RealmCommands {
                 answer(abort.id(), resolve(abort.id(), true, RegistryLimits.printable(abort.note())));
             }
             case FORGET -> forget((RegistryCommand.Forget) command);
+            case RELOCATE -> relocate((RegistryCommand.Relocate) command);
         }
         RegistryRule.BOUNDED.check(realm.items() <= allowedItems, realm.name);
         return new RegistryReply(realm.lastOrder, rulings, entries, epochs);
@@ -236,6 +241,21 @@ final class RealmCommands {
             store(entry.with(RegistryLimits.printable(forget.note()), branches));
         }
         answer(forget.id(), known(forget.id()));
+    }
+
+    private void relocate(RegistryCommand.Relocate relocate) {
+        OutcomeEntry entry = realm.entry(relocate.id());
+        if (entry != null && entry.hasFingerprint(relocate.resource(), relocate.from())) {
+            List<BranchRecord> branches = new ArrayList<>();
+            for (BranchRecord branch : entry.branches()) {
+                Map<String, Fingerprint> fingerprints =
+                        new TreeMap<>(BranchDetail.of(branch).fingerprints());
+                boolean hasMoved = fingerprints.replace(relocate.resource(), relocate.from(), relocate.to());
+                branches.add(hasMoved ? BranchDetail.stamp(branch, fingerprints) : branch);
+            }
+            store(entry.with(RegistryLimits.printable(relocate.note()), branches));
+        }
+        answer(relocate.id(), known(relocate.id()));
     }
 
     /** Stores an entry, or removes it if it has no purpose any more. An abort must exclude a commit while its epoch is open. */

@@ -18,6 +18,7 @@ import synod.kernel.SnapshotSection;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
 import synod.registry.EpochId;
+import synod.registry.Fingerprint;
 import synod.registry.GlobalId;
 import synod.registry.OpenEpoch;
 import synod.registry.OutcomeEntry;
@@ -232,6 +233,25 @@ final class OutcomeRegistryTest {
     }
 
     @Test
+    void relocationReplacesOnlyTheNamedFingerprint() {
+        GlobalId id = new GlobalId(open("m"), 1);
+        BranchRecord first = FIRST.with(BranchState.PENDING, "@a=0000000000000001,local=0000000000000001 77");
+        BranchRecord second = SECOND.with(BranchState.PENDING, "@b=0000000000000001,local=0000000000000001 ");
+        BranchRecord without = new BranchRecord(2, "local", BranchState.PENDING, "@local=neither a fingerprint");
+        send(new RegistryCommand.Delegate(id, List.of(first, second, without), "local"));
+        send(new RegistryCommand.Relocate(id, "local", Fingerprint.of(1), Fingerprint.of(2), "ann: moved"));
+        send(new RegistryCommand.Relocate(id, "b", Fingerprint.of(1), Fingerprint.NONE, "bob: moved"));
+        send(new RegistryCommand.Relocate(id, "a", Fingerprint.of(9), Fingerprint.of(2), "no effect"));
+        OutcomeEntry entry = entries().getFirst();
+        assertThat(entry.branches())
+                .map(BranchRecord::detail)
+                .containsExactly(
+                        "@a=0000000000000001,local=0000000000000002 77", "@local=0000000000000002 ", without.detail());
+        assertThat(entry.note()).isEqualTo("bob: moved");
+        assertThat(entry.isDelegated()).isTrue();
+    }
+
+    @Test
     void eachKindOfCommandKeepsItsCodeAndItsFields() throws MalformedBytesException {
         EpochId epoch = new EpochId(1, 2);
         GlobalId id = new GlobalId(epoch, 3);
@@ -246,7 +266,8 @@ final class OutcomeRegistryTest {
                 new RegistryCommand.Abort(id, "stuck"),
                 new RegistryCommand.Forget(id, "a", "gone"),
                 new RegistryCommand.Delegate(id, List.of(FIRST), "local"),
-                new RegistryCommand.Settle(id, true));
+                new RegistryCommand.Settle(id, true),
+                new RegistryCommand.Relocate(id, "a", Fingerprint.UNKNOWN, Fingerprint.of(-1), "moved"));
 
         assertThat(byCode).map(RegistryCommand::kind).containsExactlyInAnyOrder(RegistryCommand.Kind.values());
         for (int i = 0; i < byCode.size(); i++) {
