@@ -149,7 +149,7 @@ public final class CommandBuilder<A, R> {
 
     /**
      * Passes a context of the caller to each attempt, hedge and fallback of its call, on whichever thread they run. Call it once for
-     * each kind of context.
+     * each kind of context. Callers with different contexts share no {@link #fallbackToLastGood last good answer}.
      */
     public CommandBuilder<A, R> propagate(ContextPropagator propagator) {
         propagators.add(propagator);
@@ -180,16 +180,19 @@ public final class CommandBuilder<A, R> {
     }
 
     /**
-     * Returns the last good answer for the same argument when the call has failed. An older answer than {@code maxAge} is not
-     * used. The argument needs {@code equals} and {@code hashCode}.
+     * Returns the last good answer for the same argument and the same {@link #propagate propagated} contexts when the call has failed.
+     * An older answer than {@code maxAge} is not used. The argument needs {@code equals} and {@code hashCode}.
      *
-     * <p>The command keeps the answers for the last 1,000 arguments. They go before a {@link #fallback(Fallback)}.
+     * <p>The answer must depend on nothing else. So if the code reads the current user from a thread-local variable, propagate that
+     * variable, also if the code runs on the thread of the caller.
+     *
+     * <p>The command keeps the last 1,000 answers. They go before a {@link #fallback(Fallback)}.
      */
     public CommandBuilder<A, R> fallbackToLastGood(Duration maxAge) {
         return fallbackToLastGood(maxAge, DEFAULT_LAST_GOOD);
     }
 
-    /** Does the same as {@link #fallbackToLastGood(Duration)}, and keeps the answers for this number of arguments. */
+    /** Does the same as {@link #fallbackToLastGood(Duration)}, and keeps this number of answers. */
     public CommandBuilder<A, R> fallbackToLastGood(Duration maxAge, int maxArguments) {
         maxLastGood = positive("maxArguments", maxArguments);
         lastGood = positive(maxAge);
@@ -260,6 +263,21 @@ public final class CommandBuilder<A, R> {
         }
     }
 
+    private List<KeyedPropagator> contextsOfLastGood() {
+        List<KeyedPropagator> contexts = new ArrayList<>();
+        for (ContextPropagator propagator : propagators) {
+            if (propagator instanceof KeyedPropagator keyed) {
+                contexts.add(keyed);
+            } else if (!lastGood.isZero()) {
+                throw new IllegalStateException(
+                        name + ": fallbackToLastGood could give one caller the answer of another, because a"
+                                + " propagator does not tell them apart. Wrap it with ContextPropagator.keyedBy, or with ContextPropagator.shared"
+                                + " if no answer depends on its context");
+            }
+        }
+        return List.copyOf(contexts);
+    }
+
     private CommandParts<A, R> parts(Work<A, R> work, boolean isBlocking) {
         checkOptions();
         Environment environment = commands.environment();
@@ -296,7 +314,13 @@ public final class CommandBuilder<A, R> {
                 fallback == null && lastGood.isZero()
                         ? null
                         : new GuardedFallback<>(
-                                environment, stats, fallback, lastGood, maxLastGood, settings.maxFallbacks()),
+                                environment,
+                                stats,
+                                fallback,
+                                lastGood,
+                                maxLastGood,
+                                contextsOfLastGood(),
+                                settings.maxFallbacks()),
                 second == null
                         ? null
                         : new HedgeRule<>(

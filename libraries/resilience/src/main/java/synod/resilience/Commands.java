@@ -42,7 +42,10 @@ public final class Commands {
         return new CommandBuilder<>(this, name);
     }
 
-    /** Calls the listener at each change of a circuit breaker. An exception of the listener does not affect the call. */
+    /**
+     * Calls the listener at each change of a circuit breaker. The call that has caused the change waits for the listener, and no other one
+     * does. An exception of the listener does not affect the call.
+     */
     public void onBreakerChange(Consumer<BreakerChange> listener) {
         listeners.add(listener);
     }
@@ -61,14 +64,7 @@ public final class Commands {
     }
 
     void report(BreakerChange change) {
-        for (Consumer<BreakerChange> listener : listeners) {
-            try {
-                listener.accept(change);
-            } catch (RuntimeException e) {
-                Thread thread = Thread.currentThread();
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-            }
-        }
+        listeners.forEach(listener -> Callbacks.run(() -> listener.accept(change)));
     }
 
     void add(Command<?, ?> command) {

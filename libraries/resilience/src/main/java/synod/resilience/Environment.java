@@ -11,7 +11,7 @@ public interface Environment {
     double random();
 
     /**
-     * Runs a short task after a delay. The task must not block.
+     * Runs a task after a delay. It is short, unless it completes a future and a callback of the application blocks.
      *
      * @return cancels the task, if it has not started yet
      */

@@ -26,6 +26,7 @@ final class Execution<A, R> {
     private final A argument;
     private final Executor runner;
     private final CallerContext context;
+    private final @Nullable AnswerKey key;
     private final long startNanos;
     private final long deadlineNanos;
     private final boolean mayRetry;
@@ -45,6 +46,8 @@ final class Execution<A, R> {
         this.argument = argument;
         this.runner = runner;
         this.context = CallerContext.capture(command.settings().propagators());
+        GuardedFallback<A, R> fallback = command.fallback();
+        this.key = fallback == null ? null : fallback.keyOf(argument);
         this.startNanos = command.environment().nanoTime();
         long left = Deadline.currentNanos();
         this.deadlineNanos = left == Long.MAX_VALUE ? startNanos + Long.MAX_VALUE / 2 : startNanos + left;
@@ -157,7 +160,7 @@ final class Execution<A, R> {
         }
         GuardedFallback<A, R> fallback = command.fallback();
         if (fallback != null) {
-            fallback.onSuccess(argument, value);
+            Callbacks.run(() -> fallback.onSuccess(key, value));
         }
         result.complete(new CallResult<>(value, Source.LIVE, Duration.ZERO, made));
     }
@@ -229,7 +232,7 @@ final class Execution<A, R> {
         runner.execute(() -> {
             CallResult<R> value;
             try {
-                value = fallback.recover(argument, error, context);
+                value = fallback.recover(argument, key, error, context);
             } catch (Error e) {
                 result.completeExceptionally(e);
                 return;
@@ -283,7 +286,7 @@ final class Execution<A, R> {
                 Thread.currentThread().interrupt();
                 future = CompletableFuture.failedFuture(e);
             } catch (Exception e) {
-                future = CompletableFuture.failedFuture(e);
+                future = CompletableFuture.failedFuture(command.isBlocking() ? Failures.ofBlockingCode(e) : e);
             } catch (Error e) {
                 // The caller gets the error as it is, but the attempt must still return its permits.
                 end(CallOutcome.FAILURE);
@@ -300,7 +303,7 @@ final class Execution<A, R> {
                 var unused = future.whenComplete((value, error) -> permit.end());
             }
             if (isLate) {
-                future.cancel(true);
+                cancel(future);
             }
             var unused = future.whenComplete((value, error) -> {
                 if (error != null) {
@@ -310,6 +313,11 @@ final class Execution<A, R> {
                     onSuccess(value);
                 }
             });
+        }
+
+        /** The future can be of a class of the application, which may refuse this. */
+        private void cancel(CompletableFuture<R> future) {
+            Callbacks.run(() -> future.cancel(true));
         }
 
         void fail(CallOutcome outcome, @Nullable Throwable error) {
@@ -345,7 +353,7 @@ final class Execution<A, R> {
             command.deadlines().record(outcome, nanos);
             tellBreaker(outcome, nanos);
             if (future != null && !future.isDone()) {
-                future.cancel(true);
+                cancel(future);
             }
             count(outcome);
             return true;

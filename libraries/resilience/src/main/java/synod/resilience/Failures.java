@@ -24,6 +24,22 @@ final class Failures {
                 : error;
     }
 
+    /**
+     * Returns the error of code that has run on this thread. An interrupt closes the socket or the channel in which a thread waits, and
+     * callers who give up must not open the breaker for the others.
+     */
+    static Exception ofBlockingCode(Exception error) {
+        if (!Thread.currentThread().isInterrupted()
+                || error instanceof BadRequestException
+                || error instanceof RefusedException
+                || error instanceof CommandException) {
+            return error;
+        }
+        InterruptedException interrupted = new InterruptedException("the caller was interrupted");
+        interrupted.initCause(error);
+        return interrupted;
+    }
+
     static CallOutcome outcome(Throwable error) {
         if (error instanceof CommandException nested) {
             return nested.outcome();
@@ -70,10 +86,8 @@ final class Failures {
         }
         try {
             return error == null || !settings.isNotExecuted().test(error);
-        } catch (RuntimeException e) {
-            // The call must end nevertheless.
-            Thread thread = Thread.currentThread();
-            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+        } catch (Throwable e) {
+            Callbacks.report(e);
             return true;
         }
     }

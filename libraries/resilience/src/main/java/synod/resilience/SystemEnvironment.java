@@ -41,7 +41,8 @@ final class SystemEnvironment implements Environment {
 
     @Override
     public Runnable schedule(long delayNanos, Runnable task) {
-        ScheduledFuture<?> timer = timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        // A callback that blocked the only timer thread would stop the timeouts of all commands.
+        ScheduledFuture<?> timer = timers.schedule(() -> workers.execute(task), delayNanos, TimeUnit.NANOSECONDS);
         return () -> timer.cancel(false);
     }
 

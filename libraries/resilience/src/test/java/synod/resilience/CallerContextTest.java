@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.security.auth.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +23,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class CallerContextTest {
     private static final ThreadLocal<String> USER = new InheritableThreadLocal<>();
+
+    private boolean isDown;
 
     @AfterEach
     void forgetUser() {
@@ -91,6 +98,90 @@ class CallerContextTest {
         assertThat(result.join().value()).isEqualTo("ann java.io.IOException");
         assertThat(seen).hasSizeGreaterThan(1).containsOnly("ann");
         assertThat(USER.get()).isEqualTo("bob");
+    }
+
+    /** Answers with the name of the user, while the service is up. */
+    private Command<String, String> withLastGood(ContextPropagator propagator, Supplier<String> user) {
+        return Commands.with(new VirtualTime(1))
+                .<String, String>named("account")
+                .propagate(propagator)
+                .fallbackToLastGood(Duration.ofMinutes(1))
+                .calls(_ -> {
+                    if (isDown) {
+                        throw new IOException("down");
+                    }
+                    return "account of " + user.get();
+                });
+    }
+
+    private void assertOnlyAnnGetsHerAnswer(Command<String, String> command, Consumer<String> logIn) {
+        logIn.accept("ann");
+        assertThat(command.get("mine")).isEqualTo("account of ann");
+        isDown = true;
+        logIn.accept("bob");
+        assertThatThrownBy(() -> command.get("mine")).hasRootCauseMessage("down");
+        logIn.accept(new String("ann".toCharArray()));
+        assertThat(command.get("mine")).isEqualTo("account of ann");
+    }
+
+    @Test
+    void lastGoodAnswerGoesOnlyToItsUser() {
+        Command<String, String> command = withLastGood(ContextPropagator.of(USER), USER::get);
+        assertOnlyAnnGetsHerAnswer(command, USER::set);
+        USER.remove();
+        assertThatThrownBy(() -> command.get("mine")).hasRootCauseMessage("down");
+    }
+
+    @Test
+    void mapThatAThreadFillsAnewIsAnotherContext() {
+        Map<String, String> reused = new HashMap<>();
+        assertOnlyAnnGetsHerAnswer(
+                withLastGood(
+                        ContextPropagator.keyedBy(() -> reused, () -> task -> task),
+                        () -> String.valueOf(reused.get("user"))),
+                user -> reused.put("user", user));
+    }
+
+    @Test
+    void holderWithoutEqualsGetsNoLastGoodAnswer() {
+        AtomicReference<String> holder = new AtomicReference<>("ann");
+        Command<String, String> command = withLastGood(
+                ContextPropagator.keyedBy(() -> holder, () -> task -> task), () -> String.valueOf(holder.get()));
+        assertThat(command.get("mine")).isEqualTo("account of ann");
+        isDown = true;
+        holder.set("bob");
+        assertThatThrownBy(() -> command.get("mine")).hasStackTraceContaining("AtomicReference, which has no equals");
+    }
+
+    @Test
+    void answerThatArrivesLaterBelongsToTheUserWhoAsked() {
+        VirtualTime time = new VirtualTime(1);
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        AsyncCommand<String, String> command = Commands.with(time)
+                .<String, String>named("account")
+                .propagate(ContextPropagator.of(USER))
+                .fallbackToLastGood(Duration.ofMinutes(1))
+                .starts(_ -> isDown ? CompletableFuture.failedFuture(new IOException("down")) : answer);
+        USER.set("ann");
+        assertThat(command.start("mine")).isNotDone();
+        USER.set("bob");
+        answer.complete("account of ann");
+        isDown = true;
+        assertThatThrownBy(() -> command.get("mine")).hasRootCauseMessage("down");
+        USER.set("ann");
+        assertThat(command.get("mine")).isEqualTo("account of ann");
+    }
+
+    @Test
+    void propagatorOfTheApplicationMustSayIfAnswersDependOnIt() {
+        ContextPropagator opaque = () -> task -> task;
+        assertThatThrownBy(() -> withLastGood(opaque, USER::get)).hasMessageContaining("ContextPropagator.keyedBy");
+        Command<String, String> traced = withLastGood(ContextPropagator.shared(opaque), () -> "all");
+        USER.set("first trace");
+        assertThat(traced.get("mine")).isEqualTo("account of all");
+        isDown = true;
+        USER.set("second trace");
+        assertThat(traced.get("mine")).isEqualTo("account of all");
     }
 
     @Test
