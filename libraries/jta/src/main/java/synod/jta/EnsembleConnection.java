@@ -3,6 +3,8 @@ package synod.jta;
 import jakarta.transaction.SystemException;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.client.AccessRule;
 import synod.client.Call;
@@ -128,11 +130,26 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
     @Override
     public @Nullable RegistryReply call(RegistryCommand command) {
         // Client.call would repeat a refused request, and the caller counts the copies.
-        return ask(() -> Client.await(
-                client.send(Call.registry(new RegistryRequest(settings.realm(), command))),
-                Math.min(
-                        settings.sessionTimeout().toMillis(),
-                        settings.decisionWait().toMillis())));
+        return ask(() -> await(client.send(Call.registry(new RegistryRequest(settings.realm(), command)))));
+    }
+
+    /** Waits in spite of an interrupt, which would otherwise turn each decision in flight into an unknown outcome. */
+    private RegistryReply await(CompletableFuture<RegistryReply> reply) {
+        long endNanos = System.nanoTime()
+                + Math.min(
+                        settings.sessionTimeout().toNanos(),
+                        settings.decisionWait().toNanos());
+        try (Uninterrupted interrupt = new Uninterrupted()) {
+            while (true) {
+                try {
+                    return Client.await(
+                            reply, Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime())));
+                } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt();
+                    interrupt.hide();
+                }
+            }
+        }
     }
 
     private interface Question<T> {

@@ -64,7 +64,8 @@ final class MarkerTable implements CommitMarkers {
     /** A query would not see the row of an open transaction, which can still commit. An insert waits for its end. */
     @Override
     public boolean isCommitted(GlobalId id) throws XAException {
-        try (Connection connection = database.getConnection()) {
+        try (var _ = new Uninterrupted();
+                Connection connection = database.getConnection()) {
             connection.setAutoCommit(false);
             try {
                 insert(connection, id);
@@ -84,7 +85,8 @@ final class MarkerTable implements CommitMarkers {
 
     @Override
     public void delete(GlobalId id) throws XAException {
-        try (Connection connection = lender.lend()) {
+        try (var _ = new Uninterrupted();
+                Connection connection = lender.lend()) {
             if (!connection.getAutoCommit()) {
                 connection.setAutoCommit(true);
             }

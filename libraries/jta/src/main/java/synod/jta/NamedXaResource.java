@@ -16,17 +16,21 @@ record NamedXaResource(RecoverableResource resource, XAResource driver, BranchCo
 
     @Override
     public void end(Xid xid, int flags) throws XAException {
-        driver.end(xid, flags);
+        try (var _ = new Uninterrupted()) {
+            driver.end(xid, flags);
+        }
     }
 
     @Override
     public int prepare(Xid xid) throws XAException {
-        return driver.prepare(xid);
+        try (var _ = new Uninterrupted()) {
+            return driver.prepare(xid);
+        }
     }
 
     @Override
     public void commit(Xid xid, boolean isOnePhase) throws XAException {
-        try {
+        try (var _ = new Uninterrupted()) {
             driver.commit(xid, isOnePhase);
         } catch (XAException e) {
             throw isOnePhase && isRefused(xid, e) ? rolledBack(e) : e;
@@ -64,7 +68,9 @@ record NamedXaResource(RecoverableResource resource, XAResource driver, BranchCo
 
     @Override
     public void rollback(Xid xid) throws XAException {
-        driver.rollback(xid);
+        try (var _ = new Uninterrupted()) {
+            driver.rollback(xid);
+        }
     }
 
     @Override

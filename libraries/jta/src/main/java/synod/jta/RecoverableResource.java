@@ -168,12 +168,13 @@ public final class RecoverableResource implements XaSource {
     public XaLink open() throws XAException {
         try {
             return opener.open();
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
+            // A driver with a missing class must not keep recovery from the other resources.
             throw unavailable(e);
         }
     }
 
-    static XAException unavailable(Exception cause) {
+    static XAException unavailable(Throwable cause) {
         XAException failure = new XAException(cause.toString());
         failure.errorCode = XAException.XAER_RMFAIL;
         failure.initCause(cause);

@@ -86,19 +86,24 @@ final class RecoveryLoop {
     private void run() {
         long interval = runtime.settings.recoveryInterval().toMillis();
         long retry = FIRST_RETRY_MILLIS;
-        try {
-            // The pause lets the application register all its resources, and limits the rate of passes.
-            while (!closing.await(SMALLEST_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+        while (closing.getCount() > 0) {
+            try {
+                // The pause lets the application register all its resources, and limits the rate of passes.
+                if (closing.await(SMALLEST_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
                 wakeUp.clear();
                 boolean isSettled = resources.isEmpty() || tryPass();
+                // A driver can leave an interrupt behind, which must not shorten the pause.
+                Thread.interrupted();
                 long pause = isSettled ? interval : Math.min(interval, retry);
                 boolean isWoken =
                         wakeUp.poll(pause - ThreadLocalRandom.current().nextLong(pause / 4 + 1), TimeUnit.MILLISECONDS)
                                 != null;
                 retry = isSettled || isWoken ? FIRST_RETRY_MILLIS : Math.min(interval, 2 * retry);
+            } catch (InterruptedException e) {
+                TransactionRuntime.LOG.log(Level.DEBUG, "recovery ignores an interrupt, and runs until close", e);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -106,7 +111,7 @@ final class RecoveryLoop {
         try {
             XaRecovery.Summary summary = pass();
             return summary.isComplete() && summary.unfinished() == 0 && parked.isEmpty();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             TransactionRuntime.LOG.log(Level.ERROR, "a recovery pass has failed. The next one follows", e);
             return false;
         }

@@ -110,7 +110,7 @@ final class ResourceFingerprint {
         Attempt last = Objects.requireNonNull(attempt.get());
         Attempt own = new Attempt(System.nanoTime() + VISIT_NANOS, new CountDownLatch(1));
         if (System.nanoTime() - last.untilNanos() >= 0 && attempt.compareAndSet(last, own)) {
-            try {
+            try (var _ = new Uninterrupted()) {
                 visit.run();
             } catch (SQLException | RuntimeException | LinkageError e) {
                 // The transaction can still commit. If its manager then crashes, recovery asks for an operator.

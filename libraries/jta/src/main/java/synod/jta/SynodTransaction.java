@@ -17,8 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -82,9 +84,18 @@ final class SynodTransaction implements Transaction {
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
-    void startTimer() {
-        timer = runtime.timers.schedule(
-                () -> runtime.reapers.execute(this::expire), deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    /** Returns false if the manager has closed meanwhile. */
+    boolean startTimer() {
+        try {
+            timer = runtime.timers.schedule(
+                    () -> runtime.reapers.execute(this::expire),
+                    deadlineNanos - System.nanoTime(),
+                    TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RejectedExecutionException _) {
+            runtime.end(id, false);
+            return false;
+        }
     }
 
     static SystemException failure(String message, @Nullable Throwable cause) {
@@ -198,7 +209,7 @@ final class SynodTransaction implements Transaction {
     @Override
     public void rollback() throws SystemException {
         XaResult result =
-                take(Stage.COMPLETING) ? completeForApplication(() -> rollBack("", null)) : reasonForRollback();
+                take(Stage.COMPLETING) ? completeForApplication(_ -> rollBack("", null)) : reasonForRollback();
         if (result.kind() != XaResult.Kind.ROLLED_BACK) {
             throw failure("transaction " + id + " did not roll back everywhere: " + result.reason(), result.cause());
         }
@@ -208,10 +219,17 @@ final class SynodTransaction implements Transaction {
         return Objects.requireNonNull(doomed.get());
     }
 
-    private XaResult completeForApplication(Supplier<XaResult> ending) {
-        try {
+    private XaResult completeForApplication(Function<Uninterrupted, XaResult> ending) {
+        try (Uninterrupted interrupt = new Uninterrupted()) {
             // Any thread may call commit, and the work of the synchronizations belongs to this transaction.
-            return owner.within(this, () -> complete(ending));
+            return owner.within(
+                    this,
+                    () -> complete(() -> {
+                        XaResult result = ending.apply(interrupt);
+                        // The connections return to their pools next.
+                        interrupt.hide();
+                        return result;
+                    }));
         } finally {
             stage = Stage.OVER;
             owner.leave(this);
@@ -245,7 +263,7 @@ final class SynodTransaction implements Transaction {
         }
     }
 
-    private XaResult commitAll() {
+    private XaResult commitAll(Uninterrupted interrupt) {
         try {
             beforeCompletion(registered);
             stage = Stage.INTERPOSED;
@@ -271,7 +289,7 @@ final class SynodTransaction implements Transaction {
         }
         reason = advance(Stage.COMPLETING);
         return reason == null
-                ? new XaCommit(runtime, id, enlistments.branches()).commit(new CommitTimers())
+                ? new XaCommit(runtime, id, enlistments.branches()).commit(new CommitTimers(interrupt))
                 : rollBack(reason.reason(), reason.cause());
     }
 
@@ -308,7 +326,8 @@ final class SynodTransaction implements Transaction {
         for (Synchronization each : all) {
             try {
                 each.afterCompletion(status);
-            } catch (Exception e) {
+            } catch (Exception | Error e) {
+                // The caller must learn the outcome, and the other synchronizations return connections to their pools.
                 TransactionRuntime.LOG.log(
                         Level.WARNING, "afterCompletion of transaction " + id + " has failed. The outcome stays", e);
             }
@@ -316,7 +335,12 @@ final class SynodTransaction implements Transaction {
     }
 
     private final class CommitTimers implements XaCommit.Timers {
+        private final Uninterrupted interrupt;
         private long giveUpNanos;
+
+        CommitTimers(Uninterrupted interrupt) {
+            this.interrupt = interrupt;
+        }
 
         @Override
         public boolean isExpired() {
@@ -339,8 +363,12 @@ final class SynodTransaction implements Transaction {
             return isAllowed;
         }
 
+        /** An interrupt ends the wait for a silent ensemble, and nothing else. */
         @Override
         public boolean mayAskAgain() {
+            if (interrupt.wasInterrupted()) {
+                return false;
+            }
             try {
                 Thread.sleep(ASK_AGAIN_MILLIS);
             } catch (InterruptedException e) {

@@ -45,6 +45,7 @@ import synod.transactions.xa.XaRecovery;
 public final class SynodTransactions
         implements TransactionManager, UserTransaction, TransactionSynchronizationRegistry, AutoCloseable {
     private static final int MARKER_CONNECTIONS = 8;
+    private static final String CLOSED = "the transaction manager is closed";
 
     // Each manager has its own transactions, and an application has one manager.
     @SuppressWarnings("ThreadLocalUsage")
@@ -58,7 +59,7 @@ public final class SynodTransactions
     private final List<ConnectionSource> ownConnections = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** Opens an epoch. Recovery runs only on request until {@link RecoveryLoop#start}. */
+    /** Opens an epoch. Recovery runs only on request until {@link #startRecovery}. */
     SynodTransactions(TransactionSettings settings, RegistryConnection registry) throws SystemException {
         runtime = new TransactionRuntime(settings, registry);
         recovery = new RecoveryLoop(runtime);
@@ -77,8 +78,12 @@ public final class SynodTransactions
      */
     public static SynodTransactions start(TransactionSettings settings) throws SystemException, InterruptedException {
         SynodTransactions transactions = new SynodTransactions(settings, new EnsembleConnection(settings));
-        transactions.recovery.start();
+        transactions.startRecovery();
         return transactions;
+    }
+
+    void startRecovery() {
+        recovery.start();
     }
 
     /**
@@ -178,6 +183,9 @@ public final class SynodTransactions
     }
 
     RecoverableResource register(RecoverableResource resource) {
+        if (isClosed.get()) {
+            throw new IllegalStateException(CLOSED);
+        }
         return recovery.add(resource);
     }
 
@@ -194,18 +202,20 @@ public final class SynodTransactions
 
     /** Registers a database for recovery. A pool such as Agroal provides the connections of the application. */
     public RecoverableResource register(String name, ResourceKind kind, XADataSource source) {
-        return recovery.add(RecoverableResource.of(name, kind, source));
+        return register(RecoverableResource.of(name, kind, source));
     }
 
     /** Registers any other resource for recovery, such as a message broker. */
     public RecoverableResource register(String name, ResourceKind kind, RecoveryConnector connector) {
-        return recovery.add(RecoverableResource.of(name, kind, connector));
+        return register(RecoverableResource.of(name, kind, connector));
     }
 
     /** Runs a recovery pass now. Returns true if it has reached everything, and has left nothing in doubt that it may finish. */
     public boolean recover() {
-        XaRecovery.Summary summary = recovery.pass();
-        return summary.isComplete() && summary.unfinished() == 0 && summary.damaged() == 0;
+        try (var _ = new Uninterrupted()) {
+            XaRecovery.Summary summary = recovery.pass();
+            return summary.isComplete() && summary.unfinished() == 0 && summary.damaged() == 0;
+        }
     }
 
     /**
@@ -231,7 +241,7 @@ public final class SynodTransactions
                     "this thread has transaction " + transaction() + " already. End or suspend it first");
         }
         if (isClosed.get()) {
-            throw new SystemException("the transaction manager is closed");
+            throw new SystemException(CLOSED);
         }
         GlobalId id = runtime.begin();
         if (id == null) {
@@ -241,7 +251,9 @@ public final class SynodTransactions
         }
         SynodTransaction begun = new SynodTransaction(
                 this, runtime, recovery, id, Objects.requireNonNullElse(timeouts.get(), runtime.settings.timeout()));
-        begun.startTimer();
+        if (!begun.startTimer()) {
+            throw new SystemException(CLOSED);
+        }
         current.set(begun);
     }
 
@@ -293,6 +305,8 @@ public final class SynodTransactions
 
     /**
      * {@inheritDoc}
+     *
+     * <p>An interrupt only ends the wait for a silent ensemble. The thread stays interrupted.
      *
      * @throws OutcomeUnknownException if the ensemble, or the only resource, has not answered
      */
@@ -399,13 +413,18 @@ public final class SynodTransactions
                 || status == Status.STATUS_ROLLEDBACK;
     }
 
-    /** Stops recovery and ends the session. A running transaction with several branches can then only roll back. */
+    /**
+     * Stops recovery and ends the session. A running transaction with several branches can then only roll back. No transaction can begin
+     * afterwards, and no resource can be registered.
+     */
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            recovery.close();
-            runtime.close();
-            ownConnections.forEach(ConnectionSource::close);
+            try (var _ = new Uninterrupted()) {
+                recovery.close();
+                runtime.close();
+                ownConnections.forEach(ConnectionSource::close);
+            }
         }
     }
 }

@@ -113,8 +113,10 @@ final class TransactionRuntime implements XaHost {
     EpochId epoch() {
         if (isEpochOver() && registry.isConnected()) {
             synchronized (opening) {
-                if (isEpochOver() && registry.join(wakeRecovery)) {
-                    open();
+                try (var _ = new Uninterrupted()) {
+                    if (isEpochOver() && registry.join(wakeRecovery)) {
+                        open();
+                    }
                 }
             }
         }
@@ -188,7 +190,7 @@ final class TransactionRuntime implements XaHost {
 
     @Override
     public boolean isConnected() {
-        return registry.isConnected() && !Thread.currentThread().isInterrupted();
+        return registry.isConnected();
     }
 
     /** Returns true if a transaction should not wait for the ensemble any more. */

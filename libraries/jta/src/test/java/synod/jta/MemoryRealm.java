@@ -66,6 +66,9 @@ final class MemoryRealm implements AutoCloseable {
 
             @Override
             public @Nullable RegistryReply call(RegistryCommand command) {
+                if (Thread.currentThread().isInterrupted() && !(command instanceof RegistryCommand.Decide)) {
+                    calls.add("interrupted " + command.kind());
+                }
                 RegistryReply reply = send(command, session);
                 if (command instanceof RegistryCommand.Decide) {
                     calls.add("decide");

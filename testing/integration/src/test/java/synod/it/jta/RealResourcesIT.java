@@ -231,6 +231,27 @@ final class RealResourcesIT {
         assertThat(machines.tx("list " + realm + " --auth digest:bank:secret")).endsWith("exit 0\n");
     }
 
+    /** With a pending interrupt, a virtual thread closes each socket that it has to wait for. */
+    @Test
+    void interruptedVirtualThreadCommitsWithoutRecovery() throws Exception {
+        DataSource postgres = postgres();
+        DataSource maria = mariadb();
+        once.put("after prepare pg", () -> {
+            Thread.currentThread().interrupt();
+            return table;
+        });
+        FutureTask<Boolean> commit = new FutureTask<>(() -> {
+            add(postgres, maria);
+            transactions.commit();
+            return Thread.interrupted();
+        });
+        Thread.startVirtualThread(commit);
+        assertThat(commit.get()).isTrue();
+        assertThat(List.of(balance(machines.postgres), balance(machines.mariadb)))
+                .containsExactly(1L, 1L);
+        assertThat(transactions.metrics().count(XaEvent.BRANCH_LEFT)).isZero();
+    }
+
     @Test
     void failedStatementAtPostgresIsNoCommit() throws Exception {
         DataSource postgres = postgres();
