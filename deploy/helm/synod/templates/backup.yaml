@@ -34,8 +34,8 @@ spec:
             - {name: backups, emptyDir: {}}
             - {name: rclone, secret: {secretName: {{ $backup.secret | quote }}}}
             {{- if $usesTls }}
-            # Without the key, which would open the peer port.
-            - {name: tls, secret: {secretName: {{ include "synod.tlsSecret" . }}, items: [{key: ca.crt, path: ca.crt}]}}
+            # Without the key, which would open the peer port. The command takes the type of a store from its name.
+            - {name: tls, secret: {secretName: {{ include "synod.tlsSecret" . }}, items: [{key: ca.crt, path: ca.pem}]}}
             {{- end }}
           initContainers:
             - name: save
@@ -47,7 +47,7 @@ spec:
               {{- include "synod.container" . | nindent 14 }}
                 - {name: SYNOD_OPTS, value: "-XX:MaxRAMPercentage=75"}
                 {{- if $usesTls }}
-                - {name: SYNOD_TLS_TRUST, value: /etc/synod-tls/ca.crt}
+                - {name: SYNOD_TLS_TRUST, value: /etc/synod-tls/ca.pem}
                 {{- end }}
               # The command verifies the backup by loading it, so it needs the memory of a server.
               resources: {{ .Values.resources | default dict | toJson }}

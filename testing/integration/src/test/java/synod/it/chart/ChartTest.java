@@ -175,11 +175,11 @@ final class ChartTest {
 
         JsonNode pod = chart.object("CronJob", "synod-backup").at("/spec/jobTemplate/spec/template/spec");
         assertThat(pod.at("/initContainers/0/env").toString())
-                .contains("\"SYNOD_TLS_TRUST\",\"value\":\"/etc/synod-tls/ca.crt\"");
+                .contains("\"SYNOD_TLS_TRUST\",\"value\":\"/etc/synod-tls/ca.pem\"");
         assertThat(pod.at("/initContainers/0/volumeMounts").findValuesAsText("mountPath"))
                 .contains("/etc/synod-tls");
         assertThat(pod.at("/volumes").toString())
-                .contains("\"keys\",\"items\":[{\"key\":\"ca.crt\",\"path\":\"ca.crt\"}]");
+                .contains("\"keys\",\"items\":[{\"key\":\"ca.crt\",\"path\":\"ca.pem\"}]");
         assertThat(chart.object("ConfigMap", "synod").at("/data/zoo.cfg").asText())
                 .contains("admin.portUnification=true\n", "ssl.quorum.keyStore.location=/tmp/keys.pem\n");
         for (String setting : List.of("admin.portUnification: false", "admin.needClientAuth: true")) {
