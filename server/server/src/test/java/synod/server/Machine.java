@@ -105,7 +105,7 @@ final class Machine implements AutoCloseable {
         return status != null && status.voting();
     }
 
-    private Wire session() throws IOException {
+    Wire session() throws IOException {
         assertThat(serves()).as(() -> refusal).isTrue();
         return ServersTestCase.session(server());
     }

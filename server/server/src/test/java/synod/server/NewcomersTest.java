@@ -18,6 +18,7 @@ import synod.replica.Status;
 import synod.testkit.Await;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
+import synod.testkit.Wire;
 
 /** The number of a server that joins or leaves gives no rights to another process. */
 @Tag("full")
@@ -90,18 +91,23 @@ final class NewcomersTest {
 
     @Test
     void aStrangerDoesNotInheritThePlaceOfARemovedServer() throws IOException {
+        machines.forEach(machine -> machine.keys.put("synod.drain.millis", 600_000));
         startMembers();
         fourth.start();
         add(fourth);
         Await.until(fourth::votes);
-        Reconfig.remove(members.get(0).server(), 4);
-        Await.until(() -> members.stream().allMatch(member -> status(member).voters() == 3));
-        Await.until(() -> members.stream().noneMatch(member -> member.server().isChangingMembers()));
-        members.get(0).write("/after", 30, 1);
-        long written = status(members.get(0)).appliedSlot();
-        Await.until(() -> status(fourth).appliedSlot() >= written);
+        // It keeps its place only while it has a client.
+        try (Wire _ = fourth.session()) {
+            Reconfig.remove(members.get(0).server(), 4);
+            Await.until(() -> members.stream().allMatch(member -> status(member).voters() == 3));
+            Await.until(
+                    () -> members.stream().noneMatch(member -> member.server().isChangingMembers()));
+            members.get(0).write("/after", 30, 1);
+            long written = status(members.get(0)).appliedSlot();
+            Await.until(() -> status(fourth).appliedSlot() >= written);
+            fourth.close();
+        }
 
-        fourth.close();
         Machine stranger = elsewhere().start();
         Await.until(() -> status(stranger).ensembleId() != 0);
         members.get(0).write("/later", 100, 1);
