@@ -26,7 +26,17 @@
       <artifactId>server</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The other dependencies of the server. -->
+    <!-- The same holds for the lock port, with its gRPC, protobuf and Guava. -->
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>lock-gateway</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- The other dependencies of both. -->
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>lock-verifier</artifactId>
+    </dependency>
     <dependency>
       <groupId>synod</groupId>
       <artifactId>replica</artifactId>
@@ -52,6 +62,11 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>lock-client</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
@@ -112,6 +127,12 @@
               <artifactSet>
                 <includes>
                   <include>synod:server</include>
+                  <include>synod:lock-gateway</include>
+                  <include>synod:lock-protocol</include>
+                  <include>io.grpc:*</include>
+                  <include>io.perfmark:perfmark-api</include>
+                  <include>com.google.protobuf:protobuf-java</include>
+                  <include>com.google.guava:*</include>
                   <include>io.netty:*</include>
                   <include>at.yawk.lz4:lz4-java</include>
                   <include>com.clickhouse:clickhouse-data</include>
@@ -134,6 +155,26 @@
                 <relocation>
                   <pattern>tools.jackson</pattern>
                   <shadedPattern>synod.shaded.tools.jackson</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.grpc</pattern>
+                  <shadedPattern>synod.shaded.io.grpc</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.perfmark</pattern>
+                  <shadedPattern>synod.shaded.io.perfmark</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google</pattern>
+                  <shadedPattern>synod.shaded.com.google</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>synod.locks.v1</pattern>
+                  <shadedPattern>synod.shaded.synod.locks.v1</shadedPattern>
+                  <excludes>
+                    <!-- The name of the service on the wire. -->
+                    <exclude>synod.locks.v1.Locks</exclude>
+                  </excludes>
                 </relocation>
               </relocations>
               <filters>
@@ -171,6 +212,30 @@
                     <exclude>META-INF/**</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <artifact>synod:lock-*</artifact>
+                  <includes>
+                    <include>**/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.grpc:*</artifact>
+                  <includes>
+                    <include>io/**/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.perfmark:*</artifact>
+                  <includes>
+                    <include>io/**/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>com.google.*:*</artifact>
+                  <includes>
+                    <include>com/**/*.class</include>
+                  </includes>
+                </filter>
               </filters>
             </configuration>
           </execution>
@@ -206,11 +271,11 @@
                     requires static org.junit.jupiter.api;
                     requires transitive synod.client;
                     requires synod.consensus;
+                    requires synod.lock.verifier;
                     requires synod.protocol;
                     requires synod.replica;
                     requires synod.storage;
                     exports synod.embedded;
-                    uses synod.server.gateway.ServiceGateway;
                   }
                 </moduleInfoSource>
               </module>

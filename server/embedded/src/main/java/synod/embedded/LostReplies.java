@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.tree.Request;
@@ -30,34 +28,10 @@ final class LostReplies {
     /** The xid, the zxid and the error. */
     private static final int REPLY_HEADER_BYTES = 16;
 
-    /** The path of the next write that loses its reply; null for none. */
-    private @Nullable String wanted;
+    private final ReplyLoss loss;
 
-    private int count;
-
-    synchronized void loseNext(String path) {
-        if (!path.startsWith("/") || (path.endsWith("/") && path.length() > 1)) {
-            throw new IllegalArgumentException("a path starts with a slash and does not end with one: " + path);
-        }
-        wanted = path;
-    }
-
-    synchronized int count() {
-        return count;
-    }
-
-    private synchronized @Nullable String wanted() {
-        return wanted;
-    }
-
-    /** Returns true for only one of the writes that were sent for this path. */
-    private synchronized boolean take(String path) {
-        boolean isFirst = path.equals(wanted);
-        if (isFirst) {
-            wanted = null;
-            count++;
-        }
-        return isFirst;
+    LostReplies(ReplyLoss loss) {
+        this.loss = loss;
     }
 
     /** Returns the traffic of a new connection. */
@@ -72,8 +46,7 @@ final class LostReplies {
         if (!OpCode.isWrite(RequestEncoder.typeOf(request))) {
             return false;
         }
-        Bytes path = request.path();
-        return top.equals("/") || (new String(path.toArray(), StandardCharsets.UTF_8) + "/").startsWith(top + "/");
+        return ReplyLoss.isAtOrBelow(request.path(), top);
     }
 
     /** Copies frames until one is refused. The first one is the handshake, and has no header. */
@@ -108,7 +81,7 @@ final class LostReplies {
         @Override
         public void toServer(InputStream in, OutputStream out) throws IOException {
             copy(in, out, request -> {
-                String path = wanted();
+                String path = loss.wanted();
                 if (path != null && isWriteTo(request, path)) {
                     boolean isMulti = request.getInt(Integer.BYTES) == OpCode.MULTI;
                     candidates.put(request.getInt(0), new Candidate(path, isMulti));
@@ -135,7 +108,7 @@ final class LostReplies {
         public void fromServer(InputStream in, OutputStream out) throws IOException {
             copy(in, out, reply -> {
                 Candidate write = reply.limit() < REPLY_HEADER_BYTES ? null : candidates.remove(reply.getInt(0));
-                return write == null || !isSuccess(reply, write) || !take(write.path());
+                return write == null || !isSuccess(reply, write) || !loss.take(write.path());
             });
         }
 

@@ -1,16 +1,22 @@
 package synod.embedded;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.Feature;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
+import synod.feature.locks.LocksFeature;
 import synod.kernel.HostPort;
 import synod.server.Features;
 import synod.server.Server;
@@ -30,6 +36,7 @@ final class RelayedServer {
     private final int number;
     private final Relay clients;
     private final @Nullable Relay peers;
+    private final List<Relay> locks = new CopyOnWriteArrayList<>();
     private final PeerNetwork network;
     private final Consumer<IllegalStateException> failures;
     private final ServerConfiguration configuration;
@@ -71,6 +78,11 @@ final class RelayedServer {
         return Relay.HOST + ":" + port();
     }
 
+    /** Adds a relay for the lock port, before the first start. */
+    void addLockRelay(Relay relay) {
+        locks.add(relay);
+    }
+
     /** Kills the server if it runs, and starts it. It does not serve clients yet. */
     synchronized void restart() {
         if (isClosed) {
@@ -78,7 +90,8 @@ final class RelayedServer {
         }
         kill();
         AtomicReference<FeatureContext> opened = new AtomicReference<>();
-        Features features = Features.ALL.with(context -> {
+        AtomicInteger lockPort = new AtomicInteger();
+        Features features = featuresWithRelayedLocks(lockPort::set).with(context -> {
             opened.set(context);
             return OpenFeature.OFF;
         });
@@ -88,12 +101,21 @@ final class RelayedServer {
             FeatureContext parts = Objects.requireNonNull(opened.get());
             run = new Run(server, parts);
             clients.open(server.clientPort());
+            locks.forEach(relay -> relay.open(lockPort.get()));
             if (peers != null) {
                 peers.open(parts.node().peerPort());
             }
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException("server " + number + " cannot start: " + e.getMessage(), e);
         }
+    }
+
+    /** A server without a lock port loads no class of gRPC. */
+    private static Features featuresWithRelayedLocks(IntConsumer onOpened) {
+        Feature relayed = new LocksFeature(() -> new RelayedGateway(onOpened));
+        return new Features(Features.ALL.all().stream()
+                .map(feature -> feature instanceof LocksFeature ? relayed : feature)
+                .toList());
     }
 
     /** Takes no lock of this object, because its holder may wait for the calling thread. */
@@ -106,6 +128,7 @@ final class RelayedServer {
 
     private void disconnect() {
         clients.cut();
+        locks.forEach(Relay::cut);
         network.onCrashed(number);
         if (peers != null) {
             peers.cut();
@@ -161,11 +184,19 @@ final class RelayedServer {
 
     /** Runs a function on the event loop and returns its result; null if the server is not active. */
     synchronized <T> @Nullable T ask(Function<NodeView, @Nullable T> question) {
-        if (run == null || endOfPause != null) {
-            return null;
+        return endOfPause == null ? askAfterPause(question) : null;
+    }
+
+    /** Does the same as {@link #ask}, but waits for the end of a pause. */
+    <T> @Nullable T askAfterPause(Function<NodeView, @Nullable T> question) {
+        CompletableFuture<@Nullable T> answer;
+        synchronized (this) {
+            if (run == null) {
+                return null;
+            }
+            FeatureContext parts = run.parts();
+            answer = CompletableFuture.supplyAsync(() -> question.apply(parts.node()), parts.loop());
         }
-        FeatureContext parts = run.parts();
-        return CompletableFuture.supplyAsync(() -> question.apply(parts.node()), parts.loop())
-                .join();
+        return answer.join();
     }
 }

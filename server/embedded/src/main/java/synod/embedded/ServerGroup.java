@@ -7,8 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,6 +28,7 @@ import synod.replica.Node;
 import synod.replica.Status;
 import synod.server.config.ServerConfiguration;
 import synod.server.loop.NodeView;
+import synod.service.locks.master.LockService;
 
 /** The servers of a {@link SynodServer} or a {@link SynodEnsemble}, with their relays and their directory. No wait holds a lock. */
 final class ServerGroup {
@@ -32,10 +36,18 @@ final class ServerGroup {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final long POLL_NANOS = 2_000_000;
 
+    /** The place of a client that no partition cuts off. */
+    private static final int EVERYWHERE = 0;
+
     private final List<RelayedServer> servers = new ArrayList<>();
     private final List<Relay> relays = new ArrayList<>();
     private final PeerNetwork network = new PeerNetwork();
-    private final LostReplies replies = new LostReplies();
+    private final ReplyLoss loss = new ReplyLoss();
+    private final ReplyLoss lockLoss = new ReplyLoss();
+
+    /** The addresses of all lock ports, by the server next to which their clients are. Empty without the lock service. */
+    private final Map<Integer, String> lockAddresses = new HashMap<>();
+
     private final AtomicReference<IllegalStateException> firstFailure = new AtomicReference<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private @Nullable Path temporary;
@@ -58,7 +70,7 @@ final class ServerGroup {
             isStarted = true;
             return group;
         } catch (IOException e) {
-            throw new IllegalStateException("cannot open port " + port + " or a temporary directory: " + e, e);
+            throw new IllegalStateException("cannot open port " + port + ", another port or a temporary directory: " + e, e);
         } finally {
             if (!isStarted) {
                 group.release();
@@ -67,6 +79,7 @@ final class ServerGroup {
     }
 
     private void create(int size, int port, @Nullable Path directory, Settings settings) throws IOException {
+        OptionalInt lockPort = settings.lockPort(size);
         Path home = directory == null ? Files.createTempDirectory("synod-") : directory;
         temporary = directory == null ? home : null;
         Map<Integer, Relay> peers = new TreeMap<>();
@@ -86,11 +99,30 @@ final class ServerGroup {
             servers.add(new RelayedServer(
                     number,
                     configuration,
-                    relay(port, replies::connect),
+                    relay(port, new LostReplies(loss)::connect),
                     peers.get(number),
                     network,
                     failure -> firstFailure.compareAndSet(null, failure)));
         }
+        if (lockPort.isPresent()) {
+            for (int place = EVERYWHERE; place <= (size == 1 ? EVERYWHERE : size); place++) {
+                createLockRelays(place, lockPort.getAsInt());
+            }
+        }
+    }
+
+    /** Only the master serves a client, and any server can become the master. So each place has a relay to each server. */
+    private void createLockRelays(int place, int port) throws IOException {
+        List<String> addresses = new ArrayList<>();
+        for (RelayedServer server : servers) {
+            Relay relay = relay(port, () -> {
+                Relay.Traffic traffic = new LockTraffic(lockLoss, server);
+                return place == EVERYWHERE ? traffic : network.connectFrom(place, server.number(), traffic);
+            });
+            server.addLockRelay(relay);
+            addresses.add(Relay.HOST + ":" + relay.port());
+        }
+        lockAddresses.put(place, String.join(",", addresses));
     }
 
     private Relay relay(int port, Supplier<Relay.Traffic> traffic) throws IOException {
@@ -108,6 +140,31 @@ final class ServerGroup {
 
     String connectString() {
         return servers.stream().map(RelayedServer::connectString).collect(Collectors.joining(","));
+    }
+
+    String lockConnectString() {
+        return lockAddresses(EVERYWHERE);
+    }
+
+    String lockConnectString(int neighbour) {
+        return lockAddresses(server(neighbour).number());
+    }
+
+    private String lockAddresses(int place) {
+        checkLockService();
+        return Objects.requireNonNull(lockAddresses.get(place));
+    }
+
+    private void checkLockService() {
+        if (lockAddresses.isEmpty()) {
+            throw new IllegalStateException("there is no lock service: call set(\"" + Settings.LOCK_PORT + "\", \"0\") on the builder");
+        }
+    }
+
+    private String lockPath(String name) {
+        check();
+        checkLockService();
+        return name.startsWith("/") ? name : "/" + name;
     }
 
     void kill(int number) {
@@ -152,11 +209,15 @@ final class ServerGroup {
 
     void loseNextReply(String path) {
         check();
-        replies.loseNext(path);
+        loss.loseNext(path);
+    }
+
+    void loseNextLockReply(String name) {
+        lockLoss.loseNext(lockPath(name));
     }
 
     int lostReplies() {
-        return replies.count();
+        return loss.count() + lockLoss.count();
     }
 
     int leader() {
@@ -220,6 +281,38 @@ final class ServerGroup {
                 return true;
             });
             return reachedBy(leader).noneMatch(server -> knows(server, session));
+        });
+    }
+
+    void expireHolder(String lock) {
+        String path = lockPath(lock);
+        List<Long> holders = new ArrayList<>();
+        // A new leader may not have applied all that its predecessor has confirmed, and a follower may lag behind.
+        await("the holder of " + path, () -> {
+            RelayedServer leader = awaitLeader();
+            List<Long> found = leader.ask(node -> LockState.holders(node, path));
+            if (found != null && found.isEmpty() && reachedBy(leader).noneMatch(server -> knowsHolder(server, path))) {
+                throw new IllegalArgumentException("no session holds the lock " + path);
+            }
+            return found != null && holders.addAll(found);
+        });
+        holders.forEach(this::expireLockSession);
+    }
+
+    private static boolean knowsHolder(RelayedServer server, String path) {
+        return Boolean.FALSE.equals(server.ask(node -> LockState.holders(node, path).isEmpty()));
+    }
+
+    private void expireLockSession(long session) {
+        // The command is void if the master changes, so repeat it.
+        await("the end of lock session " + session, () -> {
+            RelayedServer leader = awaitLeader();
+            leader.ask(node -> {
+                node.toService(LockService.ID, side -> LockService.expire(side, session), () -> {});
+                return true;
+            });
+            return reachedBy(leader)
+                    .noneMatch(server -> Boolean.TRUE.equals(server.ask(node -> LockState.hasSession(node, session))));
         });
     }
 

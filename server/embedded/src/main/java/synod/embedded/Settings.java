@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -26,11 +27,13 @@ final class Settings {
             "synod.memory.budgetMiB", "256",
             "synod.flow", "off");
 
-    /** The relays need the addresses, and must be able to read the traffic. The jar has neither native code nor gRPC. */
+    /** The relays need the addresses, and must be able to read the traffic. The jar has no native code. */
     private static final Pattern UNSUPPORTED =
             Pattern.compile("(zookeeper\\.)?(dataDir|dataLogDir|clientPort|clientPortAddress"
                     + "|secureClientPort|(client\\.)?portUnification|sslQuorum|quorum\\.auth\\..*|server\\.\\d+|group\\..*|weight\\..*"
-                    + "|dynamicConfigFile|standaloneEnabled|synod\\.(protocol|net\\.transport|locks\\.port))");
+                    + "|dynamicConfigFile|standaloneEnabled|synod\\.(protocol|net\\.transport|locks\\.(address|serverPorts|dnsPort)))");
+
+    static final String LOCK_PORT = "synod.locks.port";
 
     private final Map<String, String> given = new TreeMap<>();
 
@@ -40,6 +43,24 @@ final class Settings {
                     + ": use a method of the builder, or start a server as a process");
         }
         given.put(key, Objects.requireNonNull(value, key));
+    }
+
+    /**
+     * Returns the port for the clients of the lock service, which a relay gets; empty without that service.
+     *
+     * @throws IllegalArgumentException if it is no port for so many servers
+     */
+    OptionalInt lockPort(int servers) {
+        String value = given.get(LOCK_PORT);
+        if (value == null) {
+            return OptionalInt.empty();
+        }
+        int port = value.matches("\\d{1,5}") ? Integer.parseInt(value) : -1;
+        if (port < 0 || port > (servers == 1 ? 0xffff : 0)) {
+            throw new IllegalArgumentException(LOCK_PORT + " must be "
+                    + (servers == 1 ? "from 0 to 65535" : "0 for an ensemble, whose servers share one address") + ", not " + value);
+        }
+        return OptionalInt.of(port);
     }
 
     /**
@@ -55,6 +76,7 @@ final class Settings {
         all.setProperty("dataDir", directory.toString());
         all.setProperty("clientPortAddress", Relay.HOST);
         all.setProperty("clientPort", "0");
+        all.replace(LOCK_PORT, "0");
         all.setProperty("synod.net.transport", "nio");
         // Multi-Paxos does not open the second port. Without client addresses, Curator keeps its connect string.
         peerPorts.forEach((peer, port) -> all.setProperty("server." + peer, Relay.HOST + ":" + port + ":" + peer));

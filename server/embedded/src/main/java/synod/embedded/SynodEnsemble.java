@@ -41,6 +41,25 @@ public final class SynodEnsemble implements AutoCloseable {
     }
 
     /**
+     * Returns the addresses of the lock service, for {@code LockClientSettings.of}. They stay the same after a restart.
+     *
+     * @throws IllegalStateException unless the builder has set {@code synod.locks.port}
+     */
+    public String lockConnectString() {
+        return group.lockConnectString();
+    }
+
+    /**
+     * Returns the addresses of the lock service for a client next to one server. In a {@link #partition}, that client reaches only the
+     * servers on the side of this one. At other times it reaches all, because only the leader serves locks.
+     *
+     * @throws IllegalStateException unless the builder has set {@code synod.locks.port}
+     */
+    public String lockConnectString(int server) {
+        return group.lockConnectString(server);
+    }
+
+    /**
      * Waits until a majority follows one leader, and returns its number. It is never a killed, paused or separated former leader.
      *
      * @throws IllegalStateException if the faults leave no majority
@@ -76,7 +95,30 @@ public final class SynodEnsemble implements AutoCloseable {
         group.loseNextReply(path);
     }
 
-    /** Returns the number of times that {@link #loseNextReply} has had its effect. */
+    /**
+     * Lets the session that holds a lock of the lock service expire now, and waits until that has taken effect. For a shared lock, all
+     * holders expire. As after a long pause of the holder, the next client can get the lock before the holder has learnt of its loss. A
+     * lock delay applies.
+     *
+     * @param lock a path such as {@code jobs/report}
+     * @throws IllegalArgumentException if no session holds the lock
+     */
+    public void expireHolder(String lock) {
+        group.expireHolder(lock);
+    }
+
+    /**
+     * Executes the next acquire, release, write, change of ACLs or delete of a {@code lock-client}, but closes its connection instead of
+     * the reply. A call that fails does not count. The client repeats an acquire or a release by itself, and reports {@code
+     * UNKNOWN_OUTCOME} for the others.
+     *
+     * @param name the lock or file, such as {@code jobs/report}, or a directory above it
+     */
+    public void loseNextLockReply(String name) {
+        group.loseNextLockReply(name);
+    }
+
+    /** Returns the number of times that {@link #loseNextReply} or {@link #loseNextLockReply} has had its effect. */
     public int lostReplies() {
         return group.lostReplies();
     }
@@ -110,7 +152,7 @@ public final class SynodEnsemble implements AutoCloseable {
 
     /**
      * Separates these servers from the others, and ends an earlier partition. The connections between the two sides become silent.
-     * Clients still reach all servers.
+     * Clients still reach all servers, except with {@link #lockConnectString(int)}.
      *
      * @throws IllegalArgumentException if one side is empty
      */
@@ -153,7 +195,7 @@ public final class SynodEnsemble implements AutoCloseable {
         }
 
         /**
-         * Sets a key of {@code zoo.cfg} on all servers.
+         * Sets a key of {@code zoo.cfg} on all servers. {@code synod.locks.port}, with the value 0, starts the lock service.
          *
          * @throws IllegalArgumentException if an embedded server does not support the key
          */

@@ -39,6 +39,15 @@ public final class SynodServer implements AutoCloseable {
         return group.connectString();
     }
 
+    /**
+     * Returns the address of the lock service, for {@code LockClientSettings.of}. It stays the same after a restart.
+     *
+     * @throws IllegalStateException unless the builder has set {@code synod.locks.port}
+     */
+    public String lockConnectString() {
+        return group.lockConnectString();
+    }
+
     /** Returns the port for clients. */
     public int port() {
         return group.server(ONLY).port();
@@ -69,7 +78,30 @@ public final class SynodServer implements AutoCloseable {
         group.loseNextReply(path);
     }
 
-    /** Returns the number of times that {@link #loseNextReply} has had its effect. */
+    /**
+     * Lets the session that holds a lock of the lock service expire now, and waits until that has taken effect. For a shared lock, all
+     * holders expire. As after a long pause of the holder, the next client can get the lock before the holder has learnt of its loss. A
+     * lock delay applies.
+     *
+     * @param lock a path such as {@code jobs/report}
+     * @throws IllegalArgumentException if no session holds the lock
+     */
+    public void expireHolder(String lock) {
+        group.expireHolder(lock);
+    }
+
+    /**
+     * Executes the next acquire, release, write, change of ACLs or delete of a {@code lock-client}, but closes its connection instead of
+     * the reply. A call that fails does not count. The client repeats an acquire or a release by itself, and reports {@code
+     * UNKNOWN_OUTCOME} for the others.
+     *
+     * @param name the lock or file, such as {@code jobs/report}, or a directory above it
+     */
+    public void loseNextLockReply(String name) {
+        group.loseNextLockReply(name);
+    }
+
+    /** Returns the number of times that {@link #loseNextReply} or {@link #loseNextLockReply} has had its effect. */
     public int lostReplies() {
         return group.lostReplies();
     }
@@ -128,7 +160,7 @@ public final class SynodServer implements AutoCloseable {
         }
 
         /**
-         * Sets a key of {@code zoo.cfg}.
+         * Sets a key of {@code zoo.cfg}. {@code synod.locks.port} starts the lock service, with 0 on a free port.
          *
          * @throws IllegalArgumentException if an embedded server does not support the key
          */

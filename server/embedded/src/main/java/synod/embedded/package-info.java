@@ -16,8 +16,8 @@
  * <p>Faults inside the server would put test code on the path of each request. The relays must read the traffic instead, so there is no
  * TLS, and no SASL between the servers. A kill loses no record that the server has passed to its journal.
  *
- * <p>The jar has its own copy of Netty under other package names, because Apache's client brings another version. It has no native code
- * and no gRPC, so there is no lock port. The servers log through SLF4J, and bring no backend.
+ * <p>The jar has its own copy of Netty under other package names, because Apache's client brings another version. The lock port needs
+ * that Netty, so gRPC, protobuf and Guava are copied too, and an application needs none of them. The jar has no native code. The servers log through SLF4J, and bring no backend.
  */
 @NullMarked
 package synod.embedded;

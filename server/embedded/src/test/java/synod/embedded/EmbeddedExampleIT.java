@@ -19,13 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the built jar as an application does: with JUnit 5, the older Netty of Apache's client, and no logging backend. */
+/** Uses the built jar as an application does: with JUnit 5, the older Netty of Apache's client, no gRPC and no logging backend. */
 class EmbeddedExampleIT {
     private static final Path EXAMPLE = Path.of("../../examples/testing/LeaderElectionTest.java");
 
     /** The jars that the pom does not pass on, or that the application has in another version. */
     private static final String NOT_PASSED_ON =
-            "(server|embedded|code-rules|netty|lz4|clickhouse|logback|junit|opentest4j|surefire)-.*";
+            "(server|embedded|code-rules|netty|lz4|clickhouse|logback|junit|opentest4j|surefire"
+ + "|lock-(gateway|protocol|client)|grpc|protobuf|perfmark)-.*";
 
     @Test
     void jarBringsNothingThatCouldReplaceAPartOfTheApplication() throws IOException {
@@ -61,6 +62,18 @@ class EmbeddedExampleIT {
                             .getMethod("compact", Object.class)
                             .invoke(null, read))
                     .isEqualTo("{\"a\":[1]}");
+        }
+    }
+
+    /** The build changes each text that looks like the name of a class, and the name of the service is one. */
+    @Test
+    void jarHasTheLockServiceUnderItsUsualName() throws Exception {
+        URL[] alone = {jar().toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(alone, ClassLoader.getPlatformClassLoader())) {
+            Object method = loader.loadClass("synod.shaded.synod.locks.v1.LocksGrpc")
+                    .getMethod("getCallsMethod")
+                    .invoke(null);
+            assertThat(method).hasFieldOrPropertyWithValue("fullMethodName", "synod.locks.v1.Locks/Calls");
         }
     }
 

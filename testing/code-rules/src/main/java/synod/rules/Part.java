@@ -105,7 +105,7 @@ public enum Part {
     /** Servers that run in the tests of applications. */
     EMBEDDED(
             List.of("synod.embedded"),
-            Set.of("KERNEL", "PROTOCOL", "STORAGE", "STATE_MACHINES", "SERVICES", "REPLICA", "SERVER")),
+            Set.of("KERNEL", "PROTOCOL", "STORAGE", "STATE_MACHINES", "SERVICES", "REPLICA", "SERVER", "LOCK_PROTOCOL", "LOCK_GATEWAY")),
     /** Benchmarks. */
     BENCHMARKS(
             List.of("synod.bench"),

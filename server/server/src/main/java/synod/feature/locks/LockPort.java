@@ -32,10 +32,8 @@ final class LockPort implements AutoCloseable {
      * Opens the port, before the node starts.
      *
      * @throws IOException if the address is in use
-     * @throws ConfigurationException if the library with the gateway is missing
      */
-    static LockPort open(LockSettings settings, FeatureContext context) throws IOException {
-        ServiceGateway gateway = gateway();
+    static LockPort open(LockSettings settings, FeatureContext context, ServiceGateway gateway) throws IOException {
         context.host().connect(LockService.ID, gateway);
         LockPort port = new LockPort(gateway);
         try {
@@ -48,8 +46,8 @@ final class LockPort implements AutoCloseable {
     }
 
     /** Fails as {@link #open} would, and leaves nothing open. */
-    static void rehearse(LockSettings settings) throws IOException {
-        gateway().close();
+    static void rehearse(LockSettings settings, ServiceGateway gateway) throws IOException {
+        gateway.close();
         try (PortProbe probe = new PortProbe()) {
             probe.bind(settings.address(), "on " + settings.address() + ", the address of synod.locks.port");
             if (settings.dns() != null) {
@@ -58,7 +56,8 @@ final class LockPort implements AutoCloseable {
         }
     }
 
-    private static ServiceGateway gateway() {
+    /** @throws ConfigurationException if the library with the gateway is missing */
+    static ServiceGateway installedGateway() {
         for (ServiceGateway gateway : ServiceLoader.load(ServiceGateway.class)) {
             if (gateway.service() == LockService.ID) {
                 return gateway;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.feature.AdminPort;
 import synod.feature.Feature;
@@ -16,6 +17,7 @@ import synod.replica.Capability;
 import synod.server.config.KeyGroup;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
+import synod.server.gateway.ServiceGateway;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
 import synod.server.metrics.Metric;
@@ -25,6 +27,18 @@ import synod.server.net.ConnectionBudget;
 /** The lock service: its port, its DNS responder, its metrics, and the lists of locks and guards. */
 public final class LocksFeature implements Feature {
     private static final String PORT = "synod.locks.port";
+
+    private final Supplier<ServiceGateway> gateways;
+
+    /** Creates the feature with the gateway that the class path has. */
+    public LocksFeature() {
+        this(LockPort::installedGateway);
+    }
+
+    /** @param gateways creates the gateway for a server that has a lock port */
+    public LocksFeature(Supplier<ServiceGateway> gateways) {
+        this.gateways = gateways;
+    }
 
     @Override
     public KeyGroup<?> keys() {
@@ -57,7 +71,7 @@ public final class LocksFeature implements Feature {
     public void rehearse(ServerConfiguration configuration) throws IOException {
         LockSettings settings = configuration.find(LockKeys.GROUP);
         if (settings != null) {
-            LockPort.rehearse(settings);
+            LockPort.rehearse(settings, gateways.get());
         }
     }
 
@@ -73,7 +87,7 @@ public final class LocksFeature implements Feature {
         return new Open(context, settings);
     }
 
-    private static final class Open implements OpenFeature {
+    private final class Open implements OpenFeature {
         private final FeatureContext context;
         private final @Nullable LockSettings settings;
         private final LockMetrics metrics = new LockMetrics();
@@ -118,7 +132,7 @@ public final class LocksFeature implements Feature {
                             TimeUnit.SECONDS,
                             () -> metrics.refresh(context.node().replica()));
             if (settings != null) {
-                lockPort = LockPort.open(settings, context);
+                lockPort = LockPort.open(settings, context, gateways.get());
             }
         }
 

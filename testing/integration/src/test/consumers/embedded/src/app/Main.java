@@ -10,10 +10,10 @@ import synod.client.Servers;
 import synod.client.Transport;
 import synod.embedded.SynodEnsemble;
 
-/** Reads a znode after a failover of embedded servers. */
+/** Reads a znode after a failover of embedded servers. Their lock service starts although this application has no gRPC. */
 public final class Main implements Client.Listener {
     public static void main(String[] args) throws Exception {
-        try (SynodEnsemble ensemble = SynodEnsemble.start()) {
+        try (SynodEnsemble ensemble = SynodEnsemble.builder().set("synod.locks.port", "0").start()) {
             try (Client client = connect(ensemble)) {
                 client.call(Call.create("/answer", new byte[] {42}, AccessRule.OPEN, CreateOptions.PERSISTENT));
             }

@@ -370,6 +370,11 @@ final class LockClients implements ClientSide, LockObserver {
         log.submit(0);
     }
 
+    /** See {@link LockService#expire}. */
+    void expire(long session) {
+        duties.submit(new LockCommand.EndSession(session, true));
+    }
+
     @Override
     public void onLeading(boolean isNowLeading) {
         isLeading = isNowLeading;

@@ -102,6 +102,14 @@ public final class LockService implements Service<LockTable> {
         ((LockClients) side).revoke(session);
     }
 
+    /**
+     * Ends a session as if its lease were over, for the tests of applications. Its client may still rely on its locks. Only the master
+     * acts, so the caller must check the result.
+     */
+    public static void expire(ClientSide side, long session) {
+        ((LockClients) side).expire(session);
+    }
+
     /** Returns the state of a server's lock service, given its client side. Only the thread of the replica may read it. */
     public static LockTable table(ClientSide side) {
         return ((LockClients) side).table();
