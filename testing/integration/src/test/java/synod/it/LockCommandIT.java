@@ -228,7 +228,8 @@ class LockCommandIT {
 
     @Test
     void workerInBackgroundEndsBeforeNextHolderBeginsWhileJavaIsPaused() throws Exception {
-        Process job = lock("--lease 6 detached", WORKER);
+        // The output closes when the launcher exits, and tail would end by itself then.
+        Process job = lock("--lease 6 detached", WORKER.replace("tail -f /dev/null", "sleep 600"));
         ProcessHandle worker = worker(job);
         ProcessHandle holder = holder(job);
         type(job, "\n");
