@@ -14,6 +14,14 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
+  <!-- The unpacked synod-VERSION-maven.tar.gz, next to the folder "examples". -->
+  <repositories>
+    <repository>
+      <id>synod</id>
+      <url>${project.baseUri}../../maven</url>
+    </repository>
+  </repositories>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -46,13 +47,21 @@ final class FileTree {
 
     /** Adds a file or a folder of the disk. A file that starts with {@code #!} is executable, also after a checkout without modes. */
     FileTree copy(String name, Path source) throws IOException {
+        return copy(name, source, Set.of());
+    }
+
+    /** Does the same without the files and folders that have one of these names. */
+    FileTree copy(String name, Path source, Set<String> omitted) throws IOException {
+        if (omitted.contains(source.getFileName().toString())) {
+            return this;
+        }
         if (Files.isSymbolicLink(source)) {
             return link(name, Files.readSymbolicLink(source).toString());
         }
         if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> children = Files.list(source)) {
                 for (Path child : children.toList()) {
-                    copy(name + "/" + child.getFileName(), child);
+                    copy(name + "/" + child.getFileName(), child, omitted);
                 }
             }
             return this;

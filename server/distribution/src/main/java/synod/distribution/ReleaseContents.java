@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -19,6 +20,7 @@ import synod.cli.Verbs;
 /** The files of an installed Synod, relative to its folder. The tarball, the package and the image all contain them. */
 final class ReleaseContents {
     private static final String SITE = "synod/site/";
+    private static final String LOCK_SCHEMA = "libraries/lock-protocol/src/main/proto/synod/locks/v1/locks.proto";
 
     private final Path project;
     private final String version;
@@ -95,7 +97,7 @@ final class ReleaseContents {
         return text.toString();
     }
 
-    /** Returns the documentation, the site with the playground, and the sample files. The image does not contain them. */
+    /** Returns the documentation, the site with the playground, the sample files, the examples and the schema. The image does not contain them. */
     FileTree documents() throws IOException {
         FileTree documents = new FileTree().add("site", site).add("share", commandHelp());
         for (String name : List.of(
@@ -109,7 +111,10 @@ final class ReleaseContents {
                 "docs")) {
             documents.copy(name, project.resolve(name));
         }
-        return documents;
+        // Building or running the examples in a checkout leaves these folders.
+        return documents
+                .copy("examples", project.resolve("examples"), Set.of("target", "__pycache__"))
+                .copy("share/locks.proto", project.resolve(LOCK_SCHEMA));
     }
 
     /** Returns the manual page and the completion, at the places below {@code share} where man and bash look for them. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import synod.cli.Verb;
 import synod.cli.Verbs;
 import synod.testkit.Jdks;
+import synod.testkit.Ports;
 
 /** The tarball and the Debian package, built with no program but Java, and used outside the checkout. */
 @Tag("full")
@@ -131,6 +132,19 @@ final class InstallIT {
                 echo "${COMPREPLY[*]}"
                 """, Map.of());
         assertThat(completed).isEqualTo("ensemble\n");
+    }
+
+    @Test
+    void tarballHasTheSchemaAndExamplesThatRunWithItsJars() throws IOException {
+        assertThat(folder.resolve("tarball/share/locks.proto")).content().contains("service Locks");
+        assertThat(shell.run("cd tarball; find examples", Map.of()).lines())
+                .contains(
+                        "examples/pom.xml", "examples/locks/report_job.py", "examples/testing/LeaderElectionTest.java")
+                .noneMatch(name -> name.contains("/target"));
+        assertThat(shell.run(
+                        "tarball/examples/course/run CircuitBreaker",
+                        Map.of("SYNOD_BASE_PORT", String.valueOf(Ports.rows(0)))))
+                .contains("breaker: CLOSED -> OPEN");
     }
 
     @ParameterizedTest

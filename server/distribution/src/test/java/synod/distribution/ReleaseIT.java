@@ -33,7 +33,7 @@ final class ReleaseIT extends PodTestCase {
         BuiltRelease.run(
                 "sh",
                 "-ec",
-                "cd \"$0\"; umask 077; cp -r --parents *.md LICENSE pom.xml bin conf deploy docs server/distribution/src server/cli/target/lib teaching/verbs/target/lib \"$1\"",
+                "cd \"$0\"; umask 077; cp -r --parents *.md LICENSE pom.xml bin conf deploy docs examples libraries/lock-protocol/src server/distribution/src server/cli/target/lib teaching/verbs/target/lib \"$1\"",
                 BuiltRelease.PROJECT.toString(),
                 copy.toString());
         Main.build(copy, folder.resolve("release"), folder.resolve("debian"));

@@ -41,13 +41,18 @@ final class GrpcFrames {
     /** Copies frames until the input ends, or the filter refuses a message. */
     static void copy(InputStream in, OutputStream out, Filter filter) throws IOException {
         GrpcFrames frames = new GrpcFrames(filter);
-        for (byte[] header = in.readNBytes(HEADER_BYTES); header.length == HEADER_BYTES; header = in.readNBytes(HEADER_BYTES)) {
+        for (byte[] header = in.readNBytes(HEADER_BYTES);
+                header.length == HEADER_BYTES;
+                header = in.readNBytes(HEADER_BYTES)) {
             int length = ByteBuffer.wrap(header).getInt() >>> Byte.SIZE;
             byte[] payload = in.readNBytes(length);
             if (payload.length < length || !frames.passes(ByteBuffer.wrap(header), ByteBuffer.wrap(payload))) {
                 return;
             }
-            out.write(ByteBuffer.allocate(HEADER_BYTES + length).put(header).put(payload).array());
+            out.write(ByteBuffer.allocate(HEADER_BYTES + length)
+                    .put(header)
+                    .put(payload)
+                    .array());
         }
     }
 
@@ -90,7 +95,7 @@ final class GrpcFrames {
             }
             long missing = Integer.toUnsignedLong(prefix.getInt(1)) - body.size();
             int count = (int) Math.min(missing, data.remaining());
-            body.write(data.array(), data.position(), count);
+            body.write(data.array(), data.arrayOffset() + data.position(), count);
             data.position(data.position() + count);
             return count == missing;
         }

@@ -128,7 +128,9 @@ final class PeerNetwork {
 
         private void copy(InputStream in, OutputStream out) throws IOException {
             byte[] chunk = new byte[CHUNK_BYTES];
-            for (int count = in.read(chunk); count >= 0 && awaitPath(caller, server, List.of(caller, server)); count = in.read(chunk)) {
+            for (int count = in.read(chunk);
+                    count >= 0 && awaitPath(caller, server, List.of(caller, server));
+                    count = in.read(chunk)) {
                 out.write(chunk, 0, count);
             }
         }

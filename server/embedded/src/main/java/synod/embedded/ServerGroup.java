@@ -70,7 +70,8 @@ final class ServerGroup {
             isStarted = true;
             return group;
         } catch (IOException e) {
-            throw new IllegalStateException("cannot open port " + port + ", another port or a temporary directory: " + e, e);
+            throw new IllegalStateException(
+                    "cannot open port " + port + ", another port or a temporary directory: " + e, e);
         } finally {
             if (!isStarted) {
                 group.release();
@@ -157,7 +158,8 @@ final class ServerGroup {
 
     private void checkLockService() {
         if (lockAddresses.isEmpty()) {
-            throw new IllegalStateException("there is no lock service: call set(\"" + Settings.LOCK_PORT + "\", \"0\") on the builder");
+            throw new IllegalStateException(
+                    "there is no lock service: call set(\"" + Settings.LOCK_PORT + "\", \"0\") on the builder");
         }
     }
 
@@ -300,7 +302,8 @@ final class ServerGroup {
     }
 
     private static boolean knowsHolder(RelayedServer server, String path) {
-        return Boolean.FALSE.equals(server.ask(node -> LockState.holders(node, path).isEmpty()));
+        return Boolean.FALSE.equals(
+                server.ask(node -> LockState.holders(node, path).isEmpty()));
     }
 
     private void expireLockSession(long session) {

@@ -28,8 +28,8 @@ final class Settings {
             "synod.flow", "off");
 
     /** The relays need the addresses, and must be able to read the traffic. The jar has no native code. */
-    private static final Pattern UNSUPPORTED =
-            Pattern.compile("(zookeeper\\.)?(dataDir|dataLogDir|clientPort|clientPortAddress"
+    private static final Pattern UNSUPPORTED = Pattern.compile(
+            "(zookeeper\\.)?(dataDir|dataLogDir|clientPort|clientPortAddress"
                     + "|secureClientPort|(client\\.)?portUnification|sslQuorum|quorum\\.auth\\..*|server\\.\\d+|group\\..*|weight\\..*"
                     + "|dynamicConfigFile|standaloneEnabled|synod\\.(protocol|net\\.transport|locks\\.(address|serverPorts|dnsPort)))");
 
@@ -58,7 +58,8 @@ final class Settings {
         int port = value.matches("\\d{1,5}") ? Integer.parseInt(value) : -1;
         if (port < 0 || port > (servers == 1 ? 0xffff : 0)) {
             throw new IllegalArgumentException(LOCK_PORT + " must be "
-                    + (servers == 1 ? "from 0 to 65535" : "0 for an ensemble, whose servers share one address") + ", not " + value);
+                    + (servers == 1 ? "from 0 to 65535" : "0 for an ensemble, whose servers share one address")
+                    + ", not " + value);
         }
         return OptionalInt.of(port);
     }

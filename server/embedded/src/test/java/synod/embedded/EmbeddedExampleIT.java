@@ -18,6 +18,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.locks.v1.LocksGrpc;
 
 /** Uses the built jar as an application does: with JUnit 5, the older Netty of Apache's client, no gRPC and no logging backend. */
 class EmbeddedExampleIT {
@@ -26,7 +27,7 @@ class EmbeddedExampleIT {
     /** The jars that the pom does not pass on, or that the application has in another version. */
     private static final String NOT_PASSED_ON =
             "(server|embedded|code-rules|netty|lz4|clickhouse|logback|junit|opentest4j|surefire"
- + "|lock-(gateway|protocol|client)|grpc|protobuf|perfmark)-.*";
+                    + "|lock-(gateway|protocol|client)|grpc|protobuf|perfmark)-.*";
 
     @Test
     void jarBringsNothingThatCouldReplaceAPartOfTheApplication() throws IOException {
@@ -70,10 +71,12 @@ class EmbeddedExampleIT {
     void jarHasTheLockServiceUnderItsUsualName() throws Exception {
         URL[] alone = {jar().toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(alone, ClassLoader.getPlatformClassLoader())) {
-            Object method = loader.loadClass("synod.shaded.synod.locks.v1.LocksGrpc")
+            Object method = loader.loadClass("synod.shaded." + LocksGrpc.class.getName())
                     .getMethod("getCallsMethod")
                     .invoke(null);
-            assertThat(method).hasFieldOrPropertyWithValue("fullMethodName", "synod.locks.v1.Locks/Calls");
+            assertThat(method)
+                    .hasFieldOrPropertyWithValue(
+                            "fullMethodName", LocksGrpc.getCallsMethod().getFullMethodName());
         }
     }
 

@@ -51,7 +51,8 @@ class LockServiceTest {
     }
 
     private LockClient connect(String servers, Duration lease) throws InterruptedException {
-        return closing(LockClient.connect(LockClientSettings.of(servers).withLease(lease).withEarlyRenewal()));
+        return closing(LockClient.connect(
+                LockClientSettings.of(servers).withLease(lease).withEarlyRenewal()));
     }
 
     private static void assertOutcomeIsUnknown(ThrowingCallable change) {
@@ -80,7 +81,8 @@ class LockServiceTest {
     @Tag("full")
     void lockSurvivesARestartOnItsPort() throws Exception {
         int port = Ports.free();
-        SynodServer server = closing(SynodServer.builder().set(PORT, Integer.toString(port)).start());
+        SynodServer server =
+                closing(SynodServer.builder().set(PORT, Integer.toString(port)).start());
         assertThat(server.lockConnectString()).isEqualTo("127.0.0.1:" + port);
         LockClient client = connect(server.lockConnectString(), LONG);
         String sequencer = client.acquire("lock").sequencer();
@@ -173,6 +175,7 @@ class LockServiceTest {
         assertThat(inMajority.isHeld(kept)).isFalse();
         ensemble.heal();
         Await.until(() -> cutOff.state() == State.EXPIRED);
-        assertThat(connect(ensemble.lockConnectString(master), LONG).hasMaster()).isTrue();
+        assertThat(connect(ensemble.lockConnectString(master), LONG).hasMaster())
+                .isTrue();
     }
 }

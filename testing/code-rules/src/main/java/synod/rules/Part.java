@@ -105,7 +105,16 @@ public enum Part {
     /** Servers that run in the tests of applications. */
     EMBEDDED(
             List.of("synod.embedded"),
-            Set.of("KERNEL", "PROTOCOL", "STORAGE", "STATE_MACHINES", "SERVICES", "REPLICA", "SERVER", "LOCK_PROTOCOL", "LOCK_GATEWAY")),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "STORAGE",
+                    "STATE_MACHINES",
+                    "SERVICES",
+                    "REPLICA",
+                    "SERVER",
+                    "LOCK_PROTOCOL",
+                    "LOCK_GATEWAY")),
     /** Benchmarks. */
     BENCHMARKS(
             List.of("synod.bench"),

@@ -16,16 +16,21 @@ final class PrivateRepository {
     private PrivateRepository() {}
 
     static void create(Path repository, Path ofUser, Path root, String version) throws IOException {
-        Path own = Files.createDirectories(repository.resolve(GROUP));
-        for (Path group : list(ofUser)) {
-            if (!group.endsWith(GROUP)) {
-                Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
-            }
-        }
+        createWithoutSynod(repository, ofUser);
+        Path own = Files.createDirectory(repository.resolve(GROUP));
         install(root, own, GROUP, version);
         for (String parent : List.of("libraries", "core", "server")) {
             for (Path module : list(root.resolve(parent))) {
                 install(module, own, module.getFileName().toString(), version);
+            }
+        }
+    }
+
+    static void createWithoutSynod(Path repository, Path ofUser) throws IOException {
+        Files.createDirectories(repository);
+        for (Path group : list(ofUser)) {
+            if (!group.endsWith(GROUP)) {
+                Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
             }
         }
     }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import synod.testkit.Await;
 
 /** A process that a test has started, with its output in a file. */
@@ -67,7 +66,12 @@ public final class Program implements AutoCloseable {
 
     /** Waits for a successful end, and returns the output. */
     public String finish() throws IOException, InterruptedException {
-        boolean hasEnded = process.waitFor(3, TimeUnit.MINUTES);
+        return finish(Duration.ofMinutes(3));
+    }
+
+    /** Does the same for a program that needs longer. */
+    public String finish(Duration limit) throws IOException, InterruptedException {
+        boolean hasEnded = process.waitFor(limit);
         close();
         assertThat(hasEnded && process.exitValue() == 0).as(output()).isTrue();
         return output();
