@@ -41,9 +41,10 @@ final class ClientFaultsTest {
         PARTITION
     }
 
+    /** A seed takes about 20 s. In the default one, the session expires while a callback hangs. */
     static LongStream seeds() {
-        long first = Long.getLong("synod.clientSeed", 1);
-        return LongStream.range(first, first + Long.getLong("synod.clientSeeds", 3));
+        long first = Long.getLong("synod.clientSeed", 2);
+        return LongStream.range(first, first + Long.getLong("synod.clientSeeds", 1));
     }
 
     @ParameterizedTest(name = "-Dsynod.clientSeed={0}")

@@ -68,7 +68,8 @@ class SynodClientIT extends ClusterTestCase {
         ZooKeeper witness = connect();
         List<Client.State> states = new CopyOnWriteArrayList<>();
         String lock = root + "/lock";
-        try (Relay link = new Relay(Servers.parse(cluster.connectString()).all().getFirst().port());
+        try (Relay link = new Relay(
+                        Servers.parse(cluster.connectString()).all().getFirst().port());
                 Client client = Client.builder(Servers.parse("127.0.0.1:" + link.port()))
                         .sessionTimeout(Duration.ofSeconds(4))
                         .listener((state, _) -> states.add(state))
