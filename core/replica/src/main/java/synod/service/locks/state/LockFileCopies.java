@@ -79,7 +79,7 @@ public final class LockFileCopies {
     }
 
     /**
-     * Returns the copy for a successor. The cell must be stopped, so that no lock is held.
+     * Returns the copy for a successor, without holders. Only that of a stopped cell is final.
      *
      * @param ensemble the id of this ensemble
      */
@@ -90,7 +90,7 @@ public final class LockFileCopies {
         out.writeList(
                 all.subList(Math.max(0, all.size() - MAX_PREDECESSORS), all.size()), (id, to) -> to.writeLong(id));
         out.writeList(List.copyOf(lasting().values()), (node, to) -> {
-            LockStateCodec.writeNode(to, node);
+            LockStateCodec.writeNode(to, node.withLock(new NodeLock(node.lock().generation(), List.of(), List.of())));
             to.writeSized(node.content());
         });
         return out.toBytes();

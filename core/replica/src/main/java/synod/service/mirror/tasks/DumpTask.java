@@ -49,6 +49,9 @@ final class DumpTask implements MirrorLink {
     /** Not null when the mirror is accepted. */
     private @Nullable BatchReader reader;
 
+    /** The fence in the last answer, if that was long. The mirror keeps it, and repetitions would pile up on a slow line. */
+    private @Nullable SourceFence reportedWithLongCopies;
+
     private long generation;
     private Position sent = Position.NONE;
     private long sentBytes;
@@ -519,29 +522,35 @@ final class DumpTask implements MirrorLink {
         return registry != null && context.state.isReadOnly() ? registry.copy(context.log.ensembleId()) : Bytes.EMPTY;
     }
 
-    private Bytes lockCopy(MirrorMessage.Fence request, LockHandover locks) {
-        return movesServices(request) && request.wantsLockFiles()
-                ? locks.files().copy(context.log.ensembleId())
-                : Bytes.EMPTY;
+    /** The pause has a copy too. So a line that is too slow for it cancels the switch, instead of leaving both sites read-only. */
+    private Bytes lockCopy(MirrorMessage.Fence request) {
+        LockHandover locks = movesServices(request) && request.wantsLockFiles() ? context.locks : null;
+        return locks != null && context.state.isReadOnly() ? locks.files().copy(context.log.ensembleId()) : Bytes.EMPTY;
     }
 
     private void answerFence(MirrorMessage.Fence request, @Nullable String refusal) {
         isFencing = false;
         SourceFence fence = context.state.fences().get(idOf(request.mirror()));
         String text = Objects.requireNonNullElse(refusal, "the source has ended its pause, and takes writes again");
-        LockHandover locks = context.locks;
         if (refusal != null || fence == null || fence.attempt() != request.attempt()) {
+            reportedWithLongCopies = null;
             mirror.send(new MirrorMessage.Fenced(request.attempt(), SourceFence.State.OPEN, 0, text));
-        } else if (fence.state() == SourceFence.State.FENCED
-                && fence.filter().isWhole()
-                && locks != null
-                && locks.hasHappened()) {
-            mirror.send(MirrorMessage.Fenced.withLockDelay(
-                            request.attempt(), fence.zxid(), locks.delay().millis())
-                    .with(registryCopy(request), lockCopy(request, locks)));
-        } else {
-            mirror.send(new MirrorMessage.Fenced(
-                    request.attempt(), fence.state(), fence.zxid(), text, registryCopy(request), Bytes.EMPTY));
+        } else if (!fence.equals(reportedWithLongCopies)) {
+            MirrorMessage.Fenced answer = answerFor(fence, text).with(registryCopy(request), lockCopy(request));
+            boolean isLong = answer.registry().length() + answer.lockFiles().length() > context.settings.batchBytes();
+            reportedWithLongCopies = isLong ? fence : null;
+            mirror.send(answer);
         }
+    }
+
+    private MirrorMessage.Fenced answerFor(SourceFence fence, String text) {
+        LockHandover locks = context.locks;
+        return fence.state() == SourceFence.State.FENCED
+                        && fence.filter().isWhole()
+                        && locks != null
+                        && locks.hasHappened()
+                ? MirrorMessage.Fenced.withLockDelay(
+                        fence.attempt(), fence.zxid(), locks.delay().millis())
+                : new MirrorMessage.Fenced(fence.attempt(), fence.state(), fence.zxid(), text);
     }
 }

@@ -238,7 +238,7 @@ public sealed interface MirrorMessage {
      *     first release ignore the text then, but would refuse a further field
      * @param registry the copy of the outcome registry; empty for none. Mirrors of the first release refuse a message with one, so
      *     their switch ends before the source is fenced
-     * @param lockFiles the copy of the lock service's files; empty unless the source is fenced, and the mirror has asked for it
+     * @param lockFiles the copy of the lock service's files; empty unless the source is paused or fenced, and the mirror has asked for it
      */
     record Fenced(long attempt, SourceFence.State state, long zxid, String text, Bytes registry, Bytes lockFiles)
             implements MirrorMessage {

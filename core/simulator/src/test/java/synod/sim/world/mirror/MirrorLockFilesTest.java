@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.entry;
 import static synod.sim.world.mirror.SitePair.WHOLE;
 import static synod.sim.world.mirror.Sites.SECOND;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -21,6 +23,7 @@ import synod.service.locks.state.LockNode;
 import synod.service.locks.state.LockStatus;
 import synod.service.locks.state.LockTable;
 import synod.service.mirror.state.MirrorPhase;
+import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.sim.host.SimServer;
@@ -31,6 +34,9 @@ import synod.tree.Paths;
 @Tag("full")
 final class MirrorLockFilesTest {
     private static final AclNames READ_ONLY = new AclNames(AclNames.ANYONE, AclNames.SUPER, AclNames.SUPER);
+
+    /** A copy with this content is longer than a batch. */
+    private static final String LARGE = "x".repeat(MirrorSettings.TINY.batchBytes());
 
     private SitePair pair = new SitePair(1, 1);
 
@@ -87,6 +93,10 @@ final class MirrorLockFilesTest {
         pair.awaitPhase(MirrorPhase.FOLLOWING);
         assertThat(pair.state().cancellation()).contains(reason);
         assertThat(pair.source.leader().state().activeFences()).isEmpty();
+    }
+
+    private static boolean hasFiles(MirrorMessage message) {
+        return message.kind() == MirrorMessage.Kind.FENCED_WITH_LOCK_FILES;
     }
 
     private void change(UnaryOperator<MirrorMessage> change) {
@@ -182,6 +192,36 @@ final class MirrorLockFilesTest {
     }
 
     @Test
+    void lineThatCannotCarryTheFilesCancelsTheSwitchBeforeTheFence() {
+        write(pair.source, "/large", LARGE);
+        pair.sites.line.tap = (from, to, message) -> hasFiles(message) ? null : message.encode();
+
+        assertThat(pair.follow(WHOLE).beginPromotion()).isEmpty();
+        pair.awaitPhase(MirrorPhase.FOLLOWING);
+
+        assertThat(pair.source.leader().state().activeFences()).isEmpty();
+    }
+
+    @Test
+    void repeatedQuestionsDoNotFillASlowLineWithCopies() {
+        write(pair.source, "/large", LARGE);
+        assertThat(writer(pair.source).acquire("/large", 0).fence()).isOdd();
+        pair.follow(WHOLE);
+        pair.sites.line.delayNanos = SECOND;
+        List<MirrorMessage> sent = new ArrayList<>();
+        change(message -> {
+            sent.add(message);
+            return message;
+        });
+
+        assertThat(pair.beginPromotion()).isEmpty();
+        pair.awaitPhase(MirrorPhase.FINISHED);
+
+        assertThat(sent).filteredOn(MirrorLockFilesTest::hasFiles).hasSize(2);
+        assertThat(files(pair.mirror)).containsOnlyKeys("/large");
+    }
+
+    @Test
     void mirrorThatTakesNoFilesSwitchesOnlyIfTheSourceHasNone() {
         change(message -> message instanceof MirrorMessage.Fence fence
                 ? new MirrorMessage.Fence(fence.mirror(), fence.attempt(), fence.step(), 0)
@@ -210,5 +250,7 @@ final class MirrorLockFilesTest {
         pair.awaitPhase(MirrorPhase.FOLLOWING);
 
         assertThat(pair.state().cancellation()).contains("cannot be read");
+        assertThat(pair.source.leader().state().activeFences())
+                .noneMatch(fence -> fence.state() == SourceFence.State.FENCED);
     }
 }
