@@ -108,9 +108,13 @@ public record EnsembleSeed(
         } else {
             // The end of a mirror or a fence has begun a formation, which another seed of this file would share.
             shipping.onRestored(state.zxid());
+            long beforeLeaps = state.zxid();
             leap(loaded, wasFrozen, timeMillis);
             while (options.afterZxid != 0 && !Leaps.isFarAbove(state.zxid(), options.afterZxid)) {
                 loaded.commands().leapFences(timeMillis, true);
+            }
+            if (state.zxid() != beforeLeaps) {
+                StoppedServer.revokeSessions(state, loaded.applier().featureLevel());
             }
             shipping.await(awaited, state.zxid());
         }
@@ -145,7 +149,6 @@ public record EnsembleSeed(
         } else if (!loaded.isSeed()) {
             // The result of a recovery has leapt already, and an import continues the zxids of a stopped ZooKeeper.
             StoppedServer.moveTo(state, Leaps.afterRestore(state.zxid()), timeMillis);
-            StoppedServer.revokeSessions(state, applier.featureLevel());
             if (hasHandover) {
                 locks.onSeeded();
             }

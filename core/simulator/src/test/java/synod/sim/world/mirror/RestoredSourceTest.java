@@ -130,10 +130,27 @@ final class RestoredSourceTest {
     @ValueSource(booleans = {false, true})
     void holderOfALostEphemeralLearnsThatItsSessionHasExpired(boolean isOfDisk) {
         pair.create("/early");
-        MemoryDisk backup = save(isOfDisk);
+        assertSessionEnds(save(isOfDisk), Options.DEFAULT);
+    }
+
+    @Test
+    void writableSeedOfAMirrorEndsTheSessionsToo() {
+        pair.create("/early");
+        pair.follow(WHOLE).awaitEqual();
+        assertSessionEnds(SiteBackups.backUp(pair.mirror), Options.DEFAULT.writable());
+    }
+
+    @Test
+    void importThatLeapsEndsTheSessionsToo() {
+        pair.create("/early");
+        MemoryDisk imported = SiteBackups.save(pair.source, stopped -> stopped.apply(stopped.undecidedWithoutGap()));
+        assertSessionEnds(imported, new Options(false, true, zxid(pair.source) + 1));
+    }
+
+    private void assertSessionEnds(MemoryDisk backup, Options options) {
         pair.write(SimRequests.create("/lock", "", CreateMode.EPHEMERAL));
 
-        pair.client.moveTo(SiteBackups.seed(pair.sites, backup, Options.DEFAULT).servers());
+        pair.client.moveTo(SiteBackups.seed(pair.sites, backup, options).servers());
         pair.sites.await("the client has an answer", () -> pair.client.server() != null);
 
         assertThat(pair.client.endedSessions).isOne();
