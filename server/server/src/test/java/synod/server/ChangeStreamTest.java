@@ -19,6 +19,7 @@ import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.server.http.AdminRole;
 import synod.service.mirror.state.Position;
+import synod.testkit.FileTrees;
 import synod.testkit.Http;
 
 /** Tests of {@code GET /changes} against running servers: items 56 to 63 of the mirrors. */
@@ -429,7 +430,7 @@ final class ChangeStreamTest extends ShippingTestCase {
 
         client.call(update("/app", "later"));
         assertThat(data(live.event())).isEqualTo("later");
-        for (int start = 0; start < 2; start++) {
+        for (int start = 0; start < 3; start++) {
             for (String from : List.of(begin, ofSecret)) {
                 Reader refused = changes(server, LINES + from);
                 assertThat(refused.status()).isEqualTo(410);
@@ -439,7 +440,15 @@ final class ChangeStreamTest extends ShippingTestCase {
             assertThat(getAsSuper(server, log)).contains("isPurged").doesNotContain("Z29sZA==");
             assertThat(getAsSuper(server, "/commands/mirror_log?after=" + lastPurged))
                     .contains("bGF0ZXI=");
-            close(server);
+            if (start == 1) {
+                // Only the snapshot is left to tell of the purge.
+                assertThat(getAsSuper(server, "/commands/snapshot?streaming=false"))
+                        .startsWith("HTTP/1.1 200 ");
+                close(server);
+                FileTrees.delete(folder.resolve("a/synod/history"));
+            } else {
+                close(server);
+            }
             server = single("a", settings);
         }
     }

@@ -28,6 +28,7 @@ import synod.replica.LogReplay;
 import synod.server.disk.FileDisk;
 import synod.server.process.HostEnvironment;
 import synod.snapshot.SnapshotFile;
+import synod.testkit.FileTrees;
 import synod.testkit.Wire;
 import synod.testkit.ZooCfg;
 import synod.wire.zookeeper.OpCode;
@@ -285,6 +286,44 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
+    void serverWithANewDiskRebuildsOnlyTheHistoryAfterAPurge() throws IOException {
+        List<Server> three = ensemble(sharedTokens());
+        Server first = three.get(0);
+        ok(first, operator, "POST tree/s", "gold");
+        ok(first, operator, "DELETE tree/s?version=0");
+        ok(first, admin, "POST history/?op=purge");
+        ok(first, operator, "POST tree/a", "one");
+
+        close(three.get(2));
+        FileTrees.delete(folder.resolve("3"));
+        Server replaced = member(3, sharedTokens());
+        await(replaced::isServing);
+
+        for (Server server : List.of(replaced, three.get(1))) {
+            await(() -> ask(server, viewer, "GET tree/a").status() == 200);
+            Answer history = ok(server, viewer, "GET history/?subtree=true");
+            assertThat(history.all("path")).containsExactly("/a");
+            assertThat(history.field("limitedBy")).isEqualTo("purge");
+        }
+    }
+
+    @Test
+    void purgeOutlastsTheDeletionOfTheHistoryDirectory() throws IOException {
+        Server first = alone(SUPER);
+        ok(first, operator, "POST tree/s", "gold");
+        ok(first, operator, "DELETE tree/s?version=0");
+        ok(first, admin, "POST history/?op=purge");
+        assertThat(getAsSuper(first, "/commands/snapshot?streaming=false")).startsWith("HTTP/1.1 200 ");
+        ok(first, operator, "POST tree/later");
+
+        close(first);
+        FileTrees.delete(folder.resolve("synod/history"));
+
+        Answer history = ok(alone(""), viewer, "GET history/?subtree=true");
+        assertThat(history.all("path")).containsExactly("/later");
+    }
+
+    @Test
     void keptHoursAreAnUpperBound() throws IOException {
         AtomicLong aheadMillis = new AtomicLong();
         Server server = start(
@@ -416,6 +455,8 @@ final class HistoryApiTest extends ApiTestCase {
         ok(source, owner, "DELETE tree/a?version=1");
         await(() -> ask(mirror, viewer, "GET tree/a").status() == 404);
         assertThat(ok(mirror, viewer, "GET history/a").all("data")).isEmpty();
+        ok(mirror, admin, "POST history/?op=purge");
+        assertThat(ok(mirror, viewer, "GET history/?subtree=true").all("path")).isEmpty();
     }
 
     @Test

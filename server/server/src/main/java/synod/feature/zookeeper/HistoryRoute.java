@@ -1,18 +1,25 @@
 package synod.feature.zookeeper;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.kernel.FeatureLevel;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
+import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.api.SideThread;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
+import synod.server.loop.NodeView;
+import synod.service.zookeeper.clients.ClientActions;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.history.ChangeGroup;
 import synod.service.zookeeper.history.ChangePage;
 import synod.service.zookeeper.history.HistoryView;
@@ -24,12 +31,15 @@ import synod.tree.Paths;
 final class HistoryRoute {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final int MAX_CHANGES = 1_000;
+    private static final int CONFIRM_SECONDS = 10;
     private static final Pattern CURSOR = Pattern.compile("0x([0-7]?[0-9a-f]{1,15})-([0-9]{1,9})");
 
     private final History history;
+    private final NodeView node;
     private final SideThread thread;
 
-    HistoryRoute(History history, SideThread thread) {
+    HistoryRoute(History history, NodeView node, SideThread thread) {
+        this.node = node;
         this.history = history;
         this.thread = thread;
     }
@@ -99,8 +109,26 @@ final class HistoryRoute {
                     "purged the history of znodes up to zxid {} for {}",
                     JsonObject.hex(zxid[0]),
                     ApiCaller.texts(call.caller().identities()));
+            if (!History.Access.await(access.onLoop(this::sharePurge))) {
+                throw ApiException.unavailable(
+                        "this server has purged its history, but no quorum has confirmed the purge, so"
+                                + " other and new servers can still show the old values. Repeat it");
+            }
             return AdminAnswer.of(JsonObject.of("zxid", JsonObject.hex(zxid[0])).get());
         });
+    }
+
+    /** Writes the purge to the log, from which a new server would otherwise rebuild the history. The result is false without a quorum. */
+    private CompletableFuture<Boolean> sharePurge(ZooKeeperState state) {
+        if (history.work().node().featureLevel() < FeatureLevel.SEVENTH || state.purgedZxid() == state.zxid()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (!node.isServing()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> applied = history.files().nextSharedPurge().thenApply(_ -> true);
+        node.actOnClients(ClientActions::purgeHistory);
+        return applied.completeOnTimeout(false, CONFIRM_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Describes a change without its values. */

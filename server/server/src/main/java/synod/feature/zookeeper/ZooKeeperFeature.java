@@ -129,7 +129,8 @@ public final class ZooKeeperFeature implements Feature {
         }
 
         private Route history(ApiCalls api, History history) {
-            HistoryRoute route = new HistoryRoute(history, api.thread("synod-history", WAITING_REQUESTS));
+            HistoryRoute route =
+                    new HistoryRoute(history, context.node(), api.thread("synod-history", WAITING_REQUESTS));
             return Route.of(
                             "/api/v1/history/ subtree=true group=false limit=100 before=0x9-0 since=0 until=9"
                                     + " op=delete by=ann author=digest:ann member=1",
@@ -139,7 +140,7 @@ public final class ZooKeeperFeature implements Feature {
                     .method(
                             "post op=purge at=0x9 member=1",
                             RouteRole.ADMIN,
-                            "Purges the whole history of this server",
+                            "Purges the whole history",
                             api.slowOfMember(route::purge))
                     .always();
         }

@@ -61,6 +61,12 @@ public final class HistoryFiles implements AutoCloseable {
     private volatile long floorZxid;
     private boolean isConverted;
 
+    /** The purge in the replicated state. The files can have a later one, or one from before feature level 7. */
+    private volatile long sharedPurgeZxid;
+
+    /** For the event loop only. */
+    private CompletableFuture<Long> nextSharedPurge = new CompletableFuture<>();
+
     /** @param spareBytes returns the space that the other files of the server do not need, including that of the history */
     public HistoryFiles(
             Path journal, Path snapshots, Settings settings, LongSupplier spareBytes, LongSupplier wallMillis) {
@@ -214,12 +220,50 @@ public final class HistoryFiles implements AutoCloseable {
 
     /** Records the changes of a state that was just loaded. */
     public void record(ZooKeeperState state) {
+        sharedPurgeZxid = state.purgedZxid();
+        state.reportPurgesTo(zxid -> onSharedPurge(state, zxid));
         Open now = open;
         if (now != null && !settings.isOff()) {
             state.recordWith(
                     new HistoryRecorder(state.tree(), now.thread, floorZxid, HistoryRecorder.BLOCK_BYTES),
                     wallMillis.getAsLong());
+            purgeRebuilt(now, state);
         }
+    }
+
+    /** A history that was rebuilt from an older snapshot than the loaded one has missed the purges between the two. */
+    private void purgeRebuilt(Open now, ZooKeeperState state) {
+        long purged = state.purgedZxid();
+        Reach loaded = new Reach(state.zxid(), wallMillis.getAsLong(), Reach.Limit.PURGE);
+        warnIfKept(now.thread.submit(files -> {
+            if (files.reach().zxid() < purged) {
+                files.restart(loaded);
+            }
+            return true;
+        }));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The event loop must not wait for the disk.
+    private static void warnIfKept(CompletableFuture<Boolean> purge) {
+        purge.exceptionally(failure -> {
+            log.warn("cannot delete the purged history of znodes: {}. Repeat the purge", failure.getMessage());
+            return false;
+        });
+    }
+
+    private void onSharedPurge(ZooKeeperState state, long zxid) {
+        Open now = open;
+        if (now != null && zxid > purgedZxid()) {
+            warnIfKept(restartAsPurged(now, state, zxid));
+        }
+        sharedPurgeZxid = zxid;
+        nextSharedPurge.complete(zxid);
+        nextSharedPurge = new CompletableFuture<>();
+    }
+
+    /** Returns the zxid of the next purge that the log delivers. For the event loop only. */
+    public CompletableFuture<Long> nextSharedPurge() {
+        return nextSharedPurge;
     }
 
     /** Makes all blocks durable, before a snapshot lets the journal drop their slots. Not for the event loop. */
@@ -259,20 +303,23 @@ public final class HistoryFiles implements AutoCloseable {
      * @return the way to wait until this is durable, on another thread
      */
     public Runnable purge(ZooKeeperState state, long zxid) {
-        Open now = usable();
+        CompletableFuture<Boolean> done = restartAsPurged(usable(), state, zxid);
+        return () -> HistoryThread.await(done);
+    }
+
+    private CompletableFuture<Boolean> restartAsPurged(Open now, ZooKeeperState state, long zxid) {
         HistoryRecorder recorder = state.recorder();
         Reach reach = new Reach(zxid, wallMillis.getAsLong(), Reach.Limit.PURGE);
         if (recorder != null) {
             recorder.dropUpTo(zxid);
         }
-        CompletableFuture<Boolean> done = now.thread.restartNow(reach);
-        return () -> HistoryThread.await(done);
+        return now.thread.restartNow(reach);
     }
 
     /** Returns the zxid up to which the changes were purged at this server; 0 for none. For any thread. */
     public long purgedZxid() {
         Open now = open;
-        return now == null ? 0 : now.thread.purgedZxid();
+        return Math.max(sharedPurgeZxid, now == null ? 0 : now.thread.purgedZxid());
     }
 
     /** Returns the place for the files of a restore. Only one may run at a time. */

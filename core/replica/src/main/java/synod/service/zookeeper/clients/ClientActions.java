@@ -3,7 +3,7 @@ package synod.service.zookeeper.clients;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.commands.RequestWriter;
 
-/** The actions of an admin on clients: the end of a session, and the move of a connection to another server. */
+/** The actions of an admin on clients and their traces: the end of a session, the move of a connection, and a purge of the history. */
 public final class ClientActions {
     private static final long MILLISECOND = 1_000_000L;
 
@@ -27,6 +27,12 @@ public final class ClientActions {
      */
     public void revoke(long session) {
         RequestWriter.revokeSession(server.log.begin(), session);
+        server.log.submit(0);
+    }
+
+    /** Asks the log to purge the history on all servers, including later ones. Needs feature level 7. */
+    public void purgeHistory() {
+        RequestWriter.purgeHistory(server.log.begin());
         server.log.submit(0);
     }
 

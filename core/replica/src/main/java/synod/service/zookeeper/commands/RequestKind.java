@@ -39,7 +39,9 @@ enum RequestKind {
     /** An operation or an upgrade that is void if its local session was refused meanwhile. Needs feature level 4. */
     OF_LOCAL_SESSION(16),
     /** An admin takes a session from its client. It gets no further connection, and so expires. Needs feature level 4. */
-    REVOKE_SESSION(17);
+    REVOKE_SESSION(17),
+    /** An admin purges the history of all changes so far. Needs feature level 7. */
+    PURGE_HISTORY(18);
 
     /** Higher first bytes name the other services. So this byte comes before each code from its own value on. */
     private static final int EXTENDED = 15;

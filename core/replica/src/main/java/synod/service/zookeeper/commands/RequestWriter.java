@@ -95,6 +95,10 @@ public final class RequestWriter {
         out.writeLong(session);
     }
 
+    public static void purgeHistory(ByteWriter out) {
+        RequestKind.PURGE_HISTORY.write(out);
+    }
+
     public static void closeSession(ByteWriter out, int xid, long session, long attachment) {
         RequestKind.CLOSE_SESSION.write(out);
         out.writeInt(xid);

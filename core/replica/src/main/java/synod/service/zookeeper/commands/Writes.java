@@ -69,6 +69,7 @@ public interface Writes {
                         UPGRADE_WITH_HASH,
                         MOVE_SESSION,
                         REVOKE_SESSION,
+                        PURGE_HISTORY,
                         OF_LOCAL_SESSION -> throw new MalformedBytesException("only Multi-Paxos has this command");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());
                 case UPGRADE_SESSION -> writes.upgradeSession(in.readLong(), in.readInt());

@@ -202,6 +202,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case CLOSE_SESSION -> end.close(turn, command);
             case EXPIRE_SESSION -> end.expire(turn, command);
             case REVOKE_SESSION -> revokeSession(command.readLong());
+            case PURGE_HISTORY -> purgeHistory(turn);
         }
         state.history().onApplied(before, state);
     }
@@ -296,6 +297,14 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     private void revokeSession(long session) {
         if (state.writeMode() == WriteMode.WRITABLE && sessions.revoke(session)) {
             state.results().onSessionRevoked(session);
+        }
+    }
+
+    /** Runs in each write mode, because a mirror has a history of its own. */
+    private void purgeHistory(Turn turn) {
+        // A recovery can have lost the raise of the level, and a snapshot below it has no place for a purge.
+        if (turn.featureLevel() >= FeatureLevel.SEVENTH) {
+            state.setPurgedZxid(state.zxid());
         }
     }
 

@@ -31,6 +31,7 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private Part part = Part.HEAD;
     private long zxid;
     private long attachments;
+    private long purgedZxid;
     private int migration = ZooKeeperSection.FINISHED;
     private Bytes key = Bytes.EMPTY;
 
@@ -75,6 +76,10 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                         migration &= ~ZooKeeperSection.HAS_REFUSALS;
                         refusedSessions.read(in);
                     }
+                    if ((migration & ZooKeeperSection.HAS_PURGE) != 0) {
+                        migration &= ~ZooKeeperSection.HAS_PURGE;
+                        purgedZxid = in.readLong();
+                    }
                     if (migration < 0 || migration > ZooKeeperSection.RETURNING) {
                         throw new MalformedBytesException("unknown state of the migration " + migration);
                     }
@@ -111,6 +116,7 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                     new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping, refusedSessions);
             state.setMigrating(migration != ZooKeeperSection.FINISHED);
             state.setReturning(migration == ZooKeeperSection.RETURNING);
+            state.setPurgedZxid(purgedZxid);
             state.sessions().useKey(key);
             return new ZooKeeperCommands(state);
         } catch (MalformedSnapshotException e) {

@@ -13,9 +13,9 @@ import synod.service.zookeeper.tree.SnapshotCursor;
  * The section of the ZooKeeper service in a snapshot.
  *
  * <pre>
- * first block  = zxid:8  attachments:8, and if any of them is set: migration:1  refused sessions  key of passwords
+ * first block  = zxid:8  attachments:8, and if any of them is set: migration:1  refused sessions  purged zxid:8  key of passwords
  * migration    = 0 finished, 1 open, 2 on the way back to ZAB (only from feature level 2 on);
- *                plus 64 if refused sessions follow (only from feature level 4 on)
+ *                plus 64 if refused sessions follow (only from feature level 4 on), plus 32 if a purged zxid follows (from level 7 on)
  * then         = the snapshot of the sessions, that of the tree, and the blocks of ShippingSection
  * </pre>
  */
@@ -23,6 +23,7 @@ final class ZooKeeperSection implements SnapshotSection {
     static final int FINISHED = 0;
     static final int OPEN = 1;
     static final int RETURNING = 2;
+    static final int HAS_PURGE = 32;
     static final int HAS_REFUSALS = 64;
 
     private final Sessions.Snapshot sessions;
@@ -37,11 +38,15 @@ final class ZooKeeperSection implements SnapshotSection {
         out.writeLong(state.zxid());
         out.writeLong(state.attachments());
         boolean hasRefusals = state.refusedSessions().count() > 0;
-        if (state.isMigrating() || state.sessions().key().length() > 0 || hasRefusals) {
+        boolean hasPurge = state.purgedZxid() != 0;
+        if (state.isMigrating() || state.sessions().key().length() > 0 || hasRefusals || hasPurge) {
             int migration = state.isReturning() ? RETURNING : state.isMigrating() ? OPEN : FINISHED;
-            out.writeByte(migration | (hasRefusals ? HAS_REFUSALS : 0));
+            out.writeByte(migration | (hasRefusals ? HAS_REFUSALS : 0) | (hasPurge ? HAS_PURGE : 0));
             if (hasRefusals) {
                 state.refusedSessions().write(out);
+            }
+            if (hasPurge) {
+                out.writeLong(state.purgedZxid());
             }
             out.write(state.sessions().key());
         }

@@ -1,5 +1,6 @@
 package synod.service.zookeeper.commands;
 
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.WriteMode;
 import synod.service.mirror.state.ShippingState;
@@ -30,7 +31,9 @@ public final class ZooKeeperState {
     private TransactionListener listener = TransactionListener.NONE;
     private WriteResults results = new WriteResults() {};
     private @Nullable HistoryRecorder recorder;
+    private LongConsumer purges = _ -> {};
     private long zxid;
+    private long purgedZxid;
     private long attachments;
     private boolean isMigrating;
     private boolean isReturning;
@@ -157,6 +160,25 @@ public final class ZooKeeperState {
     /** Moves on to the zxid of a change that a leader has numbered. */
     void moveTo(long next) {
         zxid = next;
+        if (next < purgedZxid) {
+            // A mirror that starts over can use the purged zxids again.
+            setPurgedZxid(next);
+        }
+    }
+
+    /** Returns the zxid up to which no server may show earlier values, even if its journal still has them; 0 for none. */
+    public long purgedZxid() {
+        return purgedZxid;
+    }
+
+    void setPurgedZxid(long next) {
+        purgedZxid = next;
+        purges.accept(next);
+    }
+
+    /** Registers the receiver of each new {@link #purgedZxid}. */
+    public void reportPurgesTo(LongConsumer receiver) {
+        purges = receiver;
     }
 
     /** Returns the number of the last attachment of a session to a connection. */
@@ -176,6 +198,7 @@ public final class ZooKeeperState {
         digest = 31 * digest + zxid;
         digest =
                 31 * digest + attachments + shipping.digest() + (isReturning ? 1 : 0) + (refusedSessions.count() << 32);
+        digest += Long.rotateLeft(purgedZxid, 16);
         return isMigrating ? ~digest : digest;
     }
 
