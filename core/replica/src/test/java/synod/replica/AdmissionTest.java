@@ -12,7 +12,7 @@ import synod.replica.log.CloseReason;
 import synod.service.flow.Admission;
 import synod.service.flow.load.FlowSettings;
 import synod.service.flow.load.OverloadStep;
-import synod.service.zookeeper.tree.LimitPaths;
+import synod.service.zookeeper.tree.LimitSecrets;
 import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
@@ -485,7 +485,7 @@ class AdmissionTest extends AdmissionFixture {
         }
         assertThat(operator.set(hashed, "rate=6", -1).error()).isZero();
         assertThat(list(operator, parent)).isZero();
-        assertThat(LimitPaths.publishesHash(server.replica().tree())).isFalse();
+        assertThat(LimitSecrets.publishesHash(server.replica().tree())).isFalse();
         assertThat(operator.write(new Request.Delete(Paths.of(hashed), -1)).error())
                 .isZero();
 
@@ -494,6 +494,32 @@ class AdmissionTest extends AdmissionFixture {
                 .extracting(TestClient.Event::path)
                 .contains(parent + "/digest:bob")
                 .doesNotContain(hashed);
+    }
+
+    @Test
+    void pathOfAHiddenSubtreeInTheNameOfALimitReachesNoOtherClient() {
+        String parent = "/synod/limits/subtree";
+        TestClient stranger = connect("stranger");
+        assertThat(stranger.addWatch("/", true).error()).isZero();
+        assertThat(operator.create("/vault", "", 0).error()).isZero();
+        List<Acl> closed = List.of(new Acl(Acl.ALL, Paths.of("ip"), Paths.of("10.9.9.9")));
+        assertThat(operator.write(new Request.SetAcl(Paths.of("/vault"), closed, -1))
+                        .error())
+                .isZero();
+        limit("subtree/vault", "rate=5");
+        assertThat(list(stranger, parent))
+                .as("everyone knows this name from the root")
+                .isZero();
+
+        assertThat(operator.create(parent + "/vault%2Fmerger", "rate=5", 0).error())
+                .isZero();
+
+        assertThat(list(stranger, parent)).isEqualTo(ErrorCode.NO_AUTH.code());
+        stranger.sync();
+        assertThat(stranger.events)
+                .extracting(TestClient.Event::path)
+                .contains(parent + "/vault")
+                .noneMatch(path -> path.contains("merger"));
     }
 
     private static int list(TestClient client, String path) {

@@ -57,8 +57,8 @@ public final class FeatureLevel {
     /**
      * The level of version 0.5.0. A planned switch carries the files of the lock service. A restored cluster keeps the tokens of its mirrors
      * for fencing, and its lock service does not repeat the leap of its seed.
-     * The ACLs of limits keep the password hashes in their names from everyone.
      * An operator can replace the fingerprint of a resource in the outcome registry.
+     * The ACLs of limits keep the password hashes and protected paths in their names from everyone.
      */
     public static final int SEVENTH = 7;
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.LimitPaths;
+import synod.service.zookeeper.tree.LimitSecrets;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
 import synod.tree.Acl;
@@ -31,7 +32,7 @@ public final class AccessChecks {
         } else if (tree.find(Paths.ROOT, znode)) {
             checkRoot(znode.acl(), ownerGetsSnapshots, findings);
         }
-        if (LimitPaths.publishesHash(tree)) {
+        if (LimitSecrets.publishesHash(tree)) {
             String parent = Paths.text(LimitPaths.PRINCIPALS);
             findings.add(FindingKind.LISTED_HASH.of(
                     "Every client may list or watch a name in " + parent + " that contains a password hash.",

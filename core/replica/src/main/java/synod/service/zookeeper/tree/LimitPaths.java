@@ -2,8 +2,6 @@ package synod.service.zookeeper.tree;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
@@ -11,10 +9,8 @@ import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.access.ClientNames;
 import synod.service.zookeeper.access.RateLimit;
-import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
-import synod.tree.Request;
 
 /**
  * The znodes that contain limits for clients and subtrees, see {@link RateLimit}:
@@ -27,9 +23,7 @@ import synod.tree.Request;
  *
  * Names have {@code %2F} for a slash and {@code %25} for a percent sign. Only the super user may change these znodes. Every
  * server refuses a malformed limit when the write is applied, so the earlier limit stays in force.
- *
- * <p>The name of a digest user's limit can contain the unsalted hash of its password. From the seventh feature level on, the ACLs keep such a
- * name from {@code world:anyone}: that of the limit, which covers watch events, and that of its parent, which covers listings.
+ * {@link LimitSecrets} hides some of the names.
  */
 public final class LimitPaths {
     /** The parent of all limits. */
@@ -75,57 +69,6 @@ public final class LimitPaths {
         return limit != null && fits(path, limit, caller.featureLevel()) ? ErrorCode.OK : ErrorCode.BAD_ARGUMENTS;
     }
 
-    /** Returns the ACL to store for a znode. */
-    static List<Acl> storedAcl(Bytes path, List<Acl> acl, Caller caller) {
-        Bytes name = caller.featureLevel() >= FeatureLevel.SEVENTH ? nameBelow(PRINCIPALS, path) : null;
-        return name != null && hasHash(Paths.text(name)) ? withoutPublicReads(acl) : acl;
-    }
-
-    /** Returns the write that keeps everyone from listing the names with a hash; null if none is needed. */
-    public static Request.@Nullable SetAcl closingOfPrincipals(Tree tree) {
-        Znode parent = new Znode();
-        if (!tree.find(PRINCIPALS, parent) || !isPublic(parent.acl())) {
-            return null;
-        }
-        boolean[] isFound = {false};
-        parent.children((array, offset, length) ->
-                isFound[0] |= hasHash(new String(array, offset, length, StandardCharsets.UTF_8)));
-        return isFound[0] ? new Request.SetAcl(PRINCIPALS, withoutPublicReads(parent.acl()), -1) : null;
-    }
-
-    /** Returns true if every client can learn a name with a hash, from a listing or from a watch event. */
-    public static boolean publishesHash(Tree tree) {
-        Znode znode = new Znode();
-        if (!tree.find(PRINCIPALS, znode)) {
-            return false;
-        }
-        boolean isListed = isPublic(znode.acl());
-        List<String> names = new ArrayList<>();
-        znode.children((array, offset, length) -> names.add(new String(array, offset, length, StandardCharsets.UTF_8)));
-        return names.stream()
-                .filter(LimitPaths::hasHash)
-                .anyMatch(name -> isListed
-                        || (tree.find(Paths.of(Paths.text(PRINCIPALS) + "/" + name), znode) && isPublic(znode.acl())));
-    }
-
-    private static boolean hasHash(String name) {
-        return !ClientNames.withoutHash(name).equals(name);
-    }
-
-    private static boolean isPublic(List<Acl> acl) {
-        return AccessControl.allows(acl, Acl.READ, List.of());
-    }
-
-    /** The other permissions can stay, because only the super user may change a limit anyway. */
-    private static List<Acl> withoutPublicReads(List<Acl> acl) {
-        return acl.stream()
-                .map(entry -> isPublic(List.of(entry))
-                        ? new Acl(entry.perms() & ~Acl.READ, entry.scheme(), entry.id())
-                        : entry)
-                .distinct()
-                .toList();
-    }
-
     /** Returns true if a limit at this place can have an effect. */
     private static boolean fits(Bytes path, RateLimit limit, int featureLevel) {
         Bytes name = nameBelow(PRINCIPALS, path);
@@ -147,7 +90,8 @@ public final class LimitPaths {
         return isChild ? decode(path.slice(start, path.length() - start)) : null;
     }
 
-    private static @Nullable Bytes subtree(Bytes path) {
+    /** Returns the subtree that a znode limits; null if it is no such limit. */
+    static @Nullable Bytes subtree(Bytes path) {
         Bytes name = nameBelow(SUBTREES, path);
         return name == null ? null : subtreeOf(name);
     }

@@ -94,7 +94,7 @@ final class RequestValidator {
             return ErrorCode.QUOTA_EXCEEDED;
         }
         path = full;
-        fixedAcl = LimitPaths.storedAcl(full, fixed, caller);
+        fixedAcl = LimitSecrets.storedAcl(tree, full, fixed, caller);
         newCreates = createsAfter(full, caller);
         return ErrorCode.OK;
     }
@@ -238,7 +238,7 @@ final class RequestValidator {
         if (code != ErrorCode.OK) {
             return code;
         }
-        fixedAcl = LimitPaths.storedAcl(request.path(), fixed, caller);
+        fixedAcl = LimitSecrets.storedAcl(tree, request.path(), fixed, caller);
         newVersion = aversion + 1;
         return isOther(request.version(), aversion) ? ErrorCode.BAD_VERSION : ErrorCode.OK;
     }

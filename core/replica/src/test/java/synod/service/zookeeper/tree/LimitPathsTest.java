@@ -82,17 +82,22 @@ class LimitPathsTest {
         String limit = "/synod/limits/principal/digest:ann:BlaXQW8SjRO9jKNKCkRKL1RPwlw=";
         long zxid = 0;
         for (String path : List.of("/synod", "/synod/limits", "/synod/limits/principal", limit)) {
-            assertThat(LimitPaths.publishesHash(tree)).isFalse();
+            assertThat(LimitSecrets.publishesHash(tree)).isFalse();
             Request create =
                     new Request.Create(Paths.of(path), Paths.of("rate=5"), Acl.OPEN, CreateMode.PERSISTENT, false);
             tree.execute(create, operator, ++zxid, 0, new Changes());
         }
-        assertThat(LimitPaths.publishesHash(tree)).isTrue();
+        assertThat(LimitSecrets.publishesHash(tree)).isTrue();
 
-        tree.execute(Objects.requireNonNull(LimitPaths.closingOfPrincipals(tree)), operator, ++zxid, 0, new Changes());
+        tree.execute(
+                Objects.requireNonNull(LimitSecrets.closing(tree, LimitPaths.PRINCIPALS)),
+                operator,
+                ++zxid,
+                0,
+                new Changes());
 
-        assertThat(LimitPaths.closingOfPrincipals(tree)).isNull();
-        assertThat(LimitPaths.publishesHash(tree))
+        assertThat(LimitSecrets.closing(tree, LimitPaths.PRINCIPALS)).isNull();
+        assertThat(LimitSecrets.publishesHash(tree))
                 .as("watch events still have the name")
                 .isTrue();
     }
