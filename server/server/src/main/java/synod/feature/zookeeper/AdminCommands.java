@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,6 +17,8 @@ import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.members.list.ServerLine;
+import synod.server.api.ApiCall;
+import synod.server.api.ApiCalls;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.FourLetterData;
@@ -49,8 +52,8 @@ final class AdminCommands {
         this.loop = context.loop();
     }
 
-    List<Route> all(LongListings listings) {
-        return Stream.of(ofClients(listings), ofServer(), ofEnsemble(), ofMachine())
+    List<Route> all(LongListings listings, ApiCalls api) {
+        return Stream.of(ofClients(listings, api), ofServer(), ofEnsemble(), ofMachine())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -58,6 +61,11 @@ final class AdminCommands {
     /** Returns a command for everyone, as in ZooKeeper. */
     private static Route open(String usage, String description, AdminCommand.Handler handler) {
         return Route.of(usage, RouteRole.OPEN, description, handler);
+    }
+
+    /** Returns a command for everyone whose answer depends on the znodes that its caller may see. */
+    private static Route ofPaths(String usage, String description, ApiCalls api, Consumer<ApiCall> route) {
+        return open(usage, description, api.handler(route)).withoutLogin(api.anonymous(route));
     }
 
     private static AdminCommand.Handler fields(Supplier<Map<String, ? extends @Nullable Object>> fields) {
@@ -79,7 +87,7 @@ final class AdminCommands {
         });
     }
 
-    private List<Route> ofClients(LongListings listings) {
+    private List<Route> ofClients(LongListings listings, ApiCalls api) {
         TableCopies copies = new TableCopies(node, data, report);
         return List.of(
                 open(
@@ -93,15 +101,15 @@ final class AdminCommands {
                                 action(report::resetConnections))
                         .aliases("crst"),
                 ShedCommand.route(report),
-                open("dump", "Lists the sessions and their ephemeral znodes", listings.sliced(copies::dump)),
+                ofPaths("dump", "Lists the sessions and their ephemeral znodes", api, listings.sliced(copies::dump)),
                 open(
                                 "stats",
                                 "Returns the counters of the server and its connections",
                                 listings.of(() -> connections() * BRIEF_CONNECTION_BYTES, this::stats))
                         .aliases("stat"),
-                open("watches", "Lists the watches by session", listings.sliced(copies::watchesBySession))
+                ofPaths("watches", "Lists the watches by session", api, listings.sliced(copies::watchesBySession))
                         .aliases("wchc"),
-                open("watches_by_path", "Lists the watches by path", listings.sliced(copies::watchesByPath))
+                ofPaths("watches_by_path", "Lists the watches by path", api, listings.sliced(copies::watchesByPath))
                         .aliases("wchp"),
                 open("watch_summary", "Counts the watches", fields(report::watchSummary))
                         .aliases("wchs"));

@@ -5,9 +5,13 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.server.api.ApiCall;
+import synod.server.api.ApiCaller;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.net.PortQuota;
@@ -61,24 +65,24 @@ final class LongListings {
     }
 
     /** Returns the handler for a table that one client can make large, which it copies in slices. */
-    AdminCommand.Handler sliced(Supplier<Copy> begin) {
-        return (request, then) -> takeTurn(() -> {
+    Consumer<ApiCall> sliced(Function<ApiCaller, Copy> begin) {
+        return call -> takeTurn(() -> {
             AdminAnswer[] answer = {AdminAnswer.failed("the command has failed: see the log of the server")};
             Supplier<BooleanSupplier> first = () -> {
-                Copy copy = begin.get();
+                Copy copy = begin.apply(call.caller());
                 return () -> {
                     if (!copy.step() && copy.bytes() <= maxBytes) {
                         return false;
                     }
                     answer[0] = copy.bytes() > maxBytes
-                            ? refusal(request.name(), "at least " + copy.bytes())
+                            ? refusal(call.request().name(), "at least " + copy.bytes())
                             : copy.answer();
                     return true;
                 };
             };
             Slices.run(loop, first, isComplete -> {
                 try {
-                    then.accept(answer[0]);
+                    call.then().accept(answer[0]);
                 } finally {
                     endTurn();
                 }

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.Node;
+import synod.server.api.ApiCaller;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminAnswer;
@@ -38,9 +39,10 @@ final class TableCopies {
         this.report = report;
     }
 
-    LongListings.Copy watchesBySession() {
+    LongListings.Copy watchesBySession(ApiCaller caller) {
         Map<Long, Set<String>> sessions = new TreeMap<>();
         return new OfWatches(
+                new Visibility(caller),
                 data.listWatches(Watches::byConnection),
                 ENTRY_BYTES,
                 Map.of("session_id_to_watched_paths", sessions),
@@ -48,9 +50,10 @@ final class TableCopies {
                         .add(Paths.text(path)));
     }
 
-    LongListings.Copy watchesByPath() {
+    LongListings.Copy watchesByPath(ApiCaller caller) {
         Map<String, Set<Long>> paths = new TreeMap<>();
         return new OfWatches(
+                new Visibility(caller),
                 data.listWatches(Watches::byPath),
                 2 * ENTRY_BYTES,
                 Map.of("path_to_session_ids", paths),
@@ -58,23 +61,58 @@ final class TableCopies {
                         .add(report.session(connection)));
     }
 
-    LongListings.Copy dump() {
-        return new Dump();
+    LongListings.Copy dump(ApiCaller caller) {
+        return new Dump(new Visibility(caller));
+    }
+
+    /** Leaves out the paths that a caller may not see, and counts them. */
+    private final class Visibility {
+        private final ApiCaller caller;
+        private long hidden;
+
+        Visibility(ApiCaller caller) {
+            this.caller = caller;
+        }
+
+        boolean shows(Bytes path) {
+            Node replica = node.replica();
+            boolean isVisible = replica != null && caller.maySee(replica.tree(), path);
+            hidden += isVisible ? 0 : 1;
+            return isVisible;
+        }
+
+        /** A complete answer has exactly the fields of ZooKeeper. */
+        AdminAnswer answer(Map<String, ?> fields) {
+            Map<String, Object> all = new LinkedHashMap<>(fields);
+            if (hidden > 0) {
+                all.put("hidden", hidden);
+            }
+            return AdminAnswer.of(all);
+        }
     }
 
     private static final class OfWatches implements LongListings.Copy {
+        private final Visibility visibility;
         private final Watches.Listing watches;
         private final Map<String, ?> fields;
         private final Watches.Visitor collect;
         private long bytes;
 
         /** @param add adds a watch to the fields */
-        OfWatches(Watches.Listing watches, int entryBytes, Map<String, ?> fields, Watches.Visitor add) {
+        OfWatches(
+                Visibility visibility,
+                Watches.Listing watches,
+                int entryBytes,
+                Map<String, ?> fields,
+                Watches.Visitor add) {
+            this.visibility = visibility;
             this.watches = watches;
             this.fields = fields;
             this.collect = (path, connection) -> {
-                bytes += entryBytes + path.length();
-                add.onWatch(path, connection);
+                if (visibility.shows(path)) {
+                    bytes += entryBytes + path.length();
+                    add.onWatch(path, connection);
+                }
             };
         }
 
@@ -90,18 +128,20 @@ final class TableCopies {
 
         @Override
         public AdminAnswer answer() {
-            return AdminAnswer.of(fields);
+            return visibility.answer(fields);
         }
     }
 
     private final class Dump implements LongListings.Copy {
         private final SortedMap<Long, Set<Long>> ends = new TreeMap<>();
         private final SortedMap<Long, Supplier<List<String>>> ephemerals = new TreeMap<>();
+        private final Visibility visibility;
         private final @Nullable EphemeralsByOwner list;
         private Set<Bytes> ofOwner = Set.of();
         private long bytes;
 
-        Dump() {
+        Dump(Visibility visibility) {
+            this.visibility = visibility;
             Node replica = node.replica();
             list = replica == null ? null : new EphemeralsByOwner(replica.tree());
             if (replica != null) {
@@ -130,8 +170,10 @@ final class TableCopies {
         }
 
         private void onPath(Bytes path) {
-            ofOwner.add(path);
-            bytes += ENTRY_BYTES + path.length();
+            if (visibility.shows(path)) {
+                ofOwner.add(path);
+                bytes += ENTRY_BYTES + path.length();
+            }
         }
 
         @Override
@@ -147,7 +189,7 @@ final class TableCopies {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("expiry_time_to_session_ids", ends);
             fields.put("session_id_to_ephemeral_paths", ephemerals);
-            return AdminAnswer.of(fields);
+            return visibility.answer(fields);
         }
     }
 }

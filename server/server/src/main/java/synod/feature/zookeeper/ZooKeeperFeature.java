@@ -84,8 +84,8 @@ public final class ZooKeeperFeature implements Feature {
                     context.connections().quota(ConnectionBudget.Port.ADMIN),
                     context.loop(),
                     port.thread());
-            List<Route> all = new ArrayList<>(new AdminCommands(context).all(listings));
             ApiCalls api = port.api();
+            List<Route> all = new ArrayList<>(new AdminCommands(context).all(listings, api));
             History history = new History(
                     files, api.work(), context.loop(), context.node().self(), context.node()::isServing);
             int maxBytes = context.configuration().gateway().maxFrameBytes();

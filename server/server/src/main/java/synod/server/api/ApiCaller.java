@@ -71,6 +71,15 @@ public record ApiCaller(
                 isAdmitted);
     }
 
+    /** Returns a caller without a login. Its address gives it nothing, because a foreign web page can send its requests. */
+    public static ApiCaller anonymous(ClientRules rules) {
+        return new ApiCaller(
+                null,
+                null,
+                rules.skipAcl() ? List.of(SUPER) : List.of(),
+                rules.requiredSchemes().isEmpty());
+    }
+
     /** Returns an identity as {@code scheme:id}, without the hash of a password. */
     public static String text(Identity identity) {
         String scheme = Paths.text(identity.scheme());

@@ -82,6 +82,12 @@ public final class ApiCalls implements AutoCloseable {
         });
     }
 
+    /** Returns the handler for the callers of an open route who have no valid login. */
+    public AdminCommand.Handler anonymous(Consumer<ApiCall> route) {
+        return (request, then) ->
+                ApiCall.attempt(then, () -> route.accept(new ApiCall(request, ApiCaller.anonymous(rules), then)));
+    }
+
     /** Returns the handler for a route whose argument {@code member} chooses the server that answers. */
     public AdminCommand.Handler ofMember(Consumer<ApiCall> route) {
         return ofMember(route, MemberRelay.SILENT_SECONDS);
