@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
+import synod.kernel.InvariantViolationException;
 import synod.testkit.Waiting;
 
 /** Current faults of one server's disks and clock. Thread-safe. */
@@ -18,11 +19,12 @@ final class Faults {
     private boolean isFull;
     private final Set<String> failed = new HashSet<>();
     private volatile long wallOffsetMillis;
+    private volatile boolean breaksRule;
 
     /**
      * Applies a command. {@code fail-fsync N}, {@code fail-snapshot-fsync N}, {@code fail-folder-fsync N} and {@code fail-write
      * N} fail the N-th call from now on. {@code slow MILLIS} delays each fsync. {@code full} and {@code room} fill the disk and
-     * free it. {@code wall MILLIS} sets the offset of the wall clock.
+     * free it. {@code wall MILLIS} sets the offset of the wall clock. {@code break-rule} lets an assertion of the node fail.
      */
     synchronized void apply(String[] words) {
         switch (words[0]) {
@@ -34,11 +36,18 @@ final class Faults {
             case "full" -> isFull = true;
             case "room" -> isFull = false;
             case "wall" -> wallOffsetMillis = Long.parseLong(words[1]);
+            case "break-rule" -> breaksRule = true;
             default -> throw new IllegalArgumentException("no such fault: " + words[0]);
         }
     }
 
     long wallMillis() {
+        if (breaksRule
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().startsWith("synod.replica.loop.")))) {
+            throw new InvariantViolationException("injected fault");
+        }
         return System.currentTimeMillis() + wallOffsetMillis;
     }
 
