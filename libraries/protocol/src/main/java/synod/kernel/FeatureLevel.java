@@ -59,6 +59,7 @@ public final class FeatureLevel {
      * for fencing, and its lock service does not repeat the leap of its seed.
      * An operator can replace the fingerprint of a resource in the outcome registry.
      * The ACLs of limits keep the password hashes and protected paths in their names from everyone.
+     * The raise to this level closes existing limits too. A purge of the history is replicated.
      */
     public static final int SEVENTH = 7;
 

@@ -22,6 +22,9 @@ public interface StateMachine {
     /** Passes the feature level to a loaded state, and each new level from its slot on. The digest does not change. */
     default void onFeatureLevel(int level) {}
 
+    /** This slot has raised the feature level, so the state may change to meet its rules. The slot has no time. */
+    default void onUpgrade(Turn turn) {}
+
     /** The members are these from this slot on. */
     default void onMembership(Turn turn, Membership membership) {}
 

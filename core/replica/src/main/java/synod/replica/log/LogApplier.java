@@ -298,8 +298,11 @@ public final class LogApplier implements Turn {
         if (!levels.supports(level)) {
             throw UnusableStateException.ofLevel(level, levels);
         }
-        featureLevel = Math.max(featureLevel, level);
-        machine.onFeatureLevel(featureLevel);
+        if (level > featureLevel) {
+            featureLevel = level;
+            machine.onFeatureLevel(featureLevel);
+            machine.onUpgrade(this);
+        }
     }
 
     private void applyBatch(RequestBatch batch, OutgoingBatches outgoing, Listener listener)

@@ -101,6 +101,11 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
+    public void onUpgrade(Turn turn) {
+        services.values().forEach(machine -> machine.onUpgrade(turn));
+    }
+
+    @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         services.values().forEach(machine -> machine.restoreMembership(membership, isFirst));
     }

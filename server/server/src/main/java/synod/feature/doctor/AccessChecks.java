@@ -36,7 +36,7 @@ public final class AccessChecks {
             String parent = Paths.text(LimitPaths.PRINCIPALS);
             findings.add(FindingKind.LISTED_HASH.of(
                     "Every client may list or watch a name in " + parent + " that contains a password hash.",
-                    "Let only the super user read these znodes, and change that password.",
+                    "Change that password. Feature level 7 closes these znodes; until then, let only the super user read them.",
                     Fix.run("synod acl --recursive " + parent
                             + " auth::all --server HOST:2181 --auth-file SUPER.auth")));
         }

@@ -14,7 +14,6 @@ import synod.service.zookeeper.history.ZnodeChange;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.LimitPaths;
-import synod.service.zookeeper.tree.LimitSecrets;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeGrowth;
 import synod.tree.ErrorCode;
@@ -66,9 +65,7 @@ final class ClientOperation extends TreeTransaction {
         }
         if (hasChangedLimits) {
             hasChangedLimits = false;
-            for (Bytes list : LimitSecrets.LISTS) {
-                state.transaction(new LimitListClosing(state, list, session), turn.timeMillis());
-            }
+            LimitClosing.afterWrite(state, session, turn.timeMillis());
         }
         // These would keep a whole entry of the log in memory.
         encodedIdentities = null;

@@ -94,6 +94,15 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     }
 
     @Override
+    public void onUpgrade(Turn turn) {
+        if (turn.featureLevel() >= FeatureLevel.SEVENTH) {
+            long before = state.zxid();
+            LimitClosing.ofEarlierLevels(state, 0);
+            state.history().onApplied(before, state);
+        }
+    }
+
+    @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         isEnsemble = membership.voters().size() > 1;
         state.tree().config().onMembers(isEnsemble);
@@ -209,12 +218,17 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
 
     private void applyShipping(Turn turn, ByteReader command, StateMachine services) throws MalformedBytesException {
         boolean wasFrozen = writeMode() == WriteMode.FROZEN;
+        boolean wasWritable = writeMode() == WriteMode.WRITABLE;
         shipping.apply(turn, command.readLong(), ShippingCommand.read(command), services);
         if (wasFrozen && writeMode() != WriteMode.FROZEN && turn.featureLevel() >= FeatureLevel.SIXTH) {
             // Clients have reconnected at the other site, and this log has not heard of that.
             // A write that a server has forwarded before the first switch must not take effect now.
             sessions.detachAll(state.nextAttachment());
             state.refusedSessions().refuseAll();
+        }
+        if (!wasWritable && writeMode() == WriteMode.WRITABLE && turn.featureLevel() >= FeatureLevel.SEVENTH) {
+            // This site could not write when it was upgraded, or has copied the limits of a source at a lower level.
+            LimitClosing.ofEarlierLevels(state, turn.timeMillis());
         }
     }
 

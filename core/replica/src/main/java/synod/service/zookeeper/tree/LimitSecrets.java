@@ -2,8 +2,8 @@ package synod.service.zookeeper.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.service.zookeeper.access.AccessControl;
@@ -20,7 +20,7 @@ import synod.tree.Request;
  */
 public final class LimitSecrets {
     /** The parents of the limits that have such names. */
-    public static final List<Bytes> LISTS = List.of(LimitPaths.PRINCIPALS, LimitPaths.SUBTREES);
+    private static final List<Bytes> LISTS = List.of(LimitPaths.PRINCIPALS, LimitPaths.SUBTREES);
 
     private LimitSecrets() {}
 
@@ -31,14 +31,28 @@ public final class LimitSecrets {
         return isSecret ? withoutPublicReads(acl) : acl;
     }
 
-    /** Returns the write that keeps everyone from reading one of the {@link #LISTS}; null if it has no secret, or is closed already. */
-    public static Request.@Nullable SetAcl closing(Tree tree, Bytes list) {
-        Znode parent = new Znode();
-        if (!tree.find(list, parent) || !isPublic(parent.acl())) {
-            return null;
+    /** Returns the writes that close each limit with a secret name, and its parent, unless they are closed already. */
+    public static List<Request.SetAcl> closings(Tree tree) {
+        List<Bytes> secrets = new ArrayList<>();
+        Znode znode = new Znode();
+        for (Bytes list : LISTS) {
+            List<Bytes> limits = tree.find(list, znode) ? children(list, znode) : List.of();
+            List<Bytes> found =
+                    limits.stream().filter(limit -> isSecret(tree, limit)).toList();
+            secrets.addAll(found);
+            if (!found.isEmpty()) {
+                secrets.add(list);
+            }
         }
-        Request.SetAcl closing = new Request.SetAcl(list, withoutPublicReads(parent.acl()), -1);
-        return children(list, parent).stream().anyMatch(limit -> isSecret(tree, limit)) ? closing : null;
+        // The order of children can differ between servers.
+        secrets.sort(Comparator.comparing(Paths::text));
+        List<Request.SetAcl> closings = new ArrayList<>();
+        for (Bytes path : secrets) {
+            if (tree.find(path, znode) && isPublic(znode.acl())) {
+                closings.add(new Request.SetAcl(path, withoutPublicReads(znode.acl()), -1));
+            }
+        }
+        return closings;
     }
 
     /** Returns true if every client can learn a name with a hash, from a listing or from a watch event. */

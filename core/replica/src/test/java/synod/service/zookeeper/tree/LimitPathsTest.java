@@ -3,7 +3,6 @@ package synod.service.zookeeper.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,14 +88,9 @@ class LimitPathsTest {
         }
         assertThat(LimitSecrets.publishesHash(tree)).isTrue();
 
-        tree.execute(
-                Objects.requireNonNull(LimitSecrets.closing(tree, LimitPaths.PRINCIPALS)),
-                operator,
-                ++zxid,
-                0,
-                new Changes());
+        tree.execute(LimitSecrets.closings(tree).getFirst(), operator, ++zxid, 0, new Changes());
 
-        assertThat(LimitSecrets.closing(tree, LimitPaths.PRINCIPALS)).isNull();
+        assertThat(LimitSecrets.closings(tree)).extracting(Request.SetAcl::path).containsExactly(Paths.of(limit));
         assertThat(LimitSecrets.publishesHash(tree))
                 .as("watch events still have the name")
                 .isTrue();
