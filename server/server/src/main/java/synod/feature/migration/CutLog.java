@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * @param length the length of the file
  * @param zxid the last transaction before that record
  * @param isNewest false if a later log exists
- * @param mayBeCrash true if the record has outgrown the preallocated space, so that a crash can have left this end too
+ * @param mayBeCrash true if the record or its batch may have outgrown the preallocated space, so that a crash can have left this end too
  */
 record CutLog(Path file, long length, long zxid, boolean isNewest, boolean mayBeCrash) {
     /** Returns the finding, for the operator. */

@@ -168,8 +168,13 @@ final class ZooKeeperFiles {
                 long expected = in.readLong();
                 int length = in.readInt();
                 long next = position + Long.BYTES + Integer.BYTES + length + 1L;
-                if (length <= 0 || next > size) {
-                    return length > 0 ? cutAt(file, size, hasOutgrownPreallocation(file, position, size)) : null;
+                if (length <= 0) {
+                    return null;
+                }
+                if (next > size) {
+                    boolean mayBeCrash =
+                            mayEndBatch(size, next == size + 1) || hasOutgrownPreallocation(file, position, size);
+                    return cutAt(file, size, mayBeCrash);
                 }
                 byte[] transaction = in.readNBytes(length);
                 if (in.readByte() != END_OF_RECORD) {
@@ -191,8 +196,16 @@ final class ZooKeeperFiles {
             // The checksum of a record begins with zeros too, so only a whole one tells them from preallocated space.
             boolean isUnused = Arrays.equals(rest, new byte[rest.length])
                     && (rest.length == 0 || rest.length >= Long.BYTES || isPreallocatedLength(size));
-            return isUnused ? null : cutAt(file, size, false);
+            return isUnused ? null : cutAt(file, size, mayEndBatch(size, rest.length >= Long.BYTES));
         }
+    }
+
+    /**
+     * Returns true if a crash can have ended a batch here. ZooKeeper 3.9 extends a log only between two batches, so many records can follow
+     * the preallocated space. Its buffer never splits the body of a record, while a copy mostly ends inside one.
+     */
+    private static boolean mayEndBatch(long size, boolean isNextToBody) {
+        return isNextToBody && size > PREALLOCATED_BYTES;
     }
 
     private static boolean isPreallocatedLength(long size) {

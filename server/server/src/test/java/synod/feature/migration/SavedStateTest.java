@@ -211,6 +211,29 @@ final class SavedStateTest {
         }
     }
 
+    /** ZooKeeper 3.9 extends a log only between two batches, so whole records can follow the preallocated space. */
+    @Test
+    @Tag("full")
+    void crashInABatchThatOutgrowsThePreallocatedSpaceIsNoLoss() throws Exception {
+        Bytes third = Bytes.wrap(new byte[(64 << 20) / 3 + 10_000]);
+        Bytes torn = create(4, "/d", bytes("text"), 0);
+        Path log = folder.resolve("version-2/log.1");
+        writeLog(
+                log,
+                List.of(create(1, "/a", third, 0), create(2, "/b", third, 0), create(3, "/c", third, 0), torn),
+                0);
+        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
+            long body = file.length() - 1 - torn.length();
+            for (long length : new long[] {body + torn.length(), body + 5, body, body - Integer.BYTES}) {
+                file.setLength(length);
+                SavedState read = SavedState.read(folder, null);
+                boolean isInsideTheBody = length == body + 5;
+                assertThat(read.losses()).as("at %d", length - body).hasSize(isInsideTheBody ? 1 : 0);
+                assertThat(read.warnings()).hasSize(isInsideTheBody ? 0 : 1);
+            }
+        }
+    }
+
     @Test
     void wrongLogDirectoryIsCalledByItsSetting() throws Exception {
         Path data = folder.resolve("data");
