@@ -29,8 +29,6 @@ import synod.server.files.DurableFile;
  * Moves the server of this machine into {@code synod.service}, with its data, its number and its configuration, so that nothing of it
  * belongs to Apache ZooKeeper any more. The plan is written before the server stops, so a second run continues an interrupted one.
  */
-// A turn is only held, and never read.
-@SuppressWarnings("try")
 final class Adoption {
     /** Root acts on this file, so it is not in /etc/synod, which a server with {@code reconfig} may change. */
     private static final Path PLAN = Path.of("/etc/synod-adoption.json");
@@ -96,6 +94,7 @@ final class Adoption {
             OptionsAccess access = new OptionsAccess(connection, record.servers());
             try (TakeoverLock lock = TakeoverLock.await(connection, record.servers(), seconds, out)) {
                 record.servers().all().forEach(address -> requireServing(access, address));
+                lock.confirm();
                 begin(plan);
                 awaitServing(access, record.address());
             }

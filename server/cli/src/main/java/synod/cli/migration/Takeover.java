@@ -27,8 +27,6 @@ import synod.server.files.TransferException;
  * <p>Synod runs in the systemd unit of Apache ZooKeeper, through one drop-in file. Other services depend on its name, and with a second
  * unit a boot could start both products or none.
  */
-// A turn is only held, and never read.
-@SuppressWarnings("try")
 final class Takeover {
     private final MachineOptions machine;
     private final ConnectionOptions connection;
@@ -64,7 +62,7 @@ final class Takeover {
                     + " was interrupted. Run it again, or go back with --back.");
         } else {
             out.println("Continuing the takeover of server " + earlier.id() + ".");
-            replace(earlier, service(earlier), null);
+            replace(earlier, service(earlier), null, TakeoverLock.NONE);
         }
     }
 
@@ -101,12 +99,13 @@ final class Takeover {
             TakeoverRecord record = check.ofEnsemble();
             folder.install(apache, machine.javaOptions(apache), System.getenv());
             folder.write(record);
-            replace(record, service(record), apache);
+            replace(record, service(record), apache, lock);
         }
     }
 
     /** @param apache null if it has ended before */
-    private void replace(TakeoverRecord record, ServiceControl service, @Nullable ApacheProcess apache)
+    private void replace(
+            TakeoverRecord record, ServiceControl service, @Nullable ApacheProcess apache, TakeoverLock lock)
             throws IOException, InterruptedException, TransferException {
         ReplacementStep step = new ReplacementStep(access(record), out, limits);
         try {
@@ -114,6 +113,7 @@ final class Takeover {
                 Preparation.mark(folder, record.config(), limits.waitSeconds());
             }
             if (apache != null) {
+                lock.confirm();
                 out.println("Stopping Apache ZooKeeper.");
                 service.stopApache();
                 CommandService.awaitEnd(processes, apache.pid(), limits.waitSeconds());
@@ -191,6 +191,7 @@ final class Takeover {
             try (TakeoverLock lock = TakeoverLock.await(connection, access.servers(), limits.waitSeconds(), out)) {
                 ensemble.checkMember(record.id(), true);
                 ReplacementStep step = new ReplacementStep(access, out, limits);
+                lock.confirm();
                 giveBack(record, service);
                 step.await(new ReplacementStep.Goal(record.address(), false, false), () -> {});
             }

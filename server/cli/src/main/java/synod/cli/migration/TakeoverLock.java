@@ -24,6 +24,9 @@ final class TakeoverLock implements AutoCloseable {
     private static final String PATH = "/zookeeper/takeover";
     private static final long POLL_MILLIS = 500;
 
+    /** For a step that needs no turn. */
+    static final TakeoverLock NONE = new TakeoverLock(null);
+
     private final @Nullable Client holder;
 
     private TakeoverLock(@Nullable Client holder) {
@@ -35,7 +38,7 @@ final class TakeoverLock implements AutoCloseable {
             throws IOException, InterruptedException {
         // A smaller ensemble stops during each step, and the session could not outlast that.
         if (servers.all().size() < 3) {
-            return new TakeoverLock(null);
+            return NONE;
         }
         Client client = connection.builder(servers).connect();
         try {
@@ -104,6 +107,23 @@ final class TakeoverLock implements AutoCloseable {
                 return null;
             }
             throw e;
+        }
+    }
+
+    /**
+     * Must directly precede the stop of a server, because the checks before it can outlast the session.
+     *
+     * @throws StoppedException if another machine may have the turn
+     */
+    void confirm() throws InterruptedException {
+        try {
+            if (holder != null) {
+                // The session is not renewed any more, and a sync makes even a slow server learn of its end.
+                holder.call(Call.sync(PATH));
+            }
+        } catch (NotConnectedException | ServerErrorException e) {
+            throw new StoppedException("another takeover may hold " + PATH + " by now, so no server was stopped ("
+                    + e.getMessage() + "). Run this command again");
         }
     }
 

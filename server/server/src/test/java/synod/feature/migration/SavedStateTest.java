@@ -219,9 +219,7 @@ final class SavedStateTest {
         Bytes torn = create(4, "/d", bytes("text"), 0);
         Path log = folder.resolve("version-2/log.1");
         writeLog(
-                log,
-                List.of(create(1, "/a", third, 0), create(2, "/b", third, 0), create(3, "/c", third, 0), torn),
-                0);
+                log, List.of(create(1, "/a", third, 0), create(2, "/b", third, 0), create(3, "/c", third, 0), torn), 0);
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
             long body = file.length() - 1 - torn.length();
             for (long length : new long[] {body + torn.length(), body + 5, body, body - Integer.BYTES}) {
