@@ -21,6 +21,7 @@ import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.tls.StoreType;
+import synod.kernel.FeatureLevel;
 import synod.server.http.AdminRole;
 import synod.server.http.TokenFile;
 import synod.server.security.SelfMade;
@@ -124,6 +125,11 @@ final class MirrorLinkTest extends ShippingTestCase {
         add(mirror, "", ports(source).adminPort());
         awaitStatus(mirror, "\"apply\" : \"caught-up\"");
         assertThat(command(source, reverse)).contains("is the source of main@", "synod mirror switch");
+        assertThat(get(mirror, "/commands/mirrors")).contains("\"sourceSendsLockFiles\" : true");
+        // The command asks an older source for these without a login.
+        awaitLine(source, "synod_locks_nodes 2");
+        awaitLine(source, "synod_feature_level " + FeatureLevel.SUPPORTED.highest());
+        assertThat(get(source, "/commands/initial_configuration")).contains("dataDir=").doesNotContain("synod.locks.port");
     }
 
     @Test

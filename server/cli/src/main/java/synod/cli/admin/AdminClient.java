@@ -114,6 +114,11 @@ public final class AdminClient {
         return other;
     }
 
+    /** Returns a client without a login for an address that has TLS only with {@code https://}. */
+    public AdminClient atOtherEnsemble(String other) {
+        return new AdminClient(http, "http://", other, null, replyTimeout);
+    }
+
     AdminClient withoutLogin() {
         return new AdminClient(http, scheme, address, null, replyTimeout);
     }

@@ -112,6 +112,20 @@ final class MirrorClient {
                 + mirror.shown("name") + " allows them again, but restores no overwritten znodes");
     }
 
+    /** Refuses a switch that could lose the files of the source's lock service. */
+    void checkLockFiles(String name) throws InterruptedException {
+        JsonPart status = status();
+        JsonPart mirror = find(status, name);
+        // The server has a better reason to refuse these.
+        if (MirrorText.isPromoted(mirror) || mirror.is("io", "stopped")) {
+            return;
+        }
+        String obstacle = SourceLocks.obstacle(client, status, mirror);
+        if (obstacle != null) {
+            throw failure(obstacle);
+        }
+    }
+
     /** Prints each step of a promotion until its end. */
     void awaitPromotion(String name) throws InterruptedException {
         for (String shown = ""; ; Thread.sleep(POLL_MILLIS)) {

@@ -245,11 +245,14 @@ public final class MirrorVerb {
                                 ? "the mirror differs from its source: synod mirror repair copies a subtree again"
                                 : "the mirror is behind its source, so the list can contain changes that are on their way");
             }
+            if (!diff.flag("exact")) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        "no difference so far, but the mirror is behind: znodes that the source has changed since were not compared."
+                                + " Repeat the command when it has caught up");
+            }
             if (!isJson) {
-                out().println(
-                                diff.flag("exact")
-                                        ? "No difference."
-                                        : "No difference so far. The mirror is behind: znodes that the source has changed since were not compared.");
+                out().println("No difference.");
             }
         });
     }
@@ -324,9 +327,16 @@ public final class MirrorVerb {
             })
     int switchOver(
             @Parameters(index = "0", paramLabel = "NAME", description = "Name of the mirror.") String name,
+            @Option(
+                            names = "--accept-lock-loss",
+                            description = "Switches even if the source is too old to send its lock files and ACLs.")
+                    boolean acceptsLockLoss,
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
+            if (!acceptsLockLoss) {
+                client.checkLockFiles(name);
+            }
             client.run("mirror_promote", Map.of("name", name, "step", "switch"));
             client.awaitPromotion(name);
         });

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import synod.cli.admin.ReleaseAnswers;
 
@@ -47,6 +49,8 @@ class MirrorVerbTest {
             "receives",
             true));
     private String fences = "";
+    private String sources = "";
+    private boolean sendsLockFiles;
 
     @SuppressWarnings("NullAway.Init")
     private HttpServer server;
@@ -61,7 +65,8 @@ class MirrorVerbTest {
                     .map(field -> "\"" + field.getKey() + "\" : "
                             + (field.getValue() instanceof String text ? "\"" + text + "\"" : field.getValue()))
                     .collect(Collectors.joining(", "));
-            byte[] bytes = ("{ \"mirrors\" : [ { " + fields + " } ], \"fences\" : [ " + fences + " ],"
+            byte[] bytes = ("{ \"mirrors\" : [ { " + fields + ", \"source\" : [ " + sources + " ] } ], \"fences\" : [ " + fences + " ],"
+                            + " \"sourceSendsLockFiles\" : " + sendsLockFiles + ","
                             + " \"oldest\" : \"00000002:0x1\", \"position\" : \"00000002:0x2\","
                             + " \"differences\" : [ ], \"exact\" : false, \"error\" : null }")
                     .getBytes(StandardCharsets.UTF_8);
@@ -121,8 +126,66 @@ class MirrorVerbTest {
 
     @Test
     void diffOfMirrorThatIsBehindDoesNotClaimEquality() {
-        assertThat(run("diff main")).isZero();
-        assertThat(out.toString()).contains("were not compared");
+        for (String words : List.of("diff main", "diff main --json")) {
+            out.getBuffer().setLength(0);
+            assertThat(run(words)).isEqualTo(1);
+            assertThat(out.toString()).contains("were not compared");
+        }
+    }
+
+    /** Lets this server also answer as the source. */
+    private void source(int level, int lockNodes, String settings) {
+        sources = "\"127.0.0.1:" + server.getAddress().getPort() + "\"";
+        answer("/metrics", "synod_feature_level " + level + "\nsynod_locks_nodes " + lockNodes + "\n");
+        answer("/commands/initial_configuration", "{\"initial_configuration\": \"" + settings + "\\n\", \"error\": null}");
+    }
+
+    private void answer(String path, String text) {
+        server.createContext(path, exchange -> {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().add("content-type", "application/json");
+            exchange.sendResponseHeaders(200, bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "6, 2, tickTime=2000, false, true",
+        "6, 3, tickTime=2000, false, false",
+        "6, 2, synod.locks.port=2182, false, false",
+        "6, 3, synod.locks.port=2182, true, false",
+        "7, 3, synod.locks.port=2182, false, true",
+        "0, 0, tickTime=2000, false, false",
+        "0, 0, tickTime=2000, true, true"
+    })
+    void switchBeginsOnlyIfItCannotLoseLockFiles(int level, int nodes, String settings, boolean isLinkNew, boolean begins) {
+        source(level, nodes, settings);
+        sendsLockFiles = isLinkNew;
+
+        run("switch main");
+
+        assertThat(commands.contains("mirror_promote")).as(out.toString()).isEqualTo(begins);
+    }
+
+    @Test
+    void refusedSwitchNamesBothWaysOut() {
+        source(6, 3, "tickTime=2000");
+        assertThat(run("switch main")).isEqualTo(1);
+        assertThat(out.toString()).contains("synod upgrade finish", "--accept-lock-loss");
+        assertThat(commands).doesNotContain("mirror_promote");
+
+        run("switch main --accept-lock-loss");
+        assertThat(commands).contains("mirror_promote");
+    }
+
+    @Test
+    void switchOfPartMovesNoLocks() {
+        source(6, 3, "synod.locks.port=2182");
+        mirror.put("whole", false);
+        run("switch main");
+        assertThat(commands).contains("mirror_promote");
     }
 
     /** The change log of a part has its own zxids, so the branch needs a backup. This server sends none. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -46,8 +47,10 @@ final class MirrorCommands {
     private final Supplier<@Nullable MirrorInputs> inputs;
     private final ScheduledExecutorService loop;
     private final LongSupplier purgedZxid;
+    private final BooleanSupplier sourceSendsLockFiles;
 
-    MirrorCommands(Supplier<@Nullable MirrorInputs> inputs, ScheduledExecutorService loop, LongSupplier purgedZxid) {
+    MirrorCommands(Supplier<@Nullable MirrorInputs> inputs, ScheduledExecutorService loop, LongSupplier purgedZxid, BooleanSupplier sourceSendsLockFiles) {
+        this.sourceSendsLockFiles = sourceSendsLockFiles;
         this.inputs = inputs;
         this.loop = loop;
         this.purgedZxid = purgedZxid;
@@ -56,7 +59,7 @@ final class MirrorCommands {
     /** @param hidden removes the paths from the status for callers without a login */
     List<Route> all(HiddenPaths hidden) {
         AdminCommand.Handler status =
-                handler(arguments -> (replica, then) -> then.accept(AdminAnswer.of(MirrorFields.status(replica))));
+                handler(arguments -> (replica, then) -> then.accept(AdminAnswer.of(MirrorFields.status(replica, sourceSendsLockFiles.getAsBoolean()))));
         return List.of(
                 Route.of("mirrors", RouteRole.OPEN, "Returns the state of the mirrors and of the change log", status)
                         .withoutLogin(hidden.in(status)),

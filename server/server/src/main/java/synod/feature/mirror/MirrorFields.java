@@ -43,7 +43,7 @@ final class MirrorFields {
         return paths.stream().map(Paths::text).toList();
     }
 
-    static Map<String, @Nullable Object> status(Node replica) {
+    static Map<String, @Nullable Object> status(Node replica, boolean sourceSendsLockFiles) {
         ShippingStatus status = replica.mirrors().status();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("position", text(status.position()));
@@ -58,6 +58,7 @@ final class MirrorFields {
                 status.subscribers().stream().map(MirrorFields::subscriber).toList());
         fields.put("fences", status.fences().stream().map(MirrorFields::fence).toList());
         fields.put("lockDelayMillis", status.lockDelayMillis());
+        fields.put("sourceSendsLockFiles", sourceSendsLockFiles);
         fields.put(
                 "mirrors", status.mirrors().stream().map(MirrorFields::mirror).toList());
         return fields;

@@ -87,6 +87,12 @@ final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
         this.relay = LogFolder.of(FileDisk.open(folder.resolve("relay")), "relay");
     }
 
+    /** Returns true if the last link of a whole mirror was to a server that sends its lock files in a switch. */
+    boolean sourceSendsLockFiles() {
+        SourceDialer present = dialer;
+        return present != null && present.sourceSendsLockFiles();
+    }
+
     /** Returns the memory for second copies of the tree, which the routes of the admin port share with the mirrors. */
     SpareMemory spareMemory() {
         return spare;

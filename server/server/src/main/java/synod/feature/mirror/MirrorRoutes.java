@@ -2,6 +2,7 @@ package synod.feature.mirror;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -43,6 +44,10 @@ final class MirrorRoutes {
     /** The path at which a source accepts links. */
     static final String LINK = "/mirror";
 
+    /** A header of the answer that opens a link. Sources of release 0.4 lack it. */
+    static final String SENDS_LOCK_FILES = "Synod-Sends-Lock-Files";
+
+
     static final String UNAVAILABLE =
             "this server still loads its data, or its ensemble uses ZAB, which has no log shipping";
 
@@ -83,7 +88,7 @@ final class MirrorRoutes {
 
     /** Returns all routes. Each one answers also while clients are not served. */
     List<Route> all(HiddenPaths hidden) {
-        List<Route> all = new ArrayList<>(new MirrorCommands(this::inputs, loop, purgedZxid).all(hidden));
+        List<Route> all = new ArrayList<>(new MirrorCommands(this::inputs, loop, purgedZxid, host::sourceSendsLockFiles).all(hidden));
         all.add(Route.of(
                 LINK,
                 RouteRole.MIRROR,
@@ -152,7 +157,8 @@ final class MirrorRoutes {
         FullHttpRequest request = new DefaultFullHttpRequest(http.protocolVersion(), http.method(), http.uri());
         request.headers().set(http.headers());
         try {
-            new WebSocketServerHandshaker13(LINK, null, false, MAX_REQUEST_BYTES).handshake(channel, request);
+            new WebSocketServerHandshaker13(LINK, null, false, MAX_REQUEST_BYTES)
+                    .handshake(channel, request, new DefaultHttpHeaders().set(SENDS_LOCK_FILES, "true"), channel.newPromise());
         } catch (WebSocketHandshakeException e) {
             ChangeWriter.refuse(
                     channel,

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class SourceDialer implements AutoCloseable {
     private final ApacheSources apache;
     private final Path logins;
     private final @Nullable Tls tls;
+    private volatile boolean sourceSendsLockFiles;
 
     /** @param tls the stores for sources with TLS; null if this server has none */
     SourceDialer(Sockets.Kind transport, Path logins, @Nullable Tls tls, SpareMemory spare) {
@@ -70,8 +72,12 @@ final class SourceDialer implements AutoCloseable {
                     });
                 } else {
                     SourceAddress source = SourceAddress.parse(address);
-                    Consumer<Channel> opened =
-                            channel -> link.connect(new LinkChannel(channel, inputs, task, MirrorMessage.MAX_BYTES));
+                    BiConsumer<Channel, HttpHeaders> opened = (channel, headers) -> {
+                        if (config.filter().isWhole()) {
+                            sourceSendsLockFiles = headers.contains(MirrorRoutes.SENDS_LOCK_FILES);
+                        }
+                        link.connect(new LinkChannel(channel, inputs, task, MirrorMessage.MAX_BYTES));
+                    };
                     String token = Objects.requireNonNull(login);
                     connect(source, () -> new SourceHandshake(source, token, opened, receiver), receiver);
                 }
@@ -80,6 +86,10 @@ final class SourceDialer implements AutoCloseable {
             }
         });
         return link;
+    }
+
+    boolean sourceSendsLockFiles() {
+        return sourceSendsLockFiles;
     }
 
     /** Returns the content of the mirror's login file; null if a mirror of Apache ZooKeeper has none. */

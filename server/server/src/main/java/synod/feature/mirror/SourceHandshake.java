@@ -15,7 +15,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketClientHandshakerFactory;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.net.URI;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import synod.server.security.Tls;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorMessage;
@@ -28,15 +28,15 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
     private static final int MAX_SECONDS = 15;
 
     private final WebSocketClientHandshaker handshaker;
-    private final Consumer<Channel> opened;
+    private final BiConsumer<Channel, HttpHeaders> opened;
     private final MirrorLink receiver;
 
     /**
      * @param login a scheme, a colon and the secret
-     * @param opened receives the channel after the handshake
+     * @param opened receives the channel and the headers of the answer after the handshake
      * @param receiver hears of a failure before that
      */
-    SourceHandshake(SourceAddress address, String login, Consumer<Channel> opened, MirrorLink receiver) {
+    SourceHandshake(SourceAddress address, String login, BiConsumer<Channel, HttpHeaders> opened, MirrorLink receiver) {
         HttpHeaders headers = new DefaultHttpHeaders().set(HttpHeaderNames.AUTHORIZATION, login.replaceFirst(":", " "));
         // URI has no host for a name with an underscore.
         headers.set(HttpHeaderNames.HOST, address.port().toString());
@@ -78,7 +78,7 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
         if (status == HttpResponseStatus.SWITCHING_PROTOCOLS.code()) {
             handshaker.finishHandshake(context.channel(), response);
             context.pipeline().remove(this).remove(ReadTimeoutHandler.class);
-            opened.accept(context.channel());
+            opened.accept(context.channel(), response.headers());
             return;
         }
         if (response.decoderResult().isFailure() || status == HttpResponseStatus.NOT_FOUND.code()) {

@@ -17,7 +17,7 @@ final class SourceHandshakeTest {
     @ValueSource(strings = {"db1:8080", "site_db_1:8080", "[::1]:8080"})
     void requestNamesTheHost(String address) {
         SourceHandshake handshake = new SourceHandshake(
-                SourceAddress.parse(address), "bearer:x", opened -> {}, new LinkRelay(Runnable::run));
+                SourceAddress.parse(address), "bearer:x", (_, _) -> {}, new LinkRelay(Runnable::run));
         EmbeddedChannel channel = new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel added) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
@@ -41,8 +42,9 @@ final class MirrorSite implements AutoCloseable {
         cluster.startAndWait();
     }
 
-    void assertEqualsItsSource() throws IOException, InterruptedException {
-        assertThat(admin.run("mirror", "diff", NAME)).contains("No difference");
+    void assertEqualsItsSource() {
+        // The command fails while the mirror is behind.
+        Await.await().untilAsserted(() -> assertThat(admin.run("mirror", "diff", NAME)).contains("No difference"));
     }
 
     @Override

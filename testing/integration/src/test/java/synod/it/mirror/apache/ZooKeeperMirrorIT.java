@@ -235,7 +235,8 @@ class ZooKeeperMirrorIT {
                 .create("/owned/curator", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         long curatorSession = curator.getZookeeperClient().getZooKeeper().getSessionId();
         List<BufferedReader> others = startOtherClients(both);
-        assertThat(synod.order("mirror diff old")).contains("No difference");
+        // The command fails while the mirror is behind.
+        await().untilAsserted(() -> assertThat(synod.order("mirror diff old")).contains("No difference"));
 
         oldPort.close();
         synod.order("mirror switch old");
