@@ -129,7 +129,9 @@ final class MirrorLinkTest extends ShippingTestCase {
         // The command asks an older source for these without a login.
         awaitLine(source, "synod_locks_nodes 2");
         awaitLine(source, "synod_feature_level " + FeatureLevel.SUPPORTED.highest());
-        assertThat(get(source, "/commands/initial_configuration")).contains("dataDir=").doesNotContain("synod.locks.port");
+        assertThat(get(source, "/commands/initial_configuration"))
+                .contains("dataDir=")
+                .doesNotContain("synod.locks.port");
     }
 
     @Test

@@ -41,8 +41,8 @@ import synod.tree.Paths;
             "stuck client's locks, see synod expire. With a chroot, it lists only the",
             "recipes below it, because the lock service has none.",
             "",
-            "Exit codes: 0 success, 1 authentication failed or too many recipes to list,",
-            "2 invalid command line, 3 no answer from the lock service.",
+            "Exit codes: 0 success, 1 authentication failed or recipes are missing from the",
+            "list, 2 invalid command line, 3 no answer from the lock service.",
             "",
             "Examples:",
             "  synod locks",
@@ -141,7 +141,7 @@ public final class LocksVerb implements Callable<Integer> {
         return found;
     }
 
-    /** Either kind is enough for success: many ensembles have no lock port, and the lock service needs no token. */
+    /** An ensemble without a lock port has only recipes. Without a token, the list has only the lock service, and is incomplete. */
     private void printAll(PrintWriter out) throws InterruptedException {
         LockList list = null;
         LockServers.NoLockPortException noPort = null;
@@ -166,6 +166,7 @@ public final class LocksVerb implements Callable<Integer> {
             if (noPort != null) {
                 throw noPort;
             }
+            isCut = true;
             none = "No lock is in use at the lock service.\n";
         }
         out.print(tables.isEmpty() ? none : String.join("\n", tables));

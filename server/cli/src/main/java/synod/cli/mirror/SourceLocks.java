@@ -19,8 +19,9 @@ final class SourceLocks {
 
     private static final Pattern LOCK_PORT = Pattern.compile("(?m)^synod\\.locks\\.port=\\d");
 
-    private static final String WAYS_OUT = ". Nothing has changed. Upgrade the source and run synod upgrade finish there, or add"
-            + " --accept-lock-loss to switch with only this site's files and ACLs";
+    private static final String WAYS_OUT =
+            ". Nothing has changed. Upgrade the source and run synod upgrade finish there, or add"
+                    + " --accept-lock-loss to switch with only this site's files and ACLs";
 
     private SourceLocks() {}
 
@@ -28,7 +29,7 @@ final class SourceLocks {
      * Returns the reason to refuse the switch, or null.
      *
      * @param client a client of the mirror, whose login the source does not get
-     * @param status the answer of the command {@code mirrors}
+     * @param status the state of all mirrors at that server
      */
     static @Nullable String obstacle(AdminClient client, JsonPart status, JsonPart mirror) throws InterruptedException {
         if (!mirror.flag("whole") || mirror.flag("zookeeper")) {
@@ -55,18 +56,23 @@ final class SourceLocks {
         }
         return hasAnswered || status.flag("sourceSendsLockFiles")
                 ? null
-                : "the source may run 0.4 and have lock files and ACLs, which a switch would lose. This command cannot ask it (" + failure
-                        + ")" + WAYS_OUT + ". If the source is lost, use synod mirror promote";
+                : "the source may run 0.4 and have lock files and ACLs, which a switch would lose. This command cannot ask it ("
+                        + failure + ")" + WAYS_OUT + ". If the source is lost, use synod mirror promote";
     }
 
     /** The port counts too, because a changed ACL of the root adds no node. */
-    private static boolean mayHaveFiles(AdminClient source, String address, String metrics) throws InterruptedException {
+    private static boolean mayHaveFiles(AdminClient source, String address, String metrics)
+            throws InterruptedException {
         double nodes = gauge(metrics, "synod_locks_nodes");
         if (nodes < NODES_OF_NEW_CELL) {
             throw new AdminException(AdminException.FAILED, address + " has not loaded its data");
         }
         return nodes > NODES_OF_NEW_CELL
-                || LOCK_PORT.matcher(source.run("initial_configuration").at("initial_configuration").text()).find();
+                || LOCK_PORT
+                        .matcher(source.run("initial_configuration")
+                                .at("initial_configuration")
+                                .text())
+                        .find();
     }
 
     /** Returns 0 if the page lacks the metric. */

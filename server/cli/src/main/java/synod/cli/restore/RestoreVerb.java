@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.admin.AdminException;
 import synod.cli.admin.Consent;
 import synod.cli.backup.BackupFiles;
 import synod.cli.client.ServerPorts;
@@ -28,6 +29,7 @@ import synod.kernel.JsonPart;
 import synod.replica.wire.peer.ClusterId;
 import synod.server.files.TransferException;
 import synod.server.json.Json;
+import synod.service.zookeeper.restore.KeptZnode;
 import synod.service.zookeeper.restore.SavedZnode;
 import synod.tree.Paths;
 
@@ -194,8 +196,19 @@ public final class RestoreVerb implements Callable<Integer> {
         answer.accepted();
         if (!consent.isGiven()) {
             context.err().line("synod: " + answer.reach());
+        } else if (!isComplete(plan)) {
+            throw new AdminException(
+                    AdminException.FAILED, "the result is incomplete, because ephemeral znodes are in the way");
         }
         return 0;
+    }
+
+    /** A newer parent of ephemeral znodes is meant to stay. Any other znode that stays lacks its earlier state, as an unlisted one may. */
+    private static boolean isComplete(JsonPart plan) {
+        return plan.number("totalKept")
+                == plan.at("kept").list().stream()
+                        .filter(kept -> kept.is("reason", KeptZnode.NEWER))
+                        .count();
     }
 
     private static String time(long millis) {
@@ -230,8 +243,8 @@ public final class RestoreVerb implements Callable<Integer> {
         context.err()
                 .line(
                         consent.isGiven()
-                                ? "synod: " + HumanText.inline(root) + " is restored to zxid " + plan.shown("zxid")
-                                        + counts
+                                ? "synod: " + HumanText.inline(root) + (isComplete(plan) ? " is" : " is partly")
+                                        + " restored to zxid " + plan.shown("zxid") + counts
                                 : Consent.howToApply(
                                         counts,
                                         "--at " + plan.shown("zxid")

@@ -24,6 +24,7 @@ import synod.cli.output.HumanText;
 import synod.cli.output.Table;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.feature.members.MembersFeature;
 import synod.server.json.Json;
 
 /** Implements {@code status}, which prints the state of each server. */
@@ -75,7 +76,7 @@ public final class StatusVerb implements Callable<Integer> {
             names = "--ensemble",
             description =
                     "Checks all members, including those that you did not name. Exits with 1 if one does not accept writes or, with three"
-                            + " or more voters, if one more failure would cost the quorum.")
+                            + " or more voters, if one more failure would cost the quorum or the admin port cannot tell.")
     private boolean isEnsemble;
 
     @Option(names = "--json", description = "Prints one JSON object for each server, on a line of its own.")
@@ -131,6 +132,10 @@ public final class StatusVerb implements Callable<Integer> {
             context.out().flush();
             context.warn("all members serve clients, but the command did not check whether a voter may fail: "
                     + HumanText.inline(whyUnchecked));
+            // ZAB has no such check, so the command could never succeed there.
+            boolean usesZab = whyUnchecked.contains(MembersFeature.USES_ZAB)
+                    || rows.stream().anyMatch(row -> row.status().isApache());
+            code = usesZab ? 0 : DEGRADED;
         }
         return Math.max(code, unknown != null || others.isFragile() ? DEGRADED : 0);
     }

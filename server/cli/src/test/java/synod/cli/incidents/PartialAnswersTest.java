@@ -144,8 +144,9 @@ final class PartialAnswersTest {
         try (Site site = new Site(folder, 3, true, id -> "admin.enableServer=false")) {
             site.followers();
 
-            assertThat(run("status --ensemble " + site.address(1) + PATIENT).flat())
-                    .contains("did not check whether a voter may fail", "no admin port");
+            Site.Result status = run("status --ensemble " + site.address(1) + PATIENT);
+            assertThat(status.flat()).contains("did not check whether a voter may fail", "no admin port");
+            assertThat(status.code()).isEqualTo(1);
         }
     }
 }

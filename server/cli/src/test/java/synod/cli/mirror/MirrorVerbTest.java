@@ -65,7 +65,8 @@ class MirrorVerbTest {
                     .map(field -> "\"" + field.getKey() + "\" : "
                             + (field.getValue() instanceof String text ? "\"" + text + "\"" : field.getValue()))
                     .collect(Collectors.joining(", "));
-            byte[] bytes = ("{ \"mirrors\" : [ { " + fields + ", \"source\" : [ " + sources + " ] } ], \"fences\" : [ " + fences + " ],"
+            byte[] bytes = ("{ \"mirrors\" : [ { " + fields + ", \"source\" : [ " + sources + " ] } ], \"fences\" : [ "
+                            + fences + " ],"
                             + " \"sourceSendsLockFiles\" : " + sendsLockFiles + ","
                             + " \"oldest\" : \"00000002:0x1\", \"position\" : \"00000002:0x2\","
                             + " \"differences\" : [ ], \"exact\" : false, \"error\" : null }")
@@ -137,7 +138,9 @@ class MirrorVerbTest {
     private void source(int level, int lockNodes, String settings) {
         sources = "\"127.0.0.1:" + server.getAddress().getPort() + "\"";
         answer("/metrics", "synod_feature_level " + level + "\nsynod_locks_nodes " + lockNodes + "\n");
-        answer("/commands/initial_configuration", "{\"initial_configuration\": \"" + settings + "\\n\", \"error\": null}");
+        answer(
+                "/commands/initial_configuration",
+                "{\"initial_configuration\": \"" + settings + "\\n\", \"error\": null}");
     }
 
     private void answer(String path, String text) {
@@ -160,7 +163,8 @@ class MirrorVerbTest {
         "0, 0, tickTime=2000, false, false",
         "0, 0, tickTime=2000, true, true"
     })
-    void switchBeginsOnlyIfItCannotLoseLockFiles(int level, int nodes, String settings, boolean isLinkNew, boolean begins) {
+    void switchBeginsOnlyIfItCannotLoseLockFiles(
+            int level, int nodes, String settings, boolean isLinkNew, boolean begins) {
         source(level, nodes, settings);
         sendsLockFiles = isLinkNew;
 

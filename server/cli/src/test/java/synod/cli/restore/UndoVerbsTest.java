@@ -744,7 +744,7 @@ final class UndoVerbsTest {
             send(client, Call.create("/app/taken", null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
 
             assertThat(run(
-                            source.startsWith("--from") ? 1 : 0,
+                            1,
                             server,
                             Objects.requireNonNull(logins.get(source)),
                             RestoreVerb::new,

@@ -180,7 +180,8 @@ final class StuckClientsTest {
         try (LockClient stuck = LockClient.connect(settings.withLabel("report"));
                 HeldLock lock = stuck.acquire("job")) {
             Outcome withoutToken = run("locks");
-            assertThat(withoutToken.code).isZero();
+            assertThat(withoutToken.code).isEqualTo(1);
+            assertThat(run("locks --json").code).isZero();
             // A first attempt that has timed out can have used the session number 1.
             Matcher holder = Pattern.compile("session ([0-9]+) \\(report\\)").matcher(withoutToken.out);
             assertThat(holder.find()).as(withoutToken.out).isTrue();

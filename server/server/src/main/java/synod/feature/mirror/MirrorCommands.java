@@ -49,7 +49,11 @@ final class MirrorCommands {
     private final LongSupplier purgedZxid;
     private final BooleanSupplier sourceSendsLockFiles;
 
-    MirrorCommands(Supplier<@Nullable MirrorInputs> inputs, ScheduledExecutorService loop, LongSupplier purgedZxid, BooleanSupplier sourceSendsLockFiles) {
+    MirrorCommands(
+            Supplier<@Nullable MirrorInputs> inputs,
+            ScheduledExecutorService loop,
+            LongSupplier purgedZxid,
+            BooleanSupplier sourceSendsLockFiles) {
         this.sourceSendsLockFiles = sourceSendsLockFiles;
         this.inputs = inputs;
         this.loop = loop;
@@ -58,8 +62,8 @@ final class MirrorCommands {
 
     /** @param hidden removes the paths from the status for callers without a login */
     List<Route> all(HiddenPaths hidden) {
-        AdminCommand.Handler status =
-                handler(arguments -> (replica, then) -> then.accept(AdminAnswer.of(MirrorFields.status(replica, sourceSendsLockFiles.getAsBoolean()))));
+        AdminCommand.Handler status = handler(arguments -> (replica, then) ->
+                then.accept(AdminAnswer.of(MirrorFields.status(replica, sourceSendsLockFiles.getAsBoolean()))));
         return List.of(
                 Route.of("mirrors", RouteRole.OPEN, "Returns the state of the mirrors and of the change log", status)
                         .withoutLogin(hidden.in(status)),

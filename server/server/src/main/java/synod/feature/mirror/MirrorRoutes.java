@@ -47,7 +47,6 @@ final class MirrorRoutes {
     /** A header of the answer that opens a link. Sources of release 0.4 lack it. */
     static final String SENDS_LOCK_FILES = "Synod-Sends-Lock-Files";
 
-
     static final String UNAVAILABLE =
             "this server still loads its data, or its ensemble uses ZAB, which has no log shipping";
 
@@ -88,7 +87,8 @@ final class MirrorRoutes {
 
     /** Returns all routes. Each one answers also while clients are not served. */
     List<Route> all(HiddenPaths hidden) {
-        List<Route> all = new ArrayList<>(new MirrorCommands(this::inputs, loop, purgedZxid, host::sourceSendsLockFiles).all(hidden));
+        List<Route> all = new ArrayList<>(
+                new MirrorCommands(this::inputs, loop, purgedZxid, host::sourceSendsLockFiles).all(hidden));
         all.add(Route.of(
                 LINK,
                 RouteRole.MIRROR,
@@ -158,7 +158,11 @@ final class MirrorRoutes {
         request.headers().set(http.headers());
         try {
             new WebSocketServerHandshaker13(LINK, null, false, MAX_REQUEST_BYTES)
-                    .handshake(channel, request, new DefaultHttpHeaders().set(SENDS_LOCK_FILES, "true"), channel.newPromise());
+                    .handshake(
+                            channel,
+                            request,
+                            new DefaultHttpHeaders().set(SENDS_LOCK_FILES, "true"),
+                            channel.newPromise());
         } catch (WebSocketHandshakeException e) {
             ChangeWriter.refuse(
                     channel,

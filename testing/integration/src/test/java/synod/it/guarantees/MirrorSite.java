@@ -44,7 +44,9 @@ final class MirrorSite implements AutoCloseable {
 
     void assertEqualsItsSource() {
         // The command fails while the mirror is behind.
-        Await.await().untilAsserted(() -> assertThat(admin.run("mirror", "diff", NAME)).contains("No difference"));
+        Await.await()
+                .untilAsserted(
+                        () -> assertThat(admin.run("mirror", "diff", NAME)).contains("No difference"));
     }
 
     @Override

@@ -186,7 +186,7 @@ final class SubtreeComparison {
 
     private void keep(String path, SavedZnode present, int needs) {
         if (!present.isEphemeral()) {
-            sink.onKept(new KeptZnode(path, "it is newer, but has an ephemeral znode below it"));
+            sink.onKept(new KeptZnode(path, KeptZnode.NEWER));
         }
         // A znode that stays has no saved list, so a repetition could not remove the entry of the client.
         if (!mayAll(client, needs, present.acl())) {
