@@ -83,7 +83,7 @@ public final class Client implements AutoCloseable {
         this.callbacks = new Callbacks(settings.listener(), settings.maxQueuedEvents());
         this.session = new Session(settings, watches, callbacks, timer);
         this.requests = new Requests(settings, session, callbacks, timer);
-        this.calls = new GuardedCalls(Commands.create(), settings.sessionMillis(), requests::call);
+        this.calls = new GuardedCalls(Commands.create(), settings.sessionMillis(), session::expiries, requests::call);
     }
 
     /** Returns a builder for a client of these servers. */

@@ -1,6 +1,7 @@
 package synod.client;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import synod.resilience.Command;
 import synod.resilience.CommandException;
 import synod.resilience.Commands;
@@ -21,15 +22,21 @@ final class GuardedCalls {
         Object send(Call<?> request, Deadline deadline) throws InterruptedException;
     }
 
-    /** All attempts share the deadline. */
-    private record Job(Call<?> request, Deadline deadline) {}
+    /**
+     * All attempts share the deadline.
+     *
+     * @param expiries the number of expired sessions at the time of the call
+     */
+    private record Job(Call<?> request, Deadline deadline, long expiries) {}
 
+    private final LongSupplier expiries;
     private final Sender sender;
     private final Command<Job, Object> reads;
     private final Command<Job, Object> writes;
 
     /** @param timeoutMillis the session timeout; a request that takes half of it is slow */
-    GuardedCalls(Commands commands, int timeoutMillis, Sender sender) {
+    GuardedCalls(Commands commands, int timeoutMillis, LongSupplier expiries, Sender sender) {
+        this.expiries = expiries;
         this.sender = sender;
         this.reads = commands.<Job, Object>named("synod.read")
                 .timeout(Duration.ofMillis(timeoutMillis))
@@ -59,6 +66,12 @@ final class GuardedCalls {
 
     /** Returns the reply, or the exception for the caller if a retry would not help. */
     private Object send(Job job, boolean isRead) throws InterruptedException {
+        if (!isRead && job.expiries() != expiries.getAsLong()) {
+            // The write may rely on an ephemeral znode, which a new session does not have.
+            return NotConnectedException.beforeSending(
+                    NotConnectedException.Reason.SESSION_EXPIRED,
+                    "the session has expired while the write waited for a busy server");
+        }
         try {
             return sender.send(job.request(), job.deadline());
         } catch (ServerErrorException e) {
@@ -82,7 +95,7 @@ final class GuardedCalls {
     Object call(Call<?> request, Deadline deadline) throws InterruptedException {
         Object reply;
         try {
-            reply = (request.isWrite() ? writes : reads).get(new Job(request, deadline));
+            reply = (request.isWrite() ? writes : reads).get(new Job(request, deadline, expiries.getAsLong()));
         } catch (CommandException e) {
             reply = reason(e);
         }

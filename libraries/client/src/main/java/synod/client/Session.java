@@ -60,6 +60,7 @@ final class Session implements Connection.Listener {
     private @Nullable String refusal;
     private @Nullable Connection connection;
     private long sessionId;
+    private long expiries;
     private boolean wasConnected;
 
     // Used only by the reading thread.
@@ -100,6 +101,13 @@ final class Session implements Connection.Listener {
     long id() {
         synchronized (lock) {
             return sessionId;
+        }
+    }
+
+    /** Returns the number of sessions that have expired. */
+    long expiries() {
+        synchronized (lock) {
+            return expiries;
         }
     }
 
@@ -402,6 +410,7 @@ final class Session implements Connection.Listener {
             if (state == State.CLOSED) {
                 return;
             }
+            expiries++;
             change(State.EXPIRED, "session 0x" + Long.toHexString(sessionId) + " " + reason);
             if (settings.renewsSessions() || !wasConnected) {
                 renew();

@@ -20,8 +20,9 @@ class GuardedCallsTest {
 
     private final ArrayDeque<Object> replies = new ArrayDeque<>();
     private int sent;
+    private boolean expiresAtEachRequest;
     private final VirtualTime time = new VirtualTime(1);
-    private final GuardedCalls calls = new GuardedCalls(Commands.with(time), 10_000, (_, _) -> {
+    private final GuardedCalls calls = new GuardedCalls(Commands.with(time), 10_000, this::expiries, (_, _) -> {
         sent++;
         Object reply = replies.removeFirst();
         if (reply instanceof RuntimeException failure) {
@@ -32,6 +33,10 @@ class GuardedCallsTest {
         }
         return reply;
     });
+
+    private long expiries() {
+        return expiresAtEachRequest ? sent : 0;
+    }
 
     private Object call(Call<?> request, Object... answers) throws InterruptedException {
         replies.clear();
@@ -56,6 +61,16 @@ class GuardedCallsTest {
     void repeatsWhatABusyServerHasRefused() throws InterruptedException {
         assertThat(call(WRITE, busy, "done")).isEqualTo("done");
         assertThat(sent).isEqualTo(2);
+    }
+
+    @Test
+    void repeatsNoWriteInALaterSession() {
+        expiresAtEachRequest = true;
+        assertThatThrownBy(() -> call(WRITE, busy, "done"))
+                .isInstanceOfSatisfying(
+                        NotConnectedException.class,
+                        refusal -> assertThat(refusal.wasSent()).isFalse());
+        assertThat(sent).isEqualTo(1);
     }
 
     @Test
