@@ -412,6 +412,9 @@ final class MemberRequestsTest {
         }
         assertThat(stranded.closed).isTrue();
         assertThat(stranded.pong).as("the client was served until then").isNotNull();
+        assertThat(removed.replica().freshness(ensemble.now()))
+                .as("it misses later revocations")
+                .isEqualTo(Freshness.STALE);
         TestClient moved = TestClient.resume(ensemble, leader(), 20_000, stranded.session, stranded.password);
         assertThat(moved.session).isEqualTo(stranded.session);
         assertThat(root(leader())

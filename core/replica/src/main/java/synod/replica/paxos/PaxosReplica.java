@@ -420,6 +420,10 @@ public final class PaxosReplica implements Node {
             // Its own quorum confirms a history that the other one has left.
             return Freshness.STALE;
         }
+        if (members.isRemoved() && leases.hasCaughtUp() && !serving.isServing() && !isBehind()) {
+            // It gets no later write, so a revocation "on all servers" does not reach it.
+            return Freshness.STALE;
+        }
         if (leases.isWithinBound(freshNow)) {
             // A server that has just started cannot tell yet whether it is cut off.
             return leases.hasCaughtUp() || serving.isServing() ? Freshness.CURRENT : Freshness.CATCHING_UP;
