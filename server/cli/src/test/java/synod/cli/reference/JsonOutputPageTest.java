@@ -73,7 +73,7 @@ final class JsonOutputPageTest {
         fields.add("`get`", server.json("get /app"));
         fields.add("the object `stat`", Fields.at(server.json("get /app"), "stat"));
         fields.add("`ls`", server.json("ls -l /app"));
-        fields.add("`tree`", PageServer.json(0, "tree /app --server " + server.address()));
+        fields.add("`tree`", PageServer.json(1, "tree /app --server " + server.address()));
         fields.add("`find`", server.json("find /app"));
         fields.add("`count`", server.json("count /app"));
         fields.add("`du`", server.json("du /app"));

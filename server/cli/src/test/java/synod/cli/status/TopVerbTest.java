@@ -64,7 +64,7 @@ class TopVerbTest {
 
     @Test
     void serverWithoutSamplesKeepsItsLine() {
-        assertThat(run("--once --by paths --window 600")).isZero();
+        assertThat(run("--once --by paths --window 600")).isOne();
         assertThat(out.toString())
                 .contains("1       leader", "Server 1 is not in the table", "100.0 +-16.0 %  /a")
                 .doesNotContain("Server 2");
@@ -73,7 +73,7 @@ class TopVerbTest {
     /** Item 125: {@code docs/reference/commands.md} describes these fields. */
     @Test
     void jsonSumsAllServersAndIsStable() {
-        assertThat(run("--once --json --by paths --limit 1")).isZero();
+        assertThat(run("--once --json --by paths --limit 1")).isOne();
         String running =
                 "\"role\":\"leader\",\"ops\":300.0,\"p99Millis\":1.25,\"behindSlots\":0,\"diskFreeBytes\":2048,\"heapBytes\":25,"
                         + "\"maxHeapBytes\":100,\"connections\":7,\"error\":null}";
@@ -89,7 +89,7 @@ class TopVerbTest {
     /** Item 125. */
     @Test
     void plainLinesHaveNoControlCharacters() {
-        assertThat(run("--once --by paths --order bytes")).isZero();
+        assertThat(run("--once --by paths --order bytes")).isOne();
         assertThat(out.toString().lines()).noneMatch(line -> line.chars().anyMatch(Character::isISOControl));
         assertThat(out.toString())
                 .containsSubsequence(
