@@ -422,7 +422,9 @@ public final class AdminClient {
                 "the login does not have the role operator, see synod token --help. The password of the super"
                         + " user must match DigestAuthenticationProvider.superDigest";
             case 429 -> "the last backup was too recent, see admin.rateLimiterIntervalInMS";
-            case 503 -> "admin.snapshot.enabled is false, or the server has not caught up with a quorum";
+            case 503 ->
+                "the server has not caught up with a quorum, or admin.snapshot.enabled is false. A server that is cut off"
+                        + " accepts only the super user and the tokens of its file: run synod token create on its machine";
             case 504 -> "no quorum has confirmed that it has all acknowledged writes. " + WITHOUT_QUORUM;
             default -> "it cannot take a snapshot now (status " + status + "). See its log, or ask another server";
         };

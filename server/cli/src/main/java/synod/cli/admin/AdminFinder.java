@@ -76,7 +76,8 @@ record AdminFinder(TlsOptions tls, int timeoutMillis) {
             throw new AdminException(
                     AdminException.NOT_CONNECTED,
                     failure
-                            + "Set admin.enableServer=true, or if the port has another address, name it with --admin HOST:PORT",
+                            + "Set admin.enableServer=true, and see in the server's log whether another program has the port. If it has"
+                            + " another address, name it with --admin HOST:PORT",
                     absent);
         }
         throw new AdminException(
