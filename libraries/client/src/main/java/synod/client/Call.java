@@ -35,6 +35,9 @@ import synod.wire.zookeeper.RequestEncoder;
  * <p>{@link #read}, {@link #stat} and {@link #childNames} give an empty result for a missing znode. All other calls fail with {@link
  * ServerError#NO_NODE}. The watch of a call with {@code isWatching} reports to the {@link Client.Listener}.
  *
+ * <p>A server can take an invalid path, such as {@code a}, {@code /a/} or {@code /a//b}, for a missing znode. So these three reads, {@link
+ * #tryDelete}, {@link #checkMissing} and all methods that take a {@link Watcher} refuse one with an {@link IllegalArgumentException}.
+ *
  * @param <T> type of the reply
  */
 public final class Call<T> {
@@ -145,17 +148,17 @@ public final class Call<T> {
 
     /** Reads the data of a znode. The result is empty if the znode is missing. */
     public static Call<Optional<Data>> read(String path) {
-        return data(path, false).optional();
+        return data(valid(path), false).optional();
     }
 
     /** Reads the Stat of a znode. The result is empty if the znode is missing. */
     public static Call<Optional<Stat>> stat(String path) {
-        return exists(path, false).optional();
+        return exists(valid(path), false).optional();
     }
 
     /** Reads the names of the children, in one state and in no order. The result is empty if the znode is missing. */
     public static Call<Optional<Children>> childNames(String path) {
-        return children(path, false).optional();
+        return children(valid(path), false).optional();
     }
 
     private Call<Optional<T>> optional() {
@@ -186,7 +189,7 @@ public final class Call<T> {
             case ClientRequest.Exists _ -> WatchList.EXISTS;
             default -> WatchList.CHILDREN;
         };
-        return new Call<>(watching, path, reply, list, options).reportingTo(watcher);
+        return new Call<>(watching, valid(path), reply, list, options).reportingTo(watcher);
     }
 
     private Call<T> reportingTo(Watcher watcher) {
@@ -302,7 +305,7 @@ public final class Call<T> {
     /** Creates a znode. Its parent must exist; see {@link Client#createParents}. */
     public static Call<Created> create(String path, byte @Nullable [] data, List<AccessRule> acl, CreateOptions mode) {
         return write(
-                new Request.Create(bytes(path), wrap(data), entries(acl), mode.mode(), mode.ttlMillis(), true),
+                new Request.Create(bytes(path), copy(data), entries(acl), mode.mode(), mode.ttlMillis(), true),
                 path,
                 (in, chroot) -> new Created(chroot.toClient(in.readString()), in.readStat()));
     }
@@ -310,7 +313,7 @@ public final class Call<T> {
     /** Creates a persistent znode with the request that ZooKeeper 3.4 knows too. Returns its path. */
     public static Call<String> createWithoutStat(String path, byte @Nullable [] data, List<AccessRule> acl) {
         return write(
-                new Request.Create(bytes(path), wrap(data), entries(acl), CreateOptions.PERSISTENT.mode(), 0, false),
+                new Request.Create(bytes(path), copy(data), entries(acl), CreateOptions.PERSISTENT.mode(), 0, false),
                 path,
                 (in, chroot) -> chroot.toClient(in.readString()));
     }
@@ -326,7 +329,7 @@ public final class Call<T> {
      * @param version version that the data must have, or -1 for any
      */
     public static Call<Stat> set(String path, byte @Nullable [] data, int version) {
-        return write(new Request.SetData(bytes(path), wrap(data), version), path, ReplyDecoder::readStat);
+        return write(new Request.SetData(bytes(path), copy(data), version), path, ReplyDecoder::readStat);
     }
 
     /** Deletes a znode, whatever its version is. */
@@ -343,7 +346,7 @@ public final class Call<T> {
         return write(new Request.Delete(bytes(path), version), path, in -> NOTHING);
     }
 
-    /** Compares the version of a znode's data. Works only as a part of a multi. */
+    /** Compares the version of a znode's data. Works only as a part of a multi: alone, it causes an {@link IllegalArgumentException}. */
     public static Call<Object> check(String path, int version) {
         return write(new Request.Check(bytes(path), version), path, in -> NOTHING);
     }
@@ -356,14 +359,14 @@ public final class Call<T> {
         }
         return write(
                 new Request.CreateIfMissing(
-                        new Request.Create(bytes(path), wrap(data), entries(acl), mode.mode(), false)),
+                        new Request.Create(bytes(path), copy(data), entries(acl), mode.mode(), false)),
                 path,
                 (in, chroot) -> chroot.toClient(in.readString()));
     }
 
     /** Deletes a znode, but also succeeds if it is missing, has another version, or has children. See {@link Client#supports}. */
     public static Call<Object> tryDelete(String path, int version) {
-        return write(new Request.TryDelete(bytes(path), version), path, in -> NOTHING);
+        return write(new Request.TryDelete(bytes(valid(path)), version), path, in -> NOTHING);
     }
 
     /**
@@ -377,7 +380,7 @@ public final class Call<T> {
 
     /** Fails if a znode exists. Meant as a part of a multi. See {@link Client#supports}. */
     public static Call<Object> checkMissing(String path) {
-        return write(new Request.CheckMissing(bytes(path), -1), path, in -> NOTHING);
+        return write(new Request.CheckMissing(bytes(valid(path)), -1), path, in -> NOTHING);
     }
 
     /** Compares each field of a znode's Stat that is not -1 in {@code expected}. Meant as a part of a multi. See {@link Client#supports}. */
@@ -495,12 +498,12 @@ public final class Call<T> {
 
     /** Adds a persistent watch for all changes of a znode and of its list of children. The znode need not exist. */
     public static Call<Object> watch(String path, Watcher watcher) {
-        return watch(path, false).reportingTo(watcher);
+        return watch(valid(path), false).reportingTo(watcher);
     }
 
     /** Adds a persistent watch for the creation, the deletion and the data of a znode and of all znodes below it. */
     public static Call<Object> watchSubtree(String path, Watcher watcher) {
-        return watch(path, true).reportingTo(watcher);
+        return watch(valid(path), true).reportingTo(watcher);
     }
 
     /** Adds a persistent watch that reports to the {@link Client.Listener}. */
@@ -522,12 +525,19 @@ public final class Call<T> {
      * {@linkplain ServerErrorException#operationIndex index} of that operation.
      *
      * @param parts creates, deletes, sets of data, and checks
+     * @throws IllegalArgumentException if a part is a read, a {@link #setAcl} or a multi
      */
     public static Call<List<Result>> multi(List<Call<?>> parts) {
         List<Request> writes = new ArrayList<>();
         for (Call<?> part : parts) {
             if (!(part.request instanceof ClientRequest.Write write)) {
                 throw new IllegalArgumentException("a multi can contain only writes");
+            }
+            if (write.request() instanceof Request.Multi) {
+                throw new IllegalArgumentException("a multi cannot contain another multi");
+            }
+            if (write.request() instanceof Request.SetAcl) {
+                throw new IllegalArgumentException("a multi cannot contain the setAcl of " + part.path);
             }
             writes.add(write.request());
         }
@@ -634,12 +644,23 @@ public final class Call<T> {
                 .toList();
     }
 
+    private static String valid(String path) {
+        Bytes encoded = bytes(path);
+        // The encoding turns half of a surrogate pair into a question mark.
+        if (!Paths.isValid(encoded) || !Paths.text(encoded).equals(path)) {
+            throw new IllegalArgumentException(
+                    "\"" + path + "\" is not a valid path: it must begin with a slash, and"
+                            + " have no slash at its end, no name that is empty, . or .., and no character that ZooKeeper forbids");
+        }
+        return path;
+    }
+
     private static Bytes bytes(String text) {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static @Nullable Bytes wrap(byte @Nullable [] data) {
-        return data == null ? null : Bytes.wrap(data);
+    private static @Nullable Bytes copy(byte @Nullable [] data) {
+        return data == null ? null : Bytes.wrap(data.clone());
     }
 
     private static byte @Nullable [] array(@Nullable Bytes data) {
@@ -692,6 +713,10 @@ public final class Call<T> {
                 (_, _) -> NOTHING,
                 WatchList.EXISTS,
                 new Options<>(options.watcher(), null, NOTHING, true));
+    }
+
+    boolean needsMulti() {
+        return request instanceof ClientRequest.Write write && write.request() instanceof Request.Check;
     }
 
     boolean removesWatches() {

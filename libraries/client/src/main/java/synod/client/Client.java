@@ -69,7 +69,7 @@ public final class Client implements AutoCloseable {
          * and a second. After that it runs beside them, so a watcher that takes a lock must check {@link Client#state}.
          *
          * <p>Return soon, because the next change and all other callbacks wait. For that reason, a call from here does not wait for a
-         * connection.
+         * connection, but fails. So after {@link Client#renewSession}, create the ephemeral znodes and watches at the next CONNECTED.
          *
          * @param detail reason for the user, one sentence
          */
@@ -121,16 +121,17 @@ public final class Client implements AutoCloseable {
      * Sends a request without blocking, and never repeats it. The server executes the requests in their order, but one that fails does not
      * stop the later ones. The future fails with the exceptions of {@link #call}, at the latest at the deadline.
      *
-     * <p>The event thread completes the future, after the callbacks of all earlier events. A callback may wait for this future, but not for
-     * one that is derived from it. At most 100,000 requests, with 128 MiB, can be open.
+     * <p>The event thread completes the future, after the callbacks of all earlier events. So if one of them blocks until the deadline, the
+     * future fails with {@code TIMED_OUT}, even if the server has replied or the client is closed. A callback may wait for this future, but
+     * not for one that is derived from it. At most 100,000 requests, with 128 MiB, can be open.
      */
     public <T> CompletableFuture<T> send(Call<T> request) {
-        return requests.send(List.of(request.below(chroot))).getFirst();
+        return requests.send(List.of(prepared(request))).getFirst();
     }
 
     /** Sends several requests as {@link #send} does, but with fewer system calls. */
     public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> all) {
-        return requests.send(all.stream().map(request -> request.below(chroot)).toList());
+        return requests.send(all.stream().map(this::prepared).toList());
     }
 
     /**
@@ -144,7 +145,15 @@ public final class Client implements AutoCloseable {
      * @throws InterruptedException if the thread is interrupted. A write may still happen; other threads are not affected
      */
     public <T> T call(Call<T> request) throws InterruptedException {
-        return execute(request.below(chroot));
+        return execute(prepared(request));
+    }
+
+    private <T> Call<T> prepared(Call<T> request) {
+        if (request.needsMulti()) {
+            // A server would close the connection, and leave the results of all open writes unknown.
+            throw new IllegalArgumentException("the check of " + request.path() + " works only as a part of a multi");
+        }
+        return request.below(chroot);
     }
 
     @SuppressWarnings("unchecked") // The reply belongs to this request.
@@ -284,7 +293,7 @@ public final class Client implements AutoCloseable {
 
     /**
      * Starts a new session if the last one has expired, and otherwise does nothing. It does not block: further calls wait for the
-     * connection. The new session has the credentials of the old one, but no ephemeral znodes and no watches.
+     * connection, except in {@link Listener#onState}. The new session has the credentials of the old one, but no ephemeral znodes and no watches.
      *
      * @throws NotConnectedException if the client is closed
      */
@@ -321,7 +330,8 @@ public final class Client implements AutoCloseable {
 
     /**
      * Ends the session, after it has told the listener. If the client is connected, the server has deleted the ephemeral znodes when this
-     * returns. Open calls end, later ones fail, and no further watcher is called. A callback may close the client.
+     * returns. Open calls end, later ones fail, and no further watcher is called. A future of {@link #send} that waits behind a blocked
+     * callback ends when that returns, or at its deadline. A callback may close the client.
      */
     @Override
     public void close() {
@@ -391,6 +401,9 @@ public final class Client implements AutoCloseable {
         /**
          * Sets how many events may wait for slow callbacks. One more ends the session as an expiry does, so no event is lost unnoticed. The
          * default is 100,000. An event counts once more for each 256 characters of its path.
+         *
+         * <p>The client reports EXPIRED, and then closes the session at the server before it opens another. If that fails for a session
+         * timeout, the ephemeral znodes remain until the server expires the session.
          */
         public Builder maxQueuedEvents(int count) {
             maxQueuedEvents = requirePositive("maxQueuedEvents", count);

@@ -67,6 +67,7 @@ final class Session implements Connection.Listener {
     private long resumedId;
     private byte[] password = new byte[16];
     private long lastZxid;
+    private @Nullable AbandonedSession abandoned;
     private volatile boolean isRestored;
 
     Session(ClientSettings settings, RegisteredWatches watches, Callbacks callbacks, ScheduledExecutorService timer) {
@@ -223,8 +224,7 @@ final class Session implements Connection.Listener {
         // A thread that closes the client has often been interrupted, and the ephemeral znodes must still go.
         boolean isInterrupted = Thread.interrupted();
         try {
-            // The listener learns of the end before another client can get its locks.
-            callbacks.awaitQueued(Deadline.after(callbacks.grace().multipliedBy(2)));
+            awaitListener();
             if (last != null) {
                 Client.await(last.send(Call.close(), Kind.ORDINARY), CLOSING_MILLIS);
             }
@@ -288,9 +288,7 @@ final class Session implements Connection.Listener {
         Deadline firstConnection = Deadline.after(Duration.ofMillis(settings.sessionMillis()));
         while (awaitTurn()) {
             Dialer.Attempts attempts = new Dialer.Attempts();
-            ConnectRequest request = new ConnectRequest(
-                    0, lastZxid, settings.sessionMillis(), resumedId, Bytes.wrap(password), false, true);
-            Connection next = dialer.open(request.withRefusals(), attempts);
+            Connection next = dialer.open(connectRequest().withRefusals(), attempts);
             if (next != null && next.timeoutMillis() <= 0) {
                 next.end();
                 expire("has expired: the server has deleted its ephemeral znodes and watches");
@@ -304,7 +302,27 @@ final class Session implements Connection.Listener {
                 }
                 pause();
             }
+            closeAbandoned();
         }
+    }
+
+    private ConnectRequest connectRequest() {
+        return new ConnectRequest(0, lastZxid, settings.sessionMillis(), resumedId, Bytes.wrap(password), false, true);
+    }
+
+    /** Runs before the next session opens, so that it can create the same ephemeral znodes. */
+    private void closeAbandoned() throws InterruptedException {
+        AbandonedSession old = abandoned;
+        abandoned = null;
+        if (old != null) {
+            awaitListener();
+            old.close();
+        }
+    }
+
+    /** Lets the listener learn of the end of a session before another client can get its locks. */
+    private void awaitListener() {
+        callbacks.awaitQueued(Deadline.after(callbacks.grace().multipliedBy(2)));
     }
 
     /** Waits until the client should connect. Returns false if it is closed. */
@@ -428,9 +446,9 @@ final class Session implements Connection.Listener {
 
     private void deliver(Event event, Set<Watcher> watchers) throws IOException {
         if (!watchers.isEmpty() && !callbacks.offer(event, watchers)) {
-            // A request to close would free the locks at once, while a slow application still uses them.
+            abandoned = new AbandonedSession(settings, connectRequest());
             expire("was given up, because " + settings.maxQueuedEvents() + " events were waiting for slow callbacks:"
-                    + " its watches are gone, and the server deletes its ephemeral znodes after the session timeout");
+                    + " its watches are gone, and the client asks the server to delete its ephemeral znodes");
             throw new IOException("the queue of events is full");
         }
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests and watches of the client. {@code RequestEncoderTest} checks the bytes of each request. */
 final class CallTest {
@@ -46,6 +48,41 @@ final class CallTest {
     @Test
     void acceptsOnlyWritesInAMulti() {
         assertThatThrownBy(() -> Call.multi(List.of(Call.count("/a")))).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void refusesWritesThatAMultiCannotHold() {
+        for (Call<?> part : List.of(Call.multi(List.of()), Call.setAcl("/a", AccessRule.OPEN, -1))) {
+            assertThatThrownBy(() -> Call.multi(List.of(part))).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a", "/a/", "/a//b", "/a/..", "/a\0", "/a\ud800"})
+    void refusesInvalidPathsThatWouldPassAsMissing(String path) {
+        List<Function<String, Call<?>>> calls = List.of(
+                Call::read,
+                Call::stat,
+                Call::childNames,
+                Call::checkMissing,
+                each -> Call.tryDelete(each, -1),
+                each -> Call.watch(each, IGNORING),
+                each -> Call.watchSubtree(each, IGNORING),
+                each -> Call.exists(each, false).watchedBy(IGNORING));
+        for (Function<String, Call<?>> call : calls) {
+            assertThatThrownBy(() -> call.apply(path)).isInstanceOf(IllegalArgumentException.class);
+            assertThat(call.apply("/").path()).isEqualTo("/");
+        }
+    }
+
+    @Test
+    void keepsItsOwnCopyOfTheData() {
+        byte[] data = {1};
+        Call<?> call = Call.multi(
+                List.of(Call.set("/a", data), Call.create("/b", data, AccessRule.OPEN, CreateOptions.PERSISTENT)));
+        byte[] before = call.frame(1);
+        data[0] = 2;
+        assertThat(call.frame(1)).isEqualTo(before);
     }
 
     @Test

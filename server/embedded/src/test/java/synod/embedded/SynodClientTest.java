@@ -240,6 +240,41 @@ final class SynodClientTest {
 
     @Test
     @Tag("full")
+    void listenerCanRenewAfterAnOverflowAndTakeItsLockAgain() throws Exception {
+        Client other = other();
+        CompletableFuture<Client> self = new CompletableFuture<>();
+        CompletableFuture<Optional<?>> lockAtExpiry = new CompletableFuture<>();
+        CompletableFuture<Call.Created> lockAgain = new CompletableFuture<>();
+        Client client = connect(builder -> builder.maxQueuedEvents(1).listener((state, _) -> {
+            if (state == EXPIRED) {
+                lockAtExpiry.complete(other.send(Call.stat("/lock")).join());
+                self.join().renewSession();
+            } else if (state == CONNECTED && self.isDone()) {
+                lockAgain.completeAsync(self.join().send(lock())::join, Runnable::run);
+            }
+        }));
+        self.complete(client);
+        client.call(lock());
+        client.call(Call.watchSubtree("/", _ -> release.join()));
+        other.call(create("/a"));
+        other.call(create("/b"));
+        assertThat(await(lockAtExpiry)).isPresent();
+        assertThat(await(lockAgain).stat().ephemeralOwner()).isEqualTo(client.sessionId());
+    }
+
+    @Test
+    void checkOutsideAMultiIsNotSent() throws Exception {
+        Client client = connect();
+        Call<?> check = Call.check("/", -1);
+        for (ThrowingCallable use : List.<ThrowingCallable>of(
+                () -> client.call(check), () -> client.send(check), () -> client.sendAll(List.of(check)))) {
+            assertThatThrownBy(use).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("multi");
+        }
+        assertThat(states).containsExactly(CONNECTED);
+    }
+
+    @Test
+    @Tag("full")
     void interruptOfAVirtualThreadLeavesTheConnectionAlone() throws Exception {
         Client client = connect();
         client.call(create("/a"));

@@ -19,11 +19,14 @@ public record LockOptions(boolean isShared, Duration lockDelay, boolean hasFence
 
     private static final long MAX_DELAY_MILLIS = 60_000;
 
-    /** Checks the lock delay. */
+    /** Checks the lock delay, and that only an exclusive lock has a fence. */
     public LockOptions {
         if (lockDelay.isNegative() || lockDelay.toMillis() > MAX_DELAY_MILLIS) {
             throw new IllegalArgumentException(
                     "a lock delay must be 0 to 60 seconds, not " + lockDelay.toMillis() + " ms");
+        }
+        if (isShared && hasFence) {
+            throw new IllegalArgumentException("a shared lock has no fence: only an exclusive lock can have one");
         }
     }
 
@@ -32,7 +35,11 @@ public record LockOptions(boolean isShared, Duration lockDelay, boolean hasFence
         return new LockOptions(isShared, delay, hasFence);
     }
 
-    /** Returns the same options with a fence for ZooKeeper clients. */
+    /**
+     * Returns the same options with a fence for ZooKeeper clients.
+     *
+     * @throws IllegalArgumentException if the lock is shared
+     */
     public LockOptions withFence() {
         return new LockOptions(isShared, lockDelay, true);
     }

@@ -218,9 +218,8 @@ public final class LockVerb implements Callable<Integer> {
     private int lockAndRun(Job job) throws InterruptedException {
         LockAttempt.Result result;
         try {
-            LockOptions options = (isShared ? LockOptions.SHARED : LockOptions.EXCLUSIVE)
-                    .withLockDelay(duration(lockDelaySeconds))
-                    .withFence();
+            LockOptions options = (isShared ? LockOptions.SHARED : LockOptions.EXCLUSIVE.withFence())
+                    .withLockDelay(duration(lockDelaySeconds));
             result = new LockAttempt(name, options, waitSeconds == null ? null : duration(waitSeconds))
                     .await(() -> settings(job), servers.connectTimeout(), job.end());
         } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
