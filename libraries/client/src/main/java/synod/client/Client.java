@@ -105,7 +105,8 @@ public final class Client implements AutoCloseable {
     }
 
     /** Waits for a reply of {@link #send}. Throws the exception with which the request failed, without a wrapper. */
-    public static <T> T await(CompletableFuture<T> reply, long millis) throws InterruptedException {
+    public static <T> T await(CompletableFuture<T> reply, Duration timeout) throws InterruptedException {
+        long millis = TimeUnit.MILLISECONDS.convert(timeout);
         try {
             return reply.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -256,7 +257,7 @@ public final class Client implements AutoCloseable {
      * @throws LoginFailedException if the login fails in the client
      */
     public void authenticate(Auth auth) throws InterruptedException {
-        await(session.authenticate(auth), TimeUnit.MILLISECONDS.convert(settings.callTimeout()));
+        await(session.authenticate(auth), settings.callTimeout());
     }
 
     /** Removes all watches on a path, also at the server. */
@@ -306,10 +307,10 @@ public final class Client implements AutoCloseable {
         return session.id();
     }
 
-    /** Returns the session timeout that the server granted, 0 without a connection. */
-    public int sessionTimeoutMillis() {
+    /** Returns the session timeout that the server granted, zero without a connection. */
+    public Duration sessionTimeout() {
         Connection now = session.connection();
-        return now == null ? 0 : now.timeoutMillis();
+        return now == null ? Duration.ZERO : Duration.ofMillis(now.timeoutMillis());
     }
 
     /** Returns the servers that the client can use. */

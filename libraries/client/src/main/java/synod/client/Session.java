@@ -2,6 +2,7 @@ package synod.client;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,7 +86,7 @@ final class Session implements Connection.Listener {
     void start() throws InterruptedException {
         ClientThreads.create("synod-client", this::run).start();
         try {
-            Client.await(started, Long.MAX_VALUE);
+            Client.await(started, ChronoUnit.FOREVER.getDuration());
         } catch (RuntimeException | InterruptedException e) {
             close();
             throw e;
@@ -226,7 +227,7 @@ final class Session implements Connection.Listener {
         try {
             awaitListener();
             if (last != null) {
-                Client.await(last.send(Call.close(), Kind.ORDINARY), CLOSING_MILLIS);
+                Client.await(last.send(Call.close(), Kind.ORDINARY), Duration.ofMillis(CLOSING_MILLIS));
             }
         } catch (NotConnectedException | ServerErrorException ignored) {
             // The session then expires after its timeout.

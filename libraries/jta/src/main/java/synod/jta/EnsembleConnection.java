@@ -2,6 +2,7 @@ package synod.jta;
 
 import jakarta.transaction.SystemException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -143,7 +144,9 @@ final class EnsembleConnection implements RegistryConnection, Client.Listener {
             while (true) {
                 try {
                     return Client.await(
-                            reply, Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime())));
+                            reply,
+                            Duration.ofMillis(
+                                    Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime()))));
                 } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                     interrupt.hide();

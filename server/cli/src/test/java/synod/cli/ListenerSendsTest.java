@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -82,7 +83,8 @@ final class ListenerSendsTest {
                 client.call(create("/a"));
                 client.call(Call.children("/a", true));
                 CompletableFuture<?> created = client.send(create("/a/first"));
-                Call.Page page = Client.await(Client.await(lister.page, WAIT_MILLIS), WAIT_MILLIS);
+                Call.Page page = Client.await(
+                        Client.await(lister.page, Duration.ofMillis(WAIT_MILLIS)), Duration.ofMillis(WAIT_MILLIS));
                 assertThat(created).isCompleted();
                 assertThat(page.names()).containsExactlyInAnyOrder("first", "before");
                 assertThat(page.stats()).hasSize(hasPages ? 2 : 0);
@@ -100,7 +102,7 @@ final class ListenerSendsTest {
             client = lister.connect(server);
         }
         try (client) {
-            CompletableFuture<Call.Page> page = Client.await(lister.page, WAIT_MILLIS);
+            CompletableFuture<Call.Page> page = Client.await(lister.page, Duration.ofMillis(WAIT_MILLIS));
             assertThat(page).isCompletedExceptionally();
             assertThatThrownBy(page::join).hasCauseInstanceOf(NotConnectedException.class);
         }

@@ -89,7 +89,7 @@ final class SynodClientTest {
     }
 
     private static <T> T await(CompletableFuture<T> reply) throws InterruptedException {
-        return Client.await(reply, WAIT_MILLIS);
+        return Client.await(reply, Duration.ofMillis(WAIT_MILLIS));
     }
 
     private static void assertFails(ThrowingCallable call, Reason reason, boolean wasSent) {

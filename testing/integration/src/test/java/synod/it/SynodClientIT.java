@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.ZooKeeper;
@@ -57,7 +58,7 @@ class SynodClientIT extends ClusterTestCase {
                         assertThat(refused.path()).isEqualTo("/");
                         assertThat(refused.operationIndex()).hasValue(1);
                     });
-            Client.await(client.send(create), Long.MAX_VALUE);
+            Client.await(client.send(create), ChronoUnit.FOREVER.getDuration());
             assertThat(events).containsExactly("CREATED /a/b");
             assertThat(client.children("/a").names()).containsExactly("b");
         }

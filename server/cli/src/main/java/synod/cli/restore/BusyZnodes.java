@@ -1,5 +1,6 @@
 package synod.cli.restore;
 
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,7 +79,7 @@ final class BusyZnodes {
         List<CompletableFuture<Call.Page>> pages = client.sendAll(paths.stream()
                 .map(path -> Call.page(path, "", PAGE, true, false))
                 .toList());
-        List<Optional<Call.Data>> values = Client.await(all, Long.MAX_VALUE);
+        List<Optional<Call.Data>> values = Client.await(all, ChronoUnit.FOREVER.getDuration());
         Map<String, Call.Data> znodes = new HashMap<>();
         Map<String, Integer> ephemerals = new HashMap<>();
         long zxid = 0;
@@ -87,7 +88,7 @@ final class BusyZnodes {
             if (data != null) {
                 znodes.put(paths.get(i), data);
                 zxid = Math.max(zxid, lastChange(data.stat()));
-                Call.Page page = Client.await(pages.get(i), Long.MAX_VALUE);
+                Call.Page page = Client.await(pages.get(i), ChronoUnit.FOREVER.getDuration());
                 if (page.next() == null && page.stats().size() == page.names().size()) {
                     ephemerals.put(paths.get(i), ephemerals(page, data.stat()));
                 }

@@ -57,12 +57,14 @@ public final class SessionVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             object.put("session", JsonText.hex(client.sessionId()));
-            object.put("timeout", client.sessionTimeoutMillis());
+            object.put("timeout", client.sessionTimeout().toMillis());
             object.put("server", server == null ? null : server.toString());
             context.out().line(Json.compact(object));
         } else {
             context.out().line("session  " + JsonText.hex(client.sessionId()));
-            context.out().line("timeout  " + HumanText.duration(client.sessionTimeoutMillis()));
+            context.out()
+                    .line("timeout  "
+                            + HumanText.duration(client.sessionTimeout().toMillis()));
             context.out().line("server   " + (server == null ? "not connected" : server));
         }
         return 0;

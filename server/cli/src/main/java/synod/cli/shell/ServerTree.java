@@ -1,5 +1,6 @@
 package synod.cli.shell;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,7 @@ final class ServerTree implements Completion.Tree {
     }
 
     private static <T> T await(CompletableFuture<T> reply, long end) throws InterruptedException {
-        return Client.await(reply, Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
+        return Client.await(
+                reply, Duration.ofMillis(Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))));
     }
 }

@@ -1,5 +1,6 @@
 package synod.cli.znodes;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +110,7 @@ public final class Pipeline<K, T> {
         T reply = null;
         ServerErrorException refusal = null;
         try {
-            reply = Client.await(oldest.reply, Long.MAX_VALUE);
+            reply = Client.await(oldest.reply, ChronoUnit.FOREVER.getDuration());
         } catch (NotConnectedException e) {
             // A request that was not sent has already waited for a connection.
             if (!e.wasSent() || repeats == MAX_REPEATS) {
@@ -136,7 +137,7 @@ public final class Pipeline<K, T> {
         repeats++;
         for (Pending each : open) {
             try {
-                Client.await(each.reply, Long.MAX_VALUE);
+                Client.await(each.reply, ChronoUnit.FOREVER.getDuration());
             } catch (NotConnectedException | ServerErrorException e) {
                 each.isInDoubt |= e instanceof NotConnectedException;
                 each.reply = client.send(each.call);

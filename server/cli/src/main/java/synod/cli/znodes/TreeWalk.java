@@ -1,5 +1,6 @@
 package synod.cli.znodes;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -257,7 +258,7 @@ public final class TreeWalk {
     /** Waits for a reply. After a lost connection or a refusal by a busy server, it asks again within the client's retry budget. */
     private Object await(Unread znode, CompletableFuture<Object> reply) throws InterruptedException {
         try {
-            return Client.await(reply, Long.MAX_VALUE);
+            return Client.await(reply, ChronoUnit.FOREVER.getDuration());
         } catch (NotConnectedException | ServerErrorException e) {
             if (e instanceof ServerErrorException refused && refused.code() != ServerError.THROTTLED) {
                 throw e;

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -114,7 +115,7 @@ final class UndoVerbsTest {
     }
 
     private static <T> T send(Client client, Call<T> call) throws InterruptedException {
-        return Client.await(client.send(call), Long.MAX_VALUE);
+        return Client.await(client.send(call), ChronoUnit.FOREVER.getDuration());
     }
 
     private static void create(Client client, String path, String data) throws InterruptedException {

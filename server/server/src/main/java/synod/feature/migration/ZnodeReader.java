@@ -2,6 +2,7 @@ package synod.feature.migration;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -149,7 +150,7 @@ final class ZnodeReader implements LiveComparison.Source {
 
     /** Needs no timeout: the client closes a silent connection, and the request then fails. */
     private static <T> T await(CompletableFuture<T> reply) throws InterruptedException {
-        return Client.await(reply, Long.MAX_VALUE);
+        return Client.await(reply, ChronoUnit.FOREVER.getDuration());
     }
 
     @Override

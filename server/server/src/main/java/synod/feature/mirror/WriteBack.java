@@ -1,5 +1,6 @@
 package synod.feature.mirror;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,7 +143,7 @@ public final class WriteBack {
 
     private static <T> @Nullable T orNull(CompletableFuture<T> reply) throws InterruptedException {
         try {
-            return Client.await(reply, Long.MAX_VALUE);
+            return Client.await(reply, ChronoUnit.FOREVER.getDuration());
         } catch (ServerErrorException e) {
             if (e.code() != ServerError.NO_NODE) {
                 throw e;

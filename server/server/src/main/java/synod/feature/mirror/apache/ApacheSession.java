@@ -155,7 +155,7 @@ final class ApacheSession implements AutoCloseable {
 
     private <T> T await(CompletableFuture<T> reply) throws InterruptedException {
         // Such a reply comes after the callbacks of all earlier events and states.
-        T value = Client.await(reply, Long.MAX_VALUE);
+        T value = Client.await(reply, ChronoUnit.FOREVER.getDuration());
         check();
         return value;
     }
