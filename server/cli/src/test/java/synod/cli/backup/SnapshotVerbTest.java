@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -53,6 +54,20 @@ class SnapshotVerbTest {
             err.getBuffer().setLength(0);
             assertThat(run("import --from @apache" + rest)).as(rest).isZero();
             assertThat(err.toString()).contains("warning", "no transaction log", "ends at zxid 0x0");
+        }
+    }
+
+    @Test
+    void newestLogWithoutARecordLoadsWithAWarning() throws Exception {
+        assertThat(run("export --from @backup -o @apache")).isZero();
+        byte[] header = ByteBuffer.allocate(16).putInt(0x5a4b4c47).putInt(2).array();
+        for (int length : List.of(0, 16, 4_096)) {
+            Files.write(folder.resolve("apache/version-2/log.1"), Arrays.copyOf(header, length));
+            for (String line : List.of("import --from @apache -o @" + length, "verify @apache")) {
+                err.getBuffer().setLength(0);
+                assertThat(run(line)).as(line).isZero();
+                assertThat(err.toString()).as(line).contains("log.1 has no complete record", "ends at zxid 0x0");
+            }
         }
     }
 

@@ -286,7 +286,7 @@ final class ZooKeeperFolder {
     /**
      * Reads the log files that can have transactions after a zxid.
      *
-     * @return each file that ends inside a record, unless the next file shows that nothing is missing
+     * @return each file that ends inside a record, unless the next file shows that nothing is missing, and an empty newest one
      */
     static List<CutLog> readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
         List<Numbered> files = numbered(logs, LOG);
@@ -302,13 +302,16 @@ final class ZooKeeperFolder {
                         to.accept(data);
                         last[0] = data;
                     });
-                    if (cut != null) {
+                    if (cut != null || isNewest) {
+                        Path file = files.get(i).path;
                         long end = last[0].length() == 0
                                 ? after
                                 : Math.max(
                                         after, TransactionCodec.decode(last[0]).zxid());
-                        if (isNewest || files.get(i + 1).zxid > end + 1) {
-                            cuts.add(new CutLog(files.get(i).path, cut.length(), end, isNewest, cut.mayBeCrash()));
+                        if (cut != null && (isNewest || files.get(i + 1).zxid > end + 1)) {
+                            cuts.add(new CutLog(file, cut.length(), end, isNewest, cut.mayBeCrash()));
+                        } else if (cut == null && files.get(i).zxid > end) {
+                            cuts.add(CutLog.empty(file, Files.size(file), end));
                         }
                     }
                 } catch (IOException | MalformedBytesException e) {
