@@ -223,11 +223,18 @@ public final class BackupVerb {
                 out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
             }
             List<String> damaged = new ArrayList<>();
+            boolean hasCustomNames = false;
             for (BackupFiles.Entry entry :
                     BackupFiles.list(BackupFiles.files(folder), reason -> damaged.add(reason.getMessage()))) {
                 out.println(isJson ? json(entry) : row(entry));
+                hasCustomNames |= BackupName.parse(String.valueOf(entry.path().getFileName())) == null;
             }
             out.flush();
+            if (hasCustomNames && !isJson) {
+                spec.commandLine()
+                        .getErr()
+                        .println("synod: for a file with a custom name, TIME and ZXID are those of its last change to a znode. synod backup verify prints the backup's own zxid");
+            }
             if (!damaged.isEmpty()) {
                 throw new TransferException(String.join(System.lineSeparator() + "synod: ", damaged));
             }

@@ -50,9 +50,10 @@ final class SharedBackupsTest extends RestoreTestCase {
             assertThat(run(1, null, line + shared)).contains("has backups of several ensembles");
         }
         assertThat(target).doesNotExist();
-        assertThat(run(0, null, "backup list " + shared)
-                        .lines()
-                        .skip(1)
+        String listed = run(0, null, "backup list " + shared);
+        assertThat(listed).contains("those of its last change to a znode", "synod backup verify");
+        assertThat(listed.lines()
+                        .filter(line -> !line.startsWith("TIME") && !line.startsWith("synod: "))
                         .map(line -> line.split(" +", -1)[1])
                         .distinct())
                 .as("the ensembles, also of renamed files")
