@@ -274,6 +274,13 @@ final class ExportImportTest {
             assertThat(done("import " + file(withoutMarks) + " --delete"))
                     .contains("delete /bank/new", "--assume-complete");
             assertThat(done("import " + file(whole) + " --delete --apply")).contains("delete /bank/new");
+
+            String importOfAPart = "import " + file(whole.replaceAll(".*/bank/m.*\n", ""));
+            assertThat(done(importOfAPart + " --apply")).contains("warning", "2 znodes fewer than its export");
+            assertThat(done(importOfAPart + " --apply --assume-complete")).doesNotContain("warning");
+            assertThat(run("import " + file(withoutEnd + "\0".repeat(300))).text())
+                    .contains("incomplete")
+                    .doesNotContain("UTF-16");
         }
     }
 

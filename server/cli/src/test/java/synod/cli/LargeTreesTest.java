@@ -251,7 +251,7 @@ final class LargeTreesTest {
             create(client, Stream.concat(family("/a", "x".repeat(1_000), 1_500), Stream.of("/a/z")));
             client.call(Call.setAcl("/a/z", List.of(AccessRule.parse("world:anyone:w")), -1));
             CommandRun export = run("export /a --fuzzy");
-            assertThat(export.code()).isEqualTo(2);
+            assertThat(export.code()).isOne();
             assertThat(run("export /a").text())
                     .startsWith("synod: cannot read /a/z")
                     .hasLineCount(1);

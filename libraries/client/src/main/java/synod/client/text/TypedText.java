@@ -28,6 +28,9 @@ public final class TypedText implements Closeable {
     /** No text starts with these bytes if its encoding extends ASCII. A decoder would accept the zeros of UTF-16. */
     private static final Pattern INVALID_START = Pattern.compile("(?s).?\\x00|\\xff\\xfe|\\xfe\\xff");
 
+    /** A crash or an interrupted copy can leave zeros. No encoding has four of them in a row. */
+    private static final Pattern ZEROS = Pattern.compile("(?s).?\\x00{4}");
+
     private final String name;
     private final long maxLineBytes;
 
@@ -124,6 +127,10 @@ public final class TypedText implements Closeable {
     }
 
     private static byte[] content(String name, int line, String raw) throws UnreadableTextException {
+        if (ZEROS.matcher(raw).lookingAt()) {
+            throw new UnreadableTextException(name + " has NUL bytes instead of text in line " + line
+                    + ", so it is incomplete or damaged: write or copy it again");
+        }
         if (INVALID_START.matcher(raw).lookingAt()) {
             throw notUtf8(name, line);
         }

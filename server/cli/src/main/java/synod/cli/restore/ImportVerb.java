@@ -103,6 +103,10 @@ public final class ImportVerb implements Callable<Integer> {
         SubtreeUpdate update = new SubtreeUpdate(context, seen, false);
         SubtreeText.Content content = read(file);
         checkExtent(content.extent(), update);
+        if (content.missing() > 0 && !isAssumedComplete) {
+            context.warn(file + " has " + HumanText.count(content.missing(), "znode", "znodes")
+                    + " fewer than its export. Unless you have removed lines on purpose, export it again");
+        }
         if (!content.hasKinds()) {
             update.distrustKinds();
         }

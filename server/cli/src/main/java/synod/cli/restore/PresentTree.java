@@ -13,9 +13,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import synod.cli.admin.AdminException;
 import synod.cli.client.AclAdvice;
-import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
 import synod.cli.znodes.Pipeline;
 import synod.cli.znodes.Progress;
 import synod.cli.znodes.TreeWalk;
@@ -80,8 +81,8 @@ final class PresentTree {
         return lifetimes;
     }
 
-    static UsageException cannotRead(VerbContext context, String path) {
-        return new UsageException("cannot read " + path + " (NoAuth): " + AclAdvice.of(context));
+    static AdminException cannotRead(VerbContext context, String path) {
+        return new AdminException(AdminException.FAILED, "cannot read " + HumanText.inline(path) + " (NoAuth): " + AclAdvice.of(context));
     }
 
     /** Returns the number in the next sequential name. Each create and each delete of a child counts in {@code cversion}. */

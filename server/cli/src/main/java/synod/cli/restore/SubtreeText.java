@@ -60,8 +60,9 @@ final class SubtreeText {
      *
      * @param znodes by path; the first one is the root of the subtree
      * @param hasKinds true if the znodes without a kind are known to be persistent
+     * @param missing the number of znodes by which the file falls short of its end mark
      */
-    record Content(Map<String, SavedZnode> znodes, Extent extent, boolean hasKinds) {}
+    record Content(Map<String, SavedZnode> znodes, Extent extent, boolean hasKinds, long missing) {}
 
     private SubtreeText() {}
 
@@ -137,7 +138,8 @@ final class SubtreeText {
         }
         boolean isWhole = isAnnounced && end.get(END_MARK) instanceof Long count && count == znodes.size();
         Extent extent = isWhole ? Extent.WHOLE : isAnnounced && end.isEmpty() ? Extent.CUT : Extent.UNKNOWN;
-        return new Content(znodes, extent, Boolean.TRUE.equals(end.get(HAS_KINDS)));
+        long missing = end.get(END_MARK) instanceof Long count && count > znodes.size() ? count - znodes.size() : 0;
+        return new Content(znodes, extent, Boolean.TRUE.equals(end.get(HAS_KINDS)), missing);
     }
 
     private static Map<String, @Nullable Object> object(String line, boolean isBeforeEndMark) {
