@@ -98,7 +98,7 @@ public record EnsembleSeed(
         LoadedSnapshot loaded = LoadedSnapshot.read(from, name);
         ZooKeeperState state = loaded.zookeeper();
         ShippingState shipping = state.shipping();
-        List<String> awaited = options.awaitsMirrors ? shipping.promotableMirrors() : List.of();
+        List<String> awaited = options.awaitsMirrors ? shipping.possibleSuccessors() : List.of();
         boolean wasFrozen = shipping.isFrozen();
         // Before any leap, or a mirror that has later writes would look as if it were merely behind.
         shipping.onRestored(state.zxid());

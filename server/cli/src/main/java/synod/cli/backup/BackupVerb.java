@@ -233,7 +233,8 @@ public final class BackupVerb {
             if (hasCustomNames && !isJson) {
                 spec.commandLine()
                         .getErr()
-                        .println("synod: for a file with a custom name, TIME and ZXID are those of its last change to a znode. synod backup verify prints the backup's own zxid");
+                        .println(
+                                "synod: for a file with a custom name, TIME and ZXID are those of its last change to a znode. synod backup verify prints the backup's own zxid");
             }
             if (!damaged.isEmpty()) {
                 throw new TransferException(String.join(System.lineSeparator() + "synod: ", damaged));

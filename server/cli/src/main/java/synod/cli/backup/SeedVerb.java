@@ -18,6 +18,7 @@ import synod.feature.migration.StoppedFolder;
 import synod.replica.EnsembleSeed;
 import synod.server.files.FolderOwner;
 import synod.server.files.TransferException;
+import synod.service.mirror.state.ShippingState;
 
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */
 @Command(
@@ -115,6 +116,11 @@ public final class SeedVerb implements Callable<Integer> {
                 out.println(
                         "The new ensemble serves no clients until these mirrors have connected, because one may have"
                                 + " been promoted: " + String.join(", ", seed.awaitedMirrors()));
+                seed.awaitedMirrors().stream()
+                        .filter(ShippingState::isOldSource)
+                        .forEach(id -> out.println(id
+                                + " stands for the old source, and never connects. If that site has not taken over again, run synod mirror forget "
+                                + id + " after the start."));
                 out.println("For a clone, delete " + dataDirectory.resolve("synod")
                         + ", and seed every voter with --skip-mirror-wait.");
             }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import synod.cli.output.HumanText;
 import synod.kernel.JsonPart;
 import synod.service.mirror.state.Position;
+import synod.service.mirror.state.ShippingState;
 
 /** The output of {@code synod mirror}, for people. */
 final class MirrorText {
@@ -73,12 +74,34 @@ final class MirrorText {
                 + (mirror.is("under", "/") ? "" : ", under " + mirror.shown("under"));
     }
 
-    private void mirror(JsonPart server, JsonPart mirror) {
+    /** A whole mirror waits for none, although it keeps the pauses of its recovery or restore. */
+    private static boolean awaitsMirrors(JsonPart server) {
+        return server.at("fences").list().stream().anyMatch(fence -> fence.has("awaitedMirror"))
+                && server.at("mirrors").list().stream().noneMatch(each -> each.flag("whole") && !isPromoted(each));
+    }
+
+    private static String headline(JsonPart server, JsonPart mirror) {
+        if (!isPromoted(mirror)) {
+            return phase(mirror);
+        }
         boolean isFenced = server.at("fences").list().stream()
                 .anyMatch(fence ->
                         fence.is("state", "fenced") && fence.at("paths").texts().contains("/"));
-        lines.add("mirror " + mirror.shown("name") + ": "
-                + (isPromoted(mirror) && isFenced ? "was promoted, but this ensemble is fenced now" : phase(mirror)));
+        if (isFenced) {
+            return "was promoted, but this ensemble is fenced now";
+        }
+        if (awaitsMirrors(server)) {
+            return "was promoted before the recovery or restore. Another site may have taken over since";
+        }
+        // A promotion gives the ensemble a position, and a restore takes it away.
+        boolean isRestored = mirror.flag("whole") && !mirror.flag("zookeeper") && !server.has("position");
+        return isRestored && mirror.is("phase", "finished")
+                ? "takes writes since its restore. Check that no other site has taken over after the backup"
+                : phase(mirror);
+    }
+
+    private void mirror(JsonPart server, JsonPart mirror) {
+        lines.add("mirror " + mirror.shown("name") + ": " + headline(server, mirror));
         row(
                 "source",
                 String.join(",", mirror.at("source").texts())
@@ -87,7 +110,7 @@ final class MirrorText {
         if (isPromoted(mirror)) {
             if (mirror.flag("zookeeper")) {
                 row("old source", ZOOKEEPER_NOT_FENCED);
-            } else if (mirror.is("phase", "promoted")) {
+            } else if (mirror.is("phase", "promoted") && !awaitsMirrors(server)) {
                 unfencedSource(mirror);
             }
             return;
@@ -222,16 +245,9 @@ final class MirrorText {
         }
         for (JsonPart fence : server.at("fences").list()) {
             if (fence.has("awaitedMirror")) {
-                row(
-                        "WAITING",
-                        "for the mirror " + fence.shown("awaitedMirror")
-                                + ", which may have been promoted before the recovery or restore");
-                row(
-                        "",
-                        "If it is gone and was not promoted, run synod mirror forget " + fence.shown("awaitedMirror")
-                                + ".");
-                row("", "The same holds for the former id of a mirror that was itself recovered.");
-                row("", "If it was promoted and cannot connect, run synod mirror fence, and then synod mirror add.");
+                if (awaitsMirrors(server)) {
+                    waiting(fence.shown("awaitedMirror"));
+                }
                 continue;
             }
             row(
@@ -239,6 +255,19 @@ final class MirrorText {
                     "no writes to " + String.join(" ", fence.at("paths").texts()) + " after " + fence.shown("lastZxid")
                             + ", by " + fence.shown("successor"));
         }
+    }
+
+    private void waiting(String mirror) {
+        if (ShippingState.isOldSource(mirror)) {
+            row("WAITING", "because the old source may have taken over again since the backup");
+            row("", "If it has not, run synod mirror forget " + mirror + ".");
+        } else {
+            row("WAITING", "for the mirror " + mirror + ", which may have taken over by a promotion or a switchover");
+            row("", "If it is gone and has not taken over, run synod mirror forget " + mirror + ".");
+            row("", "The same holds for the former id of a mirror that was itself recovered.");
+        }
+        row("", "If it has taken over and does not connect, run synod mirror fence, synod backup save,");
+        row("", "and then synod mirror add with --replace.");
     }
 
     /** Returns true if the source answers, so that a promotion need not lose anything. */

@@ -82,7 +82,8 @@ final class PresentTree {
     }
 
     static AdminException cannotRead(VerbContext context, String path) {
-        return new AdminException(AdminException.FAILED, "cannot read " + HumanText.inline(path) + " (NoAuth): " + AclAdvice.of(context));
+        return new AdminException(
+                AdminException.FAILED, "cannot read " + HumanText.inline(path) + " (NoAuth): " + AclAdvice.of(context));
     }
 
     /** Returns the number in the next sequential name. Each create and each delete of a child counts in {@code cversion}. */

@@ -11,6 +11,7 @@ import synod.cli.output.JsonText;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.client.internal.FourLetterCommand;
+import synod.feature.doctor.AvailabilityChecks;
 import synod.server.state.HealthPages;
 import synod.server.state.Outage;
 
@@ -92,6 +93,10 @@ public record ServerStatus(
         } else if (error != null && outage != null) {
             cause = "not serving clients: " + describe(outage);
             next = "";
+        } else if (outage != null && outage.reason().equals(AvailabilityChecks.AWAITS_MIRRORS.reason())) {
+            // Such a server answers srvr as usual.
+            cause = outage.text();
+            next = ". See synod mirror status";
         } else {
             return error;
         }

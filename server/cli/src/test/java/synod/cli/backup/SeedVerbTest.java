@@ -30,6 +30,8 @@ final class SeedVerbTest {
     @TempDir
     Path folder;
 
+    private Server west;
+
     private Server start(int site) throws IOException {
         Server server = local.start(ZooCfg.of(folder.resolve("site" + site))
                 .with(
@@ -65,7 +67,7 @@ final class SeedVerbTest {
     void backUpTheSourceAndLoseIt() throws IOException {
         Files.writeString(folder.resolve("super"), "digest:super:test");
         Server east = start(EAST);
-        start(WEST);
+        west = start(WEST);
         Files.writeString(
                 Files.createDirectories(folder.resolve("site2/mirror-logins")).resolve("east"),
                 ok(at(EAST, "token issue west --role mirror")));
@@ -97,14 +99,67 @@ final class SeedVerbTest {
         ok(seed("site1", ""));
         start(EAST);
         assertThat(ok(at(EAST, "mirror status"))).contains("WAITING");
+        CommandRun status = run("status --json " + local.address(EAST));
+        assertThat(status.code()).as(status.text()).isEqualTo(3);
+        assertThat(status.text()).contains("until its mirrors have connected");
 
         ok(at(WEST, "mirror start east"));
         Await.text(() -> at(WEST, "mirror status").text(), "the source was restored");
         assertThat(ok(at(EAST, "mirror status"))).doesNotContain("WAITING");
         ok(run("create /new --server " + local.address(EAST)));
+        ok(run("status " + local.address(EAST)));
 
         ok(at(EAST, "token issue west --role mirror --from " + folder.resolve("site2/mirror-logins/east")));
         Await.until(() -> run("stat /new --server " + local.address(WEST)).code() == 0);
+    }
+
+    @Test
+    void waitingSourceCanBecomeAMirrorOnlyAfterItsFence() throws IOException {
+        ok(at(WEST, "mirror remove east"));
+        ok(seed("site1", ""));
+        start(EAST);
+        Files.writeString(
+                Files.createDirectories(folder.resolve("site1/mirror-logins")).resolve("west"),
+                ok(at(WEST, "token issue east --role mirror")));
+        String add = "mirror add west --replace --from 127.0.0.1:" + local.adminPort(WEST);
+
+        CommandRun refused = at(EAST, add);
+        assertThat(refused.code()).isOne();
+        assertThat(refused.text()).contains("waits for its mirrors", "synod mirror fence");
+
+        ok(at(EAST, "mirror fence"));
+        ok(at(EAST, add));
+        assertThat(ok(at(EAST, "mirror status"))).contains("follows its source").doesNotContain("WAITING");
+    }
+
+    @Test
+    void backupFromBetweenASwitchoverAndItsFailbackTakesNoWritesByItself() throws IOException {
+        Files.move(folder.resolve("site1/synod.old"), folder.resolve("site1/synod"));
+        start(EAST);
+        Await.text(() -> at(WEST, "mirror status").text(), "streaming");
+        ok(at(WEST, "mirror switch east"));
+        assertThat(ok(at(WEST, "mirror status"))).contains("The old source is fenced");
+        Files.delete(folder.resolve("backup"));
+        ok(at(WEST, "backup save " + folder.resolve("backup")));
+        Files.writeString(
+                Files.createDirectories(folder.resolve("site1/mirror-logins")).resolve("west"),
+                ok(at(WEST, "token issue east --role mirror")));
+        ok(at(EAST, "mirror add west --from 127.0.0.1:" + local.adminPort(WEST)));
+        ok(at(EAST, "mirror switch west"));
+        local.stop(west);
+        Files.move(folder.resolve("site2/synod"), folder.resolve("site2/synod.old"));
+        assertThat(ok(seed("site2", ""))).contains("synod mirror forget way-back");
+        start(WEST);
+
+        assertThat(run("status " + local.address(WEST)).code()).isEqualTo(3);
+        assertThat(ok(at(WEST, "mirror status")))
+                .contains("WAITING", "synod mirror forget way-back")
+                .doesNotContain("takes writes", "is fenced");
+
+        ok(at(EAST, "mirror fence"));
+        ok(at(WEST, "mirror forget way-back"));
+        ok(run("create /new --server " + local.address(WEST)));
+        assertThat(ok(at(WEST, "mirror status"))).contains("since its restore").doesNotContain("is fenced");
     }
 
     @Test

@@ -32,6 +32,18 @@ final class MirrorTextTest {
     }
 
     @Test
+    void promotedMirrorThatWaitsAfterARestoreClaimsNeitherWritesNorAFence() {
+        JsonPart server = new JsonPart(
+                Map.of("fences", List.of(Map.of("state", "paused", "paths", List.of("/"), "awaitedMirror", "west@1"))));
+        for (String phase : List.of("promoted", "finished")) {
+            JsonPart mirror = new JsonPart(Map.of("name", "old", "phase", phase, "whole", true));
+            assertThat(String.join("\n", MirrorText.status(server, List.of(mirror))))
+                    .contains("WAITING", "switchover", "--replace")
+                    .doesNotContain("takes writes", "is fenced");
+        }
+    }
+
+    @Test
     void promotedMirrorThatIsFencedClaimsNoWrites() {
         JsonPart mirror = new JsonPart(Map.of("name", "old", "phase", "finished", "whole", true));
         JsonPart server = new JsonPart(Map.of("fences", List.of(Map.of("state", "fenced", "paths", List.of("/")))));

@@ -16,7 +16,9 @@ import synod.server.state.PublishedState;
 /** Checks whether a running server takes writes, and whether all voters take part. */
 public final class AvailabilityChecks {
     static final Problem FENCED = new Problem("fenced", "this ensemble is fenced, so it refuses writes");
-    static final Problem AWAITS_MIRRORS = new Problem(
+
+    /** The outage of a server that is ready, so that mirrors reach it, but serves no clients. */
+    public static final Problem AWAITS_MIRRORS = new Problem(
             "awaits-mirrors",
             "after its recovery or restore, this ensemble serves no clients until its mirrors have connected");
 

@@ -23,7 +23,8 @@ record CutLog(Path file, long length, long zxid, boolean isNewest, boolean mayBe
 
     /** Returns the finding, for the operator. */
     String text() {
-        return file + (isEmpty ? " has no complete record" : " ends at byte " + length + ", inside a record") + ", so the data "
+        return file + (isEmpty ? " has no complete record" : " ends at byte " + length + ", inside a record")
+                + ", so the data "
                 + (isNewest ? "" : "before the next log ") + "ends at zxid 0x" + Long.toHexString(zxid)
                 + (mayBeCrash
                         ? ". That is normal after a crash, but if this is a copy, compare its length with the original"

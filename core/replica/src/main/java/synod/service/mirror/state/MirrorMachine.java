@@ -16,7 +16,7 @@ import synod.tree.Paths;
  */
 record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder recorder, Turn turn, long coin) {
     /** The subscriber for which a promoted mirror writes its change log, so that the old source can follow without a copy. */
-    private static final String WAY_BACK = "way-back";
+    static final String WAY_BACK = "way-back";
 
     private static final int ZNODES_OF_EMPTY_TREE = 5;
 
@@ -79,6 +79,10 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
         }
         boolean isWhole = command.config().filter().isWhole();
         if (state.isReadOnly() && !(isWhole && state.isFrozen())) {
+            if (!state.awaitedMirrors().isEmpty()) {
+                return "this ensemble waits for its mirrors after its recovery or restore: see synod mirror status."
+                        + " To make it a whole mirror of a site that took over, run synod mirror fence first";
+            }
             return "this ensemble is paused or fenced. When it is fenced, it can become a whole mirror:"
                     + " if a switchover is running, wait for its end";
         }

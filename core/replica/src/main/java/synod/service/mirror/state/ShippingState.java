@@ -140,13 +140,18 @@ public final class ShippingState {
                         .toList();
     }
 
+    /** Returns true for the id that stands for the old source among the {@link #possibleSuccessors}. No mirror connects with it. */
+    public static boolean isOldSource(String id) {
+        return id.equals(MirrorMachine.WAY_BACK);
+    }
+
     /** Returns the ids of the mirrors for which this state would wait after a recovery or a restore. */
     public List<String> mirrorsToAwait() {
         return isFrozen() ? List.of() : promotableMirrors();
     }
 
     /** Returns the ids of the mirrors that may be promoted without this state knowing it. */
-    public List<String> promotableMirrors() {
+    private List<String> promotableMirrors() {
         Stream<String> known = subscribers.values().stream()
                 .filter(Subscriber::isMirror)
                 .map(Subscriber::id)
@@ -155,6 +160,19 @@ public final class ShippingState {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Returns the ids for which a seed of this state waits. The old source of a promoted ensemble may have followed it and taken over again
+     * since the backup. Until it has followed, its id is unknown, so the subscriber for the failback stands for it.
+     */
+    public List<String> possibleSuccessors() {
+        List<String> known = promotableMirrors();
+        boolean mayHaveFailedBack = !isFrozen()
+                && subscribers.containsKey(MirrorMachine.WAY_BACK)
+                && mirrors.values().stream()
+                        .anyMatch(mirror -> mirror.config.filter().isWhole() && !mirror.config.isApache());
+        return known.isEmpty() && mayHaveFailedBack ? List.of(MirrorMachine.WAY_BACK) : known;
     }
 
     /** The promotion of this mirror is known, and it will not connect again. */
