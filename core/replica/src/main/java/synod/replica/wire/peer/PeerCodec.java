@@ -123,14 +123,16 @@ public final class PeerCodec {
             case SERVER_REPORT -> write((PeerMessage.ServerReport) message, out);
             case SWITCH_REPORT -> write((PeerMessage.SwitchReport) message, out);
             case PROGRESS -> write((PeerMessage.Progress) message, out);
-            case TRANSFER -> {
-                NodeId to = ((PeerMessage.Transfer) message).to();
-                out.writeByte(TRANSFER);
-                out.writeBoolean(to != null);
-                if (to != null) {
-                    Fields.writeNode(to, out);
-                }
-            }
+            case TRANSFER -> write((PeerMessage.Transfer) message, out);
+        }
+    }
+
+    private static void write(PeerMessage.Transfer transfer, ByteWriter out) {
+        NodeId to = transfer.to();
+        out.writeByte(TRANSFER);
+        out.writeBoolean(to != null);
+        if (to != null) {
+            Fields.writeNode(to, out);
         }
     }
 
