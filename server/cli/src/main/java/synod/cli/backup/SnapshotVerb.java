@@ -41,8 +41,8 @@ import synod.tree.Paths;
         footer = {
             "",
             "FILE is a backup, a ZooKeeper snapshot (also .gz or .snappy), or a stopped",
-            "ZooKeeper server's dataDir. A directory with the backups of one ensemble selects",
-            "the newest. Input files are never modified.",
+            "ZooKeeper server's dataDir. A directory with the backups of one ensemble",
+            "selects the newest. Input files are never modified.",
             "",
             "Exit codes: 0 success, 1 a file cannot be used or lacks writes, or diff found a",
             "            difference, 2 invalid command line.",

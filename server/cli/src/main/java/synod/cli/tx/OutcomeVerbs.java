@@ -295,13 +295,15 @@ final class OutcomeVerbs {
             mixinStandardHelpOptions = true,
             footer = {
                 "",
-                "A manager logs both fingerprints with 'resource mismatch'. Never name the resource of another deployment:",
-                "its managers would take branches for finished that are still prepared.",
+                "A manager logs both fingerprints with 'resource mismatch'. Never name the",
+                "resource of another deployment: its managers would take branches for finished",
+                "that are still prepared.",
                 "",
                 EXIT_CODES,
                 "",
                 "Example:",
-                "  synod tx relocate bank left --from 9c01d2e4b6875f3a --to 2e4b6875f3a9c01d --reason 'new host'"
+                "  synod tx relocate bank left --from 9c01d2e4b6875f3a \\",
+                "    --to 2e4b6875f3a9c01d --reason 'new host'"
             })
     static final class RelocateResource extends NotedVerb {
         @Parameters(index = "1", paramLabel = "RESOURCE", description = "Name of the resource.")
