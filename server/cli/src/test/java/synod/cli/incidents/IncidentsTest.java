@@ -59,7 +59,13 @@ final class IncidentsTest {
         try (Site site = new Site(folder, 3, listsClientPorts, id -> setting)) {
             List<Integer> followers = site.followers();
             String status = "status " + site.address(followers.get(0)) + PATIENT;
-            Site.Result healthy = Await.await().until(() -> run(status + " --ensemble"), result -> result.code() == 0);
+            // Without an admin port, the check of the quorum is missing, and a part is no success.
+            Site.Result healthy = Await.await()
+                    .until(
+                            () -> run(status + " --ensemble"),
+                            result -> setting.startsWith("admin")
+                                    ? result.code() == 1 && result.text().contains("all members serve clients")
+                                    : result.code() == 0);
             assertThat(healthy.text().lines().filter(line -> !line.contains("did not check")))
                     .hasSize(4)
                     .anyMatch(line -> line.contains(" leader yes "));

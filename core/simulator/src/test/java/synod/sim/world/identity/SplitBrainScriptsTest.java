@@ -373,12 +373,13 @@ final class SplitBrainScriptsTest {
         start(MemberPolicy.STRICT, 3, "123");
         change("1", "1");
         hosts("23").forEach(host -> host.isIsolated = true);
+        // The two have left one after the other, and only the copy with more data may continue.
         world.await(
                 "the recovery",
                 60 * SECOND,
-                () -> cluster.host(2).files.copies() > 0 || Remedies.recover(cluster.host(2)));
+                () -> cluster.host(3).files.copies() > 0 || Remedies.recover(cluster.host(3)));
         world.pass(15 * SECOND);
-        change("2", "23");
+        change("3", "23");
 
         writeAndHeal();
 
