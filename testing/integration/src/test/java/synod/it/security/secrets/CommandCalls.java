@@ -85,7 +85,7 @@ final class CommandCalls {
             member replace, member transfer, member wait, upgrade finish, migrate adopt, migrate check, migrate export, migrate finish,
             migrate prepare, migrate replace, migrate switch, migrate takeover, mirror add, mirror fence, mirror forget, mirror promote, mirror remove,
             mirror repair, mirror start, mirror stop, mirror switch, mirror write-back, locks acl add, locks acl delete, locks acl remove,
-            locks acl set, locks delete, locks set, tx demo, tx forget, tx resolve""".split(",\\s", -1));
+            locks acl set, locks delete, locks set, tx demo, tx forget, tx relocate, tx resolve""".split(",\\s", -1));
 
     /** The exit code and both outputs of a command. */
     record Run(int code, String text) {}
