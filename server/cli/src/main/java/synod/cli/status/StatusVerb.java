@@ -133,7 +133,7 @@ public final class StatusVerb implements Callable<Integer> {
             context.warn("all members serve clients, but the command did not check whether a voter may fail: "
                     + HumanText.inline(whyUnchecked));
             // ZAB has no such check, so the command could never succeed there.
-            boolean usesZab = whyUnchecked.contains(MembersFeature.USES_ZAB)
+            boolean usesZab = whyUnchecked.contains(MembersFeature.UNSUPPORTED)
                     || rows.stream().anyMatch(row -> row.status().isApache());
             code = usesZab ? 0 : DEGRADED;
         }

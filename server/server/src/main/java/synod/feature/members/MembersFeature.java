@@ -20,10 +20,10 @@ import synod.server.state.Release;
 /** The members of the ensemble: their list, its changes, the move of leadership, and the end of a rolling upgrade. */
 public final class MembersFeature implements Feature {
     /** The start of the refusal of a server with ZAB. Commands also look for it in the answers of older servers. */
-    public static final String USES_ZAB = "this ensemble uses ZAB";
+    public static final String UNSUPPORTED = "this ensemble uses ZAB";
 
     private static final String NO_LIST =
-            USES_ZAB + ": see its servers with synod status, and change them with reconfig";
+            UNSUPPORTED + ": see its servers with synod status, and change them with reconfig";
 
     @Override
     public KeyGroup<?> keys() {
