@@ -1,6 +1,7 @@
 package synod.transactions.xa;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -284,7 +285,7 @@ public final class XaRecovery {
     /** A report replaces the stored branch, so it repeats the fingerprints. */
     private void report(GlobalId id, boolean isCommitted, BranchRecord branch, @Nullable BranchRecord stored) {
         Map<String, Fingerprint> kept = stored == null
-                ? Map.of(branch.resource(), fingerprints.of(branch.resource()))
+                ? Collections.singletonMap(branch.resource(), fingerprints.of(branch.resource()))
                 : BranchDetail.of(stored).fingerprints();
         reports.add(new RegistryCommand.Progress(id, isCommitted, BranchDetail.stamp(branch, kept)));
         if (reports.size() == RegistryLimits.PAGE) {
