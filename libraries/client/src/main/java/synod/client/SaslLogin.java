@@ -24,7 +24,7 @@ final class SaslLogin {
     static CompletableFuture<Object> start(Connection connection, Auth auth) {
         try {
             SaslMechanism mechanism =
-                    new SaslMechanism(auth, connection.server().host());
+                    new SaslMechanism(auth.secret(), connection.server().host());
             return new SaslLogin(connection, mechanism)
                     .sendToken(mechanism.firstToken())
                     .whenComplete((reply, failure) -> explainRefusal(failure, mechanism.ticket()));

@@ -281,11 +281,11 @@ class KerberosIT {
         center.createPrincipal("other/127.0.0.1@" + REALM);
         System.setProperty(SECTION, "bob");
         System.setProperty(SERVICE_NAME, "other");
-        assertThat(new SaslMechanism(Auth.parse("sasl:"), "127.0.0.1").firstToken())
+        assertThat(new SaslMechanism(Auth.parse("sasl:").secret(), "127.0.0.1").firstToken())
                 .isNotEmpty();
 
         System.setProperty(SERVICE_NAME, "none");
-        assertThatThrownBy(() -> new SaslMechanism(Auth.parse("sasl:"), "127.0.0.1").firstToken())
+        assertThatThrownBy(() -> new SaslMechanism(Auth.parse("sasl:").secret(), "127.0.0.1").firstToken())
                 .hasMessageContainingAll("none/localhost", "none/127.0.0.1");
     }
 }

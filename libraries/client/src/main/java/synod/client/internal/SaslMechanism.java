@@ -16,7 +16,6 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
-import synod.client.Auth;
 
 /**
  * Computes the tokens of one SASL login: DIGEST-MD5 with a name and a password, or Kerberos with the JAAS configuration of this user.
@@ -42,13 +41,13 @@ public final class SaslMechanism {
     /**
      * Begins a login.
      *
-     * @param auth {@code USER:PASSWORD}, or an empty secret for Kerberos
+     * @param secret {@code USER:PASSWORD}, or an empty secret for Kerberos
      * @param host the host of the server. Its Kerberos principal has the name that the DNS gives for it, or this name
      */
-    public SaslMechanism(Auth auth, String host) throws SaslException, LoginException {
-        user = auth.secret().isEmpty() ? KerberosUser.logIn() : null;
+    public SaslMechanism(String secret, String host) throws SaslException, LoginException {
+        user = secret.isEmpty() ? KerberosUser.logIn() : null;
         services = user == null ? List.of() : KerberosUser.servicesAt(host);
-        client = user == null ? digest(auth.secret()) : kerberos();
+        client = user == null ? digest(secret) : kerberos();
     }
 
     /** Returns the first token, which can be empty. */

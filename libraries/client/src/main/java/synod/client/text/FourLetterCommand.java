@@ -1,4 +1,4 @@
-package synod.client.internal;
+package synod.client.text;
 
 import java.io.EOFException;
 import java.io.IOException;

@@ -45,7 +45,8 @@ final class SessionLogin {
         }
         try {
             SaslMechanism mechanism = new SaslMechanism(
-                    auth, Servers.parse(server.authority()).all().get(0).host());
+                    auth.secret(),
+                    Servers.parse(server.authority()).all().get(0).host());
             try {
                 return exchange(server, request, mechanism);
             } finally {

@@ -93,7 +93,7 @@ final class RawLockClient implements AutoCloseable {
                             .build(),
                     new Metadata());
         }
-        SaslMechanism mechanism = new SaslMechanism(Auth.parse(login), "localhost");
+        SaslMechanism mechanism = new SaslMechanism(Auth.parse(login).secret(), "localhost");
         byte[] token = mechanism.firstToken();
         while (true) {
             Answer answer = step(Objects.requireNonNull(token));
